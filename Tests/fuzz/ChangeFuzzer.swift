@@ -12,7 +12,7 @@ func fuzzCIB(_ input: [UInt8]) {
     let operations = lines.dropFirst().compactMap(operation)
     guard ["root", "operator", "reader"].contains(user), !operations.isEmpty else { return }
     let change = CIBChange(
-        operations, isFromClient: true, subject: AccessSubject(restricted: user, groups: []),
+        operations, isFromClient: true, subject: ACLSubject(restricted: user, groups: []),
         origin: CIBOrigin(node: "n1", client: "fuzzer", user: user, seconds: 0))
     require(documents.count == 2, "the initial CIB cannot be read")
     let outcomes = documents.prefix(user == "operator" ? 2 : 1).map { outcome(of: change, on: $0) }
@@ -35,9 +35,9 @@ private func outcome(of change: CIBChange, on before: CIBDocument) -> Result<XML
     writer.write(document.root)
     var reader = ByteReader(writer.bytes[...])
     require((try? reader.readElement()) == document.root, "another node would get another CIB")
-    _ = RunningConfiguration(document)
+    _ = NormalizedConfiguration(document)
     return .success(
-        change.subject.flatMap { try? AccessRules(evaluating: before, for: $0).visiblePart(of: document.root) })
+        change.subject.flatMap { try? ACLPermissions(evaluating: before, for: $0).visiblePart(of: document.root) })
 }
 
 private func operation(_ line: ArraySlice<UInt8>) -> CIBOperation? {

@@ -60,7 +60,7 @@ func requireReadable(_ element: XMLElement) {
 
 /// Messages of a program to Pacemaker's sockets, separated by the byte 0xFF twice. None is longer than it was announced to be.
 private func fuzzIPC(_ input: [UInt8]) {
-    var reading = MessageReading()
+    var reading = IPCMessageReader()
     for message in input.split(separator: [0xFF, 0xFF]) {
         let size = reading.textSize(with: message)
         guard let (_, content) = try? reading.read(message) else { continue }

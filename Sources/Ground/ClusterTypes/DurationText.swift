@@ -30,7 +30,7 @@ extension Duration {
         default: return nil
         }
         let (milliseconds, overflow) = number.multipliedReportingOverflow(by: factor)
-        self = .milliseconds(overflow ? Self.longestText : min(milliseconds, Self.longestText))
+        self = .milliseconds(overflow ? Self.maximumMilliseconds : min(milliseconds, Self.maximumMilliseconds))
     }
 
     /// Parses an interval, either as `init(timeText:)` does or as an ISO 8601 duration such as `PT5M` or `P1DT12H`. A
@@ -44,11 +44,11 @@ extension Duration {
             return
         }
         guard let seconds = CivilDuration(text)?.approximateSeconds, seconds >= 0 else { return nil }
-        self = .milliseconds(min(min(seconds, Self.longestText) * 1000, Self.longestText))
+        self = .milliseconds(min(min(seconds, Self.maximumMilliseconds) * 1000, Self.maximumMilliseconds))
     }
 
     /// The longest duration that Pacemaker supports, in milliseconds.
-    private static let longestText = Int64(UInt32.max)
+    private static let maximumMilliseconds = Int64(UInt32.max)
 
     /// This duration in the syntax of `init(timeText:)`, using the largest exact unit: `90s`, `1500ms`, `2h`.
     package var timeText: String {

@@ -29,17 +29,17 @@ package struct RequestLine: StartLine {
     /// The path and query as received: percent-encoded, visible ASCII only.
     package let target: String
     /// Whether the client uses HTTP/1.0, which has no chunked encoding and closes the connection after each response.
-    package let isOldVersion: Bool
+    package let isHTTP10: Bool
 
     package var bodyWithoutLength: HTTPBody { .length(0) }
-    package var allowsChunks: Bool { !isOldVersion }
+    package var allowsChunks: Bool { !isHTTP10 }
 
     package init(_ line: ArraySlice<UInt8>) throws(HTTPFailure) {
         let words = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
         guard words.count == 3, !words[0].isEmpty, words[0].allSatisfy(\.isTokenCharacter), !words[1].isEmpty,
             words[1].allSatisfy({ 0x21...0x7E ~= $0 })
         else { throw .malformed("malformed request line: expected \"GET /path HTTP/1.1\"") }
-        isOldVersion = try Self.isOld(version: words[2])
+        isHTTP10 = try Self.isOld(version: words[2])
         method = String(decoding: words[0], as: UTF8.self)
         target = String(decoding: words[1], as: UTF8.self)
     }

@@ -26,7 +26,7 @@ extension ServiceHost {
         guard let place = quota.take(user: peer.user, rank: rank) else {
             // An unauthorized user gets no reply here. It may be connecting in a loop, so each attempt must be cheap.
             if rank == .unauthorized { return refuse(descriptor, nil) }
-            complainOfLimit(listener.service, peer, rank)
+            reportClientLimit(listener.service, peer, rank)
             return refuse(descriptor, EMFILE)
         }
         let timer = loop.schedule(after: Self.patience) { [unowned self] in dismiss(descriptor) }
@@ -44,9 +44,9 @@ extension ServiceHost {
         return privileged ?? .member
     }
 
-    private var clientLimit: Int { quota.limit - Self.waitingRoom }
+    private var clientLimit: Int { quota.limit - Self.refusalSlots }
 
-    private func complainOfLimit(_ service: IPCService, _ peer: Peer, _ rank: ConnectionQuota.Rank) {
+    private func reportClientLimit(_ service: IPCService, _ peer: Peer, _ rank: ConnectionQuota.Rank) {
         let reason =
             rank == .administrator
             ? limits.clients.map { "the limit is \($0)" } ?? budget.bottleneck
@@ -112,7 +112,7 @@ extension ServiceHost {
         if newcomer.place.rank == .unauthorized { return EACCES }
         if size > limits.message { return EMSGSIZE }
         guard connections.count >= clientLimit else { return nil }
-        complainOfLimit(newcomer.listener.service, newcomer.peer, .administrator)
+        reportClientLimit(newcomer.listener.service, newcomer.peer, .administrator)
         return EMFILE
     }
 

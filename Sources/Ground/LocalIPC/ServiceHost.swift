@@ -92,7 +92,7 @@ package final class ServiceHost {
     /// The delay before retrying events that did not fit into a client's ring buffer.
     private static let retryInterval: Duration = .milliseconds(1)
     /// How many connections beyond the client limit are accepted, only so that they can be sent a refusal.
-    static let waitingRoom = 64
+    static let refusalSlots = 64
     /// The interval between attempts to bind a socket name that an unprivileged process has taken.
     private static let openInterval: Duration = .seconds(1)
 
@@ -110,7 +110,7 @@ package final class ServiceHost {
         self.loop = loop
         self.limits = limits
         self.clusterUser = clusterUser
-        quota = ConnectionQuota(limit: min(budget.clientLimit, limits.clients ?? .max) + Self.waitingRoom)
+        quota = ConnectionQuota(limit: min(budget.clientLimit, limits.clients ?? .max) + Self.refusalSlots)
         self.access = access
         self.handler = handler
     }

@@ -176,7 +176,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         switch content {
         case .greeting(let greeting):
             guard greetings.add(greeting, from: sender) else { return [] }
-            let negotiation = Negotiation(greetings.all)
+            let negotiation = VersionNegotiation(greetings.all)
             guard negotiation.refused.isEmpty else { return exclude(negotiation.refused, from: view, at: now) }
             version = negotiation.version
             for admitted in view.members { exclusions[admitted.node] = nil }

@@ -10,7 +10,7 @@ struct SilenceDetector: Sendable {
 
     /// For each other member of the view, the number of counted intervals since its last frame.
     private var missed: [GroupMember: Int] = [:]
-    private var hasEcho = false
+    private var receivedOwnHeartbeat = false
 
     var isWatching: Bool { !missed.isEmpty }
 
@@ -22,13 +22,13 @@ struct SilenceDetector: Sendable {
 
     mutating func heard(from member: GroupMember) { missed[member]? = 0 }
 
-    mutating func ownHeartbeatDelivered() { hasEcho = true }
+    mutating func ownHeartbeatDelivered() { receivedOwnHeartbeat = true }
 
     /// Ends a heartbeat interval, and returns the members that have been silent for the whole timeout, in ascending
     /// order.
     mutating func intervalEnded() -> [GroupMember] {
-        guard hasEcho else { return [] }
-        hasEcho = false
+        guard receivedOwnHeartbeat else { return [] }
+        receivedOwnHeartbeat = false
         missed = missed.mapValues { $0 + 1 }
         return missed.filter { $0.value > Self.intervalsPerTimeout }.keys.sorted()
     }

@@ -12,12 +12,12 @@ struct XMLEventBuilder {
     private var elements = OpenElements()
     private var names = XMLNameCache()
     private var values = XMLValueCache()
-    private let ignoresNamedType: Bool
+    private let ignoresEmptyDoctype: Bool
 
     /// Creates a builder.
     ///
-    /// - Parameter ignoresNamedType: whether a DOCTYPE without declarations is ignored rather than rejected.
-    init(ignoresNamedType: Bool) { self.ignoresNamedType = ignoresNamedType }
+    /// - Parameter ignoresEmptyDoctype: whether a DOCTYPE without declarations is ignored rather than rejected.
+    init(ignoresEmptyDoctype: Bool) { self.ignoresEmptyDoctype = ignoresEmptyDoctype }
 
     /// Routes a parser's events to a builder, whose address must stay valid until parsing ends.
     static func attach(_ builder: UnsafeMutablePointer<XMLEventBuilder>, to context: xmlParserCtxtPtr) {
@@ -36,7 +36,7 @@ struct XMLEventBuilder {
         }
         handler.pointee.processingInstruction = { context, _, _ in target(context)?.pointee.elements.endText() }
         handler.pointee.reference = { context, _ in target(context)?.pointee.elements.endText() }
-        handler.pointee.internalSubset = { context, _, _, _ in target(context)?.pointee.beginType(context) }
+        handler.pointee.internalSubset = { context, _, _, _ in target(context)?.pointee.handleDoctype(context) }
         handler.pointee.externalSubset = nil
     }
 
@@ -84,10 +84,10 @@ struct XMLEventBuilder {
     }
 
     /// Handles a DOCTYPE after the parser has read its name. Parsing fails unless the DOCTYPE ends there and
-    /// `ignoresNamedType` is set.
-    private mutating func beginType(_ context: UnsafeMutableRawPointer?) {
+    /// `ignoresEmptyDoctype` is set.
+    private mutating func handleDoctype(_ context: UnsafeMutableRawPointer?) {
         let next = context?.assumingMemoryBound(to: xmlParserCtxt.self).pointee.input?.pointee.cur?.pointee
-        if ignoresNamedType, next == UInt8(ascii: ">") { return }
+        if ignoresEmptyDoctype, next == UInt8(ascii: ">") { return }
         failure = XMLFailure(
             .malformed, "document type declarations (DOCTYPE) are not accepted", line: Int(lineNumber(context)))
         stop(context)

@@ -45,7 +45,7 @@ func parseByLibrary(
 ) throws(XMLFailure) -> XMLElement {
     guard let context = xmlNewParserCtxt() else { throw XMLFailure(.limitExceeded, "not enough memory to parse XML") }
     defer { xmlFreeParserCtxt(context) }
-    var builder = XMLEventBuilder(ignoresNamedType: isTrusted)
+    var builder = XMLEventBuilder(ignoresEmptyDoctype: isTrusted)
     let document = withUnsafeMutablePointer(to: &builder) { builder in
         XMLEventBuilder.attach(builder, to: context)
         if isTrusted { return xmlCtxtReadMemory(context, start, count, nil, nil, parserOptions(count)) }

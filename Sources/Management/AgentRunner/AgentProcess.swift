@@ -62,7 +62,7 @@ final class AgentProcess {
     private func started(_ result: Result<SpawnedProcess, SpawnFailure>) {
         switch (result, state) {
         case (.failure(let failure), _):
-            answerSoon(AgentOutcome(.notStarted(failure.reason)))
+            deliverLater(AgentOutcome(.notStarted(failure.reason)))
         case (.success(let child), .cancelled), (.success(let child), .over):
             kill(-child.process, SIGKILL)
             close(child.output)
@@ -80,12 +80,12 @@ final class AgentProcess {
         if case .starting = state {
             job.cancel()
             state = .cancelled
-            return answerSoon(AgentOutcome(ending))
+            return deliverLater(AgentOutcome(ending))
         }
         guard case .running(let process, let descriptor) = state else { return }
         state = .ending(process, descriptor: descriptor, as: ending)
         kill(-process, SIGTERM)
-        arm(invocation.killGrace) { $0.killHard() }
+        arm(invocation.killGrace) { $0.sendSIGKILL() }
     }
 
     /// Kills the process group without delivering an outcome.
@@ -121,10 +121,10 @@ final class AgentProcess {
     private func giveUpWatching(_ process: pid_t, _ reason: String) {
         kill(-process, SIGKILL)
         loop.reapLater(process)
-        answerSoon(AgentOutcome(.notStarted(.refused(reason))))
+        deliverLater(AgentOutcome(.notStarted(.refused(reason))))
     }
 
-    private func killHard() {
+    private func sendSIGKILL() {
         guard case .ending(let pid, let descriptor, as: let ending) = state else { return }
         kill(-pid, SIGKILL)
         arm(Self.vanishGrace) { $0.answer(ending, leaving: .lingering(pid, descriptor: descriptor)) }
@@ -167,7 +167,7 @@ final class AgentProcess {
         completion(outcome)
     }
 
-    private func answerSoon(_ outcome: AgentOutcome) {
+    private func deliverLater(_ outcome: AgentOutcome) {
         loop.schedule(after: .zero) { [self] in
             if case .over = state { return }
             settle(.over)

@@ -40,7 +40,7 @@ package struct AgentCatalog: Sendable, Equatable {
             for name in listing.names where name.hasPrefix("fence_") { found.insert(AgentReference(.stonith, name)) }
         }
         for name in plugins { found.insert(AgentReference(.stonith, name)) }
-        for name in initScripts where !Self.isNoInitScript(name) { found.insert(AgentReference(.lsb, name)) }
+        for name in initScripts where !Self.isNonServiceFile(name) { found.insert(AgentReference(.lsb, name)) }
         for unit in units {
             let name = unit.hasSuffix(".service") ? String(unit.dropLast(".service".count)) : unit
             found.insert(AgentReference(.systemd, name))
@@ -70,7 +70,7 @@ package struct AgentCatalog: Sendable, Equatable {
     }
 
     /// Whether a file in the init script directory is something other than a service.
-    private static func isNoInitScript(_ name: String) -> Bool {
+    private static func isNonServiceFile(_ name: String) -> Bool {
         name.hasPrefix(".")
             || ["README", "functions", "skeleton", "rc", "rcS", "single", "halt", "reboot"].contains(name)
     }

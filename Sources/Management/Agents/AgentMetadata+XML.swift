@@ -25,7 +25,7 @@ extension AgentMetadata {
     }
 
     /// Whether the agent implements OCF API version 1.1 or later.
-    package var followsAPI11: Bool {
+    package var implementsOCF11: Bool {
         let numbers = version.split(separator: ".").map { Int($0) ?? 0 }
         return (numbers.first ?? 1, numbers.count > 1 ? numbers[1] : 0) >= (1, 1)
     }
@@ -34,7 +34,7 @@ extension AgentMetadata {
     ///
     /// In API 1.1, `reload` only makes the service reread its own configuration, so it does not qualify.
     package var reloadOperation: String? {
-        let name = followsAPI11 ? "reload-agent" : "reload"
+        let name = implementsOCF11 ? "reload-agent" : "reload"
         return supports(name) ? name : nil
     }
 

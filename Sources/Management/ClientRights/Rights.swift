@@ -24,7 +24,7 @@ package struct PeerUser: Sendable, Equatable {
     /// Whether the user may connect at all.
     package var isAllowed: Bool
     /// The user as ACLs see it, with no groups filled in yet, or `nil` for a user with full access.
-    package var subject: AccessSubject?
+    package var subject: ACLSubject?
 }
 
 /// Decides who may connect to this node: root, the daemon's own user, and the members of one group.
@@ -61,7 +61,7 @@ package struct Rights {
         guard let members, peer.group == members || account?.groups.contains(members) == true else {
             return PeerUser(name: name, isAllowed: false)
         }
-        return PeerUser(name: name, isAllowed: true, subject: AccessSubject(restricted: name, groups: []))
+        return PeerUser(name: name, isAllowed: true, subject: ACLSubject(restricted: name, groups: []))
     }
 
     /// Returns the identity to send to the resource manager, adding the user's groups if ACLs need them.
@@ -84,14 +84,14 @@ package struct Rights {
     /// Resets the cached ACL state, because ACLs may have been disabled.
     package mutating func configurationChanged() { needsGroups = false }
 
-    private mutating func withGroups(_ subject: AccessSubject) -> AccessSubject {
+    private mutating func withGroups(_ subject: ACLSubject) -> ACLSubject {
         let now = time(nil)
         if let known = memberships[subject.user], known.isValidUntil > now {
-            return AccessSubject(user: subject.user, groups: known.groups)
+            return ACLSubject(user: subject.user, groups: known.groups)
         }
         if memberships.count >= 1024 { memberships = [:] }
         let groups = Account(name: subject.user)?.memberships ?? []
         memberships[subject.user] = (groups, now + 5)
-        return AccessSubject(user: subject.user, groups: groups)
+        return ACLSubject(user: subject.user, groups: groups)
     }
 }

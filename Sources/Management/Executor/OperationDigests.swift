@@ -24,7 +24,7 @@ package struct OperationDigests: Sendable, Equatable {
 
     /// Makes the next parameter change cause a restart instead of a reload. The restart digest is set to an empty
     /// string, which never matches; omitting it would leave the previously recorded digest in the CIB.
-    mutating func forgetReload() { restart = "" }
+    mutating func disableReload() { restart = "" }
 }
 
 extension OperationDigests {
@@ -34,7 +34,7 @@ extension OperationDigests {
     package init(_ request: OperationRequest, metadata: AgentMetadata?) {
         let parameters = Self.relevant(request)
         all = Self.digest(parameters)
-        guard let metadata, Self.recordsDetails(request.operation) else { return }
+        guard let metadata, Self.recordsRestartDigests(request.operation) else { return }
         let names = metadata.parameters.map(\.name)
         if request.interval == .zero, let forced = Self.restartParameters(metadata) {
             let forcedNames = Set(forced)
@@ -51,7 +51,7 @@ extension OperationDigests {
 
     /// Whether the history entry of this operation includes `op-restart-digest` and `op-secure-digest` in addition to
     /// `op-digest`.
-    static func recordsDetails(_ operation: String) -> Bool {
+    static func recordsRestartDigests(_ operation: String) -> Bool {
         [
             "start", "monitor", "promote", "demote", "reload", "reload-agent", "migrate_to", "migrate_from", "notify",
         ].contains(operation)
@@ -63,7 +63,7 @@ extension OperationDigests {
         guard metadata.reloadOperation != nil else { return nil }
         // Before API 1.1, `unique` also meant "cannot be reloaded".
         let needsRestart =
-            { metadata.followsAPI11 ? !$0.isReloadable : $0.isUnique } as (AgentMetadata.Parameter) -> Bool
+            { metadata.implementsOCF11 ? !$0.isReloadable : $0.isUnique } as (AgentMetadata.Parameter) -> Bool
         return metadata.parameters.reversed().filter(needsRestart).map(\.name)
     }
 

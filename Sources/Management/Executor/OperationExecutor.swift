@@ -114,7 +114,7 @@ package struct OperationExecutor: Sendable {
         if endsRecurring { effects += queue.cancelRecurring() }
         if request.operation == "stop" { queue.running.restoreParameters(&request) }
         let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
-        if request.isRecordedFromTheBeginning { effects.append(.began(pending(request, moment))) }
+        if request.isRecordedAsPending { effects.append(.began(pending(request, moment))) }
         effects += queue.insert(operation)
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)
@@ -134,7 +134,7 @@ package struct OperationExecutor: Sendable {
 
     private mutating func stop() -> [Effect] {
         var effects: [Effect] = []
-        for resource in resources.keys.sorted() { effects += resources[resource]?.cancelAllThatWait() ?? [] }
+        for resource in resources.keys.sorted() { effects += resources[resource]?.cancelQueuedAndRecurring() ?? [] }
         return effects
     }
 
@@ -244,7 +244,7 @@ package struct OperationExecutor: Sendable {
     private func complete(_ result: OperationResult) -> OperationResult {
         var result = result
         result.digests = OperationDigests(result.request, metadata: metadata[result.request.agent])
-        if result.needsRestart { result.digests.forgetReload() }
+        if result.needsRestart { result.digests.disableReload() }
         return result
     }
 

@@ -58,7 +58,7 @@ package struct OperationRequest: Sendable, Equatable {
 
     /// Whether the operation is recorded as pending before it finishes (`record-pending`, true by default). One that
     /// `startsLate` is always recorded; otherwise every transition would schedule it again.
-    var isRecordedFromTheBeginning: Bool {
+    var isRecordedAsPending: Bool {
         startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
     }
 

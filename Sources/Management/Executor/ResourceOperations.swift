@@ -176,7 +176,7 @@ struct ResourceOperations: Sendable {
 
     mutating func cancelRecurring() -> [Effect] { removeAll(where: \.isRecurring) ?? [] }
 
-    mutating func cancelAllThatWait() -> [Effect] { removeAll { $0.isRecurring || $0.running == nil } ?? [] }
+    mutating func cancelQueuedAndRecurring() -> [Effect] { removeAll { $0.isRecurring || $0.running == nil } ?? [] }
 
     private mutating func removeAll(where isMeant: (Operation) -> Bool) -> [Effect]? {
         var effects: [Effect] = []

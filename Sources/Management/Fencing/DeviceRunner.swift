@@ -14,7 +14,7 @@ struct DeviceRunner: Sendable {
     /// Pending tasks in order of arrival.
     private var tasks: [DeviceTask] = []
     private var lastTask: UInt64 = 0
-    private var lists = HostLists()
+    private var lists = FenceHostListCache()
     /// The fence devices that the executor has started on this node.
     private(set) var startedDevices: Set<String> = []
 

@@ -30,7 +30,7 @@ struct FenceAgentCall {
                 lines.append((argument, options.port(of: target)))
             }
         }
-        for parameter in device.parameters where !isForUs(parameter.name) {
+        for parameter in device.parameters where !isFencerParameter(parameter.name) {
             lines.append((parameter.name, parameter.value))
         }
         var call = invocation(device.agent, options: lines, timeout: timeout, outputLimit: 64 << 10)
@@ -63,7 +63,7 @@ struct FenceAgentCall {
     }
 
     /// Whether a parameter is meant for the fencer and must not be passed to the agent.
-    private func isForUs(_ name: String) -> Bool {
+    private func isFencerParameter(_ name: String) -> Bool {
         name == "action" || name.hasPrefix("pcmk_") || name.hasPrefix("CRM_meta_")
             || ["crm_feature_set", "provides", "stonith-timeout", "nodename"].contains(name)
     }

@@ -74,7 +74,7 @@ package struct Fencer: Sendable {
 
     private let settings: FencerSettings
     private var configuration = FencingConfiguration()
-    private var metadata = FenceAgentMetadata()
+    private var metadata = FenceAgentMetadataCache()
     private var startedDevices: [String: [String]] = [:]
     private var members: [FencingMember] = []
     private var pacemakerNodes: [String] = []
@@ -210,10 +210,10 @@ package struct Fencer: Sendable {
 
     private func world(_ now: Instant, _ wallTime: WallTime) -> FencerContext {
         var configuration = configuration
-        if !resets.hasMajority { configuration.resetWait = nil }
+        if !resets.hasMajority { configuration.watchdogResetWait = nil }
         return FencerContext(
             configuration: configuration, metadata: metadata, startedDevices: startedDevices,
-            hasWatchdogs: self.configuration.resetWait != nil, members: members, pacemakerNodes: pacemakerNodes,
+            hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, pacemakerNodes: pacemakerNodes,
             now: now, wallTime: wallTime)
     }
 }
@@ -235,7 +235,7 @@ extension Fencer {
     }
 
     /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.
-    package var endedNodes: Set<String> { coordinator.ended }
+    package var nodesKnownToBeDown: Set<String> { coordinator.ended }
 
     /// Returns the last known incarnation of every node except `names`, and whether that node is known to be down.
     package func absent(except names: Set<String>) -> [AbsentNode] { coordinator.absent(except: names) }

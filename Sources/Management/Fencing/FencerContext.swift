@@ -4,7 +4,7 @@ internal import ClusterTypes
 /// The read-only context that the parts of the fencer share while handling one event.
 struct FencerContext {
     let configuration: FencingConfiguration
-    let metadata: FenceAgentMetadata
+    let metadata: FenceAgentMetadataCache
     /// For each fence device ID, the nodes on which it is started.
     let startedDevices: [String: [String]]
     /// Whether watchdog fencing is configured, regardless of whether this partition may currently rely on it.

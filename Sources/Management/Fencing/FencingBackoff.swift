@@ -44,7 +44,7 @@ package struct FencingBackoff: Sendable, Equatable {
     mutating func take(_ outcome: FencingOutcome, at now: Instant) {
         let earlier = attempts(on: outcome.target, outcome.action)
         attempts.removeAll { $0 == earlier || ($0.failures == 0 && now - $0.time > Self.memory) }
-        if outcome.result == .spared || outcome.isForegone { return }
+        if outcome.result == .spared || outcome.wasAlreadyDown { return }
         var new = Attempts(
             target: outcome.target, action: outcome.action, lastResult: outcome.result, time: now, recentCount: 1)
         if let earlier, earlier.failures > 0 || now - earlier.time <= Self.memory {
@@ -54,7 +54,7 @@ package struct FencingBackoff: Sendable, Equatable {
             if earlier.map({ $0.failures > 0 }) ?? false { new.recentCount = 1 }
         } else {
             new.failures = (earlier?.failures ?? 0) + 1
-            new.isRepeated = !outcome.isSingleOrder || earlier.map { $0.failures > 0 && $0.isRepeated } ?? false
+            new.isRepeated = !outcome.isSingleManualRequest || earlier.map { $0.failures > 0 && $0.isRepeated } ?? false
         }
         attempts.append(new)
     }

@@ -10,7 +10,7 @@ package struct FencingConfiguration: Sendable, Equatable {
     package var nodes: [Node]
     /// How long to wait until a lost node has certainly been reset by its watchdog, or `nil` if watchdog fencing is not
     /// available.
-    package var resetWait: Duration?
+    package var watchdogResetWait: Duration?
 
     /// The device name that stands for watchdog self-fencing in plans and topology levels.
     package static let watchdog = "watchdog"
@@ -41,7 +41,7 @@ package struct FencingConfiguration: Sendable, Equatable {
     ///
     /// `watchdog_fencing` does not cover remote nodes, so they qualify only if the `watchdog` device lists them.
     func hasWatchdog(_ target: String) -> Bool {
-        guard resetWait != nil else { return false }
+        guard watchdogResetWait != nil else { return false }
         let isClusterNode = nodes.contains { $0.name == target && $0.number != nil }
         guard let device = device(Self.watchdog), device.agent == Self.watchdogAgent else { return isClusterNode }
         let hosts = DeviceOptions(device: device, metadata: nil).staticHosts

@@ -39,7 +39,7 @@ struct FencingCoordinator: Sendable {
             operations[index].join(request)
             return []
         }
-        return begin(request, endsAs: foregoneResult(of: request, world), world)
+        return begin(request, endsAs: resultWithoutFencing(of: request, world), world)
     }
 
     /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
@@ -156,7 +156,7 @@ struct FencingCoordinator: Sendable {
 
     /// Returns the result of a request that can be answered without running a fence device, because the target has
     /// rejoined or is already known to be down. Returns `nil` if a device must be run.
-    private func foregoneResult(of request: FencingRequest, _ world: FencerContext) -> FencingOutcome.Result? {
+    private func resultWithoutFencing(of request: FencingRequest, _ world: FencerContext) -> FencingOutcome.Result? {
         if request.life.isSpared(at: world.life(of: request.target)) { return .spared }
         let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
         return isDown ? .succeeded : nil

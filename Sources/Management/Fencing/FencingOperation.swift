@@ -27,13 +27,13 @@ package struct FencingOperation: Sendable, Equatable {
     /// Whether fencing is no longer needed, because the target has rejoined or restarted.
     private(set) var isSpared = false
 
-    private let plan: FencingPlan
+    private let plan: FencingTopologyPlan
     private var way = 0
     private var call = 0
     /// The nodes that can still be asked to run the plan's current device action, in order of preference.
     private var executors: [String] = []
     private var stepCount: UInt64 = 0
-    private var hasActed = false
+    private var hasDeviceSucceeded = false
     /// Whether any device has been run, regardless of the result.
     private var wasTried = false
     private var lastFailure = FencingOutcome.Result.noDevice
@@ -52,7 +52,7 @@ package struct FencingOperation: Sendable, Equatable {
         coordinator = Self.coordinator(for: request.target, among: world.members, controller: controller)
         began = world.now
         let candidates = world.configuration.devices.map(\.id).filter { world.mayFence($0, request.target) }
-        plan = FencingPlan(
+        plan = FencingTopologyPlan(
             world.configuration, target: request.target, action: request.action, candidates: candidates)
         stage = .ended(foregone ?? .noDevice)
         if foregone == nil { beginCall(world) }
@@ -124,14 +124,14 @@ package struct FencingOperation: Sendable, Equatable {
         if request.life.isOver(at: present) { isOver = true }
         guard !isSpared, request.life.isSpared(at: present) else { return }
         isSpared = true
-        if case .calling(_, _, isOrdered: false) = stage, !hasActed { stage = .ended(.spared) }
+        if case .calling(_, _, isOrdered: false) = stage, !hasDeviceSucceeded { stage = .ended(.spared) }
     }
 
     /// Fails the operation if this partition has lost quorum and no device has succeeded yet, because a quorate
     /// partition may exist and may already have done the fencing. Manual requests fail too, and can be repeated. An
     /// operation that began without quorum continues.
     mutating func quorumIs(_ isQuorate: Bool) {
-        guard !isQuorate, beganQuorate, !hasActed, case .calling(_, _, isOrdered: false) = stage
+        guard !isQuorate, beganQuorate, !hasDeviceSucceeded, case .calling(_, _, isOrdered: false) = stage
         else { return }
         stage = .ended(.failed(reason: "quorum was lost before fencing completed"))
     }
@@ -159,7 +159,7 @@ package struct FencingOperation: Sendable, Equatable {
         if case .unable = result {} else { wasTried = true }
         switch result {
         case .succeeded:
-            hasActed = true
+            hasDeviceSucceeded = true
             advance(world)
             return
         case .failed(let reason): lastFailure = .failed(reason: reason)
@@ -170,7 +170,7 @@ package struct FencingOperation: Sendable, Equatable {
         }
         executors.removeAll { world.life(of: $0) == nil }
         // Once a device has powered the node off, the plan must continue so that it is powered on again.
-        if isSpared, !hasActed {
+        if isSpared, !hasDeviceSucceeded {
             stage = .ended(.spared)
         } else if !executors.isEmpty {
             tryNext(world)
@@ -222,9 +222,9 @@ package struct FencingOperation: Sendable, Equatable {
             id: FencingStep.ID(request: request.id, number: stepCount), device: planned.device, target: request.target,
             // Once started, a level is completed even if the target rejoins, because one of its power supplies may
             // already be off.
-            life: hasActed ? TargetIncarnation() : request.life, action: planned.action,
+            life: hasDeviceSucceeded ? TargetIncarnation() : request.life, action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
-                ? world.configuration.resetWait ?? request.timeout
+                ? world.configuration.watchdogResetWait ?? request.timeout
                 : world.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,
             delay: isFirst ? request.delay : nil)
         if !usedDevices.contains(planned.device) { usedDevices.append(planned.device) }
@@ -264,7 +264,7 @@ extension FencingOperation {
             writer.write(false)
             result.write(to: &writer)
         }
-        for flag in [isOver, beganQuorate, isSpared, hasActed] { writer.write(flag) }
+        for flag in [isOver, beganQuorate, isSpared, hasDeviceSucceeded] { writer.write(flag) }
         writer.writeList(plan.ways) { writer, calls in
             writer.writeList(calls) { writer, call in
                 writer.write(call.device)
@@ -298,13 +298,13 @@ extension FencingOperation {
         isOver = try reader.readFlag()
         beganQuorate = try reader.readFlag()
         isSpared = try reader.readFlag()
-        hasActed = try reader.readFlag()
-        plan = FencingPlan(
+        hasDeviceSucceeded = try reader.readFlag()
+        plan = FencingTopologyPlan(
             ways: try reader.readList { (reader) throws(DecodingFailure) in
                 try reader.readList { (reader) throws(DecodingFailure) in
                     let device = try reader.readText()
                     let action = try FencingAction(from: &reader)
-                    return FencingPlan.Call(device: device, action: action, mayFail: try reader.readFlag())
+                    return FencingTopologyPlan.Call(device: device, action: action, mayFail: try reader.readFlag())
                 }
             })
         way = Int(try reader.read(UInt32.self))

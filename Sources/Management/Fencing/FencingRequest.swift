@@ -136,11 +136,11 @@ package struct FencingOutcome: Sendable, Equatable {
     }
 
     /// Whether the only request was a manual one, which is not retried on failure.
-    package var isSingleOrder: Bool { client != FencingRequest.controller && requests.count == 1 }
+    package var isSingleManualRequest: Bool { client != FencingRequest.controller && requests.count == 1 }
 
     /// Whether no action was needed, because the node was already known to be down when the controller made the
     /// request.
-    package var isForegone: Bool { result == .succeeded && devices.isEmpty && client == FencingRequest.controller }
+    package var wasAlreadyDown: Bool { result == .succeeded && devices.isEmpty && client == FencingRequest.controller }
 }
 
 /// A single action on a single device, which the coordinator asks a node to run.

@@ -47,7 +47,7 @@ extension FencingConfiguration {
         let candidates = devices.filter {
             $0.agent != Self.watchdogAgent && $0.namedHosts?.contains(NodeName(node)) ?? true
         }
-        return FencingPlan(self, target: node, action: .off, candidates: candidates.map(\.id)).ways.map { way in
+        return FencingTopologyPlan(self, target: node, action: .off, candidates: candidates.map(\.id)).ways.map { way in
             way.map(\.device)
         }
     }

@@ -24,14 +24,14 @@ package final class PacemakerIPCServer {
         case remoteClientSent(XMLElement, of: String)
         /// The connection to a remote node has ended.
         case remoteLeft(String)
-        /// A job that was started with `Outlets.work` has finished.
+        /// A job that was started with `Callbacks.work` has finished.
         case worked(ClientJob.Outcome)
         /// The daemon is exiting, so all connections must be closed.
         case ended
     }
 
     /// The callbacks into other components. None of them blocks.
-    package struct Outlets {
+    package struct Callbacks {
         package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
         /// Sends a message to a client on the remote node with the given name.
         package var tellRemote: @Sendable (XMLElement, String) -> Void
@@ -66,12 +66,12 @@ package final class PacemakerIPCServer {
         }
     }
 
-    private let outlets: Outlets
+    private let outlets: Callbacks
     private let report: (String) -> Void
     private var daemons: PacemakerDaemons
     private var rights: Rights
-    private var writing = MessageWriting()
-    private var readings: [UInt64: MessageReading] = [:]
+    private var writing = IPCMessageWriter()
+    private var readings: [UInt64: IPCMessageReader] = [:]
     /// For each client that is subject to ACLs, the large messages that are waiting for an ACL check.
     private var gates: [UInt64: LargeMessageGate] = [:]
     private var lastEvent: Int32 = 0
@@ -85,7 +85,7 @@ package final class PacemakerIPCServer {
     /// Creates the server and, if `settings.hasSockets` is true, opens the IPC sockets.
     ///
     /// - Parameter report: Receives log messages.
-    package init(_ settings: Settings, loop: EventLoop, outlets: Outlets, report: @escaping (String) -> Void) {
+    package init(_ settings: Settings, loop: EventLoop, outlets: Callbacks, report: @escaping (String) -> Void) {
         self.outlets = outlets
         self.report = report
         daemons = PacemakerDaemons(executor: settings.executor, fencer: settings.fencer)
@@ -159,7 +159,7 @@ package final class PacemakerIPCServer {
             return
         }
         let identity = ClientIdentity(user: peerUser.name, client: client.processName, subject: peerUser.subject)
-        readings[client.id] = MessageReading()
+        readings[client.id] = IPCMessageReader()
         if peerUser.subject != nil { gates[client.id] = LargeMessageGate() }
         process(
             .connected(
@@ -222,7 +222,7 @@ package final class PacemakerIPCServer {
         let flags = number == nil ? MessageHeader.Flags.isEvent : MessageHeader.Flags.wantsResponse
         let messages = writing.messages(
             saying, number: number ?? lastEvent, flags: flags, limit: limit,
-            inParts: readings[id]?.knowsParts ?? false)
+            inParts: readings[id]?.supportsMultipart ?? false)
         if messages.isEmpty {
             host.disconnect(id, reason: "a message exceeds the client's limit of \(limit) bytes")
         }

@@ -80,7 +80,7 @@ struct PatchCache {
         return XMLElement(
             "notify",
             [
-                "t": "cib_notify", "subt": ConfigurationCalls.changeTopic, "cib_op": "cib_apply_diff", "cib_rc": "0",
+                "t": "cib_notify", "subt": CIBManagerCalls.changeTopic, "cib_op": "cib_apply_diff", "cib_rc": "0",
             ],
             children: [
                 XMLElement("cib_generation", children: [generation]),

@@ -13,7 +13,7 @@ package struct PacemakerClient: Sendable, Equatable {
     package var identity: ClientIdentity
     /// The remote node that the client runs on, or `nil` for a local client.
     var remote: String?
-    var openQuestions = 0
+    var pendingRequestCount = 0
     /// The notifications that the client has subscribed to, by their Pacemaker names.
     var topics: Set<String> = []
     /// The CIB as it was last sent to the client, from which its next change notification is computed; `nil` if none

@@ -70,7 +70,7 @@ package struct PacemakerDaemons: Sendable {
     /// The maximum number of pending scheduler runs for all clients together. Each holds a whole CIB in memory.
     private static let computationLimit = 8
     /// The maximum number of outstanding requests per client.
-    private static let questionLimit = 10_000
+    private static let pendingRequestLimit = 10_000
 
     /// The maximum number of notification types that a client may subscribe to, and the maximum length of a type's
     /// name. Real clients stay far below both.
@@ -107,7 +107,7 @@ package struct PacemakerDaemons: Sendable {
         time = wallTime
         (executor.now, executor.wallTime) = (now, wallTime)
         take(event)
-        passOnForExecutor()
+        forwardExecutorEffects()
         for effect in self.effects { effects.append(remotes.translate(effect)) }
         self.effects.removeAll(keepingCapacity: true)
     }
@@ -153,8 +153,8 @@ package struct PacemakerDaemons: Sendable {
 
     private static func serve(_ call: ClientCall) -> Step {
         switch call.program.service {
-        case .launcher: LauncherCalls.serve(call)
-        case .configuration, .configurationToRead: ConfigurationCalls.serve(call)
+        case .launcher: PacemakerdCalls.serve(call)
+        case .configuration, .configurationToRead: CIBManagerCalls.serve(call)
         case .attributes: AttributeCalls.serve(call)
         case .controller: ControllerCalls.serve(call)
         case .fencing: FencingCalls.serve(call)
@@ -174,7 +174,7 @@ package struct PacemakerDaemons: Sendable {
         guard let conversation = conversations.removeValue(forKey: id) else { return }
         let program = conversation.call.program
         guard programs[program.id] != nil else { return }
-        programs[program.id]?.openQuestions -= 1
+        programs[program.id]?.pendingRequestCount -= 1
         // A query made on behalf of another user does not update this client's view of the CIB.
         if program.service.returnsWholeCIB, conversation.call["cib_user"] == nil,
             case .queryCIB(xpath: nil) = conversation.request, case .elements(let found) = response,
@@ -194,13 +194,13 @@ package struct PacemakerDaemons: Sendable {
             switch step {
             case .ask(let request, let then):
                 guard let program = programs[id] else { return }
-                guard program.openQuestions < Self.questionLimit else {
+                guard program.pendingRequestCount < Self.pendingRequestLimit else {
                     step = .disconnect(reason: "the client has too many outstanding requests")
                     continue
                 }
-                programs[id]?.openQuestions += 1
+                programs[id]?.pendingRequestCount += 1
                 let identity = program.identity
-                let asker = ConfigurationCalls.identity(of: call, identity)
+                let asker = CIBManagerCalls.identity(of: call, identity)
                 conversations[ask(request, by: asker)] = Conversation(
                     call: call, number: number, request: request, then: then)
                 return
@@ -258,7 +258,7 @@ extension PacemakerDaemons {
 // MARK: - Work requested by clients
 
 extension PacemakerDaemons {
-    private mutating func passOnForExecutor() {
+    private mutating func forwardExecutorEffects() {
         if executor.effects.isEmpty { return }
         let listeners = programs.values.filter { $0.service == .executor && $0.topics.contains(ExecutorCalls.topic) }
             .map(\.id).sorted()
@@ -303,7 +303,7 @@ extension PacemakerDaemons {
 
 extension PacemakerDaemons {
     private func follows(_ program: PacemakerClient, _ identity: ClientIdentity) -> Bool {
-        program.identity.subject == identity.subject && !program.topics.isDisjoint(with: ConfigurationCalls.topics)
+        program.identity.subject == identity.subject && !program.topics.isDisjoint(with: CIBManagerCalls.topics)
     }
 
     /// Requests the next CIB change on behalf of all clients with the same ACL subject.

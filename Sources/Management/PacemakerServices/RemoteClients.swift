@@ -68,7 +68,7 @@ struct RemoteClients: Sendable {
     /// Returns the identity of a remote client. As in Pacemaker, it is a user named after the node, with no groups. The
     /// user name that the remote node sends is ignored, and a node named `root` is restricted like any other.
     private func identity(of remote: String, _ client: String) -> ClientIdentity {
-        var identity = ClientIdentity(user: remote, client: client, subject: AccessSubject(user: remote))
+        var identity = ClientIdentity(user: remote, client: client, subject: ACLSubject(user: remote))
         identity.hasGroups = true
         return identity
     }

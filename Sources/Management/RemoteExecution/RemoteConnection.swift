@@ -86,9 +86,9 @@ package struct RemoteConnection: Sendable {
     }
 
     private let node: String
-    private let usualPort: UInt16
+    private let defaultRemotePort: UInt16
     private var phase = Phase.closed
-    private var lastLine: UInt64 = 0
+    private var lastSocketNumber: UInt64 = 0
     private var lastCommand = 0
     private var asked: [Int: Asked] = [:]
     private var executions: Set<AgentRunID> = []
@@ -98,16 +98,16 @@ package struct RemoteConnection: Sendable {
     private var hasSuccessor = false
     /// The connection on which the remote daemon last requested shutdown, or `nil` if it never has. Further requests on
     /// the same connection are ignored.
-    private var shutdownLine: RemoteSocketID?
+    private var shutdownSocket: RemoteSocketID?
 
     /// Creates the state for a remote node that is not connected yet.
     ///
     /// - Parameters:
     ///   - node: The name of the remote node, which is also the ID of its connection resource.
-    ///   - usualPort: The port to use if the resource does not specify one.
-    package init(node: String, usualPort: UInt16 = RemoteAddress.standardPort) {
+    ///   - defaultRemotePort: The port to use if the resource does not specify one.
+    package init(node: String, defaultRemotePort: UInt16 = RemoteAddress.standardPort) {
         self.node = node
-        self.usualPort = usualPort
+        self.defaultRemotePort = defaultRemotePort
     }
 
     package var isOpen: Bool { if case .open = phase { true } else { false } }
@@ -128,14 +128,14 @@ package struct RemoteConnection: Sendable {
         }
     }
 
-    private var line: RemoteSocketID { RemoteSocketID(node: node, number: lastLine) }
+    private var line: RemoteSocketID { RemoteSocketID(node: node, number: lastSocketNumber) }
 
     // MARK: - Operations on the connection resource
 
     private mutating func operate(_ run: AgentRunID, _ request: OperationRequest) -> [Effect] {
         switch request.operation {
         case "start", "migrate_from":
-            guard let address = RemoteAddress(of: request, usualPort: usualPort) else {
+            guard let address = RemoteAddress(of: request, defaultRemotePort: defaultRemotePort) else {
                 return [
                     .operated(
                         run,
@@ -176,7 +176,7 @@ package struct RemoteConnection: Sendable {
     // MARK: - Connecting
 
     private mutating func dial(_ opening: Opening) -> [Effect] {
-        lastLine += 1
+        lastSocketNumber += 1
         phase = .opening(opening, hasSocket: true)
         return [.line(.open(line, opening.address)), .arm(.attempt, after: Self.attemptLimit)]
     }
@@ -315,12 +315,12 @@ package struct RemoteConnection: Sendable {
         case .finished(let label, let outcome):
             guard let run = run(labelled: label), executions.remove(run) != nil else { return [] }
             return [.cancel(.execution(run)), .executed(run, outcome)]
-        case .clientCame:
+        case .otherClientConnected:
             hasSuccessor = true
             return []
         case .shutdownWanted:
-            guard shutdownLine != line else { return [] }
-            shutdownLine = line
+            guard shutdownSocket != line else { return [] }
+            shutdownSocket = line
             return [.shutdownWanted]
         case .program(let element): return [.remoteClientRequested(element)]
         case .unknown: return []
@@ -350,9 +350,9 @@ extension RemoteAddress {
     ///
     /// - Source: The `server` and `port` parameters of `ocf:pacemaker:remote`. For a guest node, the scheduler passes
     ///   `addr` instead.
-    fileprivate init?(of request: OperationRequest, usualPort: UInt16) {
+    fileprivate init?(of request: OperationRequest, defaultRemotePort: UInt16) {
         let host = request["server"] ?? request["addr"] ?? ""
-        guard let port = request["port"].map({ UInt16($0) }) ?? usualPort, port > 0 else { return nil }
+        guard let port = request["port"].map({ UInt16($0) }) ?? defaultRemotePort, port > 0 else { return nil }
         self.init(host: host.isEmpty ? request.resource : host, port: port)
     }
 }

@@ -11,7 +11,7 @@ enum RemoteMessage: Equatable {
     /// The operation that was requested with this label has finished.
     case finished(label: String, DelegatedOutcome)
     /// Another client has connected to the daemon.
-    case clientCame
+    case otherClientConnected
     /// The daemon is shutting down, and its resources should be moved away first.
     case shutdownWanted
     /// A forwarded IPC message from a client on the remote node.
@@ -42,7 +42,7 @@ enum RemoteMessage: Equatable {
                         decoding: (element["lrmd_rsc_output"] ?? "").utf8.prefix(Self.outputLimit), as: UTF8.self)))
             return
         case ("lrmd_notify", "lrmd_rsc_new_client"):
-            self = .clientCame
+            self = .otherClientConnected
             return
         case ("lrmd_ipc_proxy", _):
             self = element["lrmd_ipc_op"] == "shutdown_req" ? .shutdownWanted : .program(element)

@@ -13,14 +13,14 @@ extension HostAddress {
 
     /// Starts connecting to the address, and returns a non-blocking socket with keepalives enabled.
     func open() throws(RemoteSocketError) -> Int32 {
-        do throws(AddressFailure) { return try connect(Self.watchOverSilence) } catch {
+        do throws(AddressFailure) { return try connect(Self.enableKeepalive) } catch {
             throw RemoteSocketError(error.description)
         }
     }
 
     /// Configures a socket so that the connection fails after 30 seconds without a response from the host, even when
     /// idle.
-    private static func watchOverSilence(_ descriptor: Int32) {
+    private static func enableKeepalive(_ descriptor: Int32) {
         func set(_ level: Int32, _ option: Int32, _ value: Int32) {
             var value = value
             _ = setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))

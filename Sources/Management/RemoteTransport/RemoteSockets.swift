@@ -14,7 +14,7 @@ package final class RemoteSockets {
         case looking
         /// A TCP connection is being opened. `rest` holds the addresses to try if it fails.
         case connecting(rest: [HostAddress])
-        case shakingHands(TLSSession)
+        case handshaking(TLSSession)
         case open(TLSSession)
     }
 
@@ -133,7 +133,7 @@ package final class RemoteSockets {
         }
         do {
             let session = try TLSSession(descriptor: descriptor, key: try readKey(), security: security)
-            lines[id]?.stage = .shakingHands(session)
+            lines[id]?.stage = .handshaking(session)
             performHandshake(id, session)
         } catch { end(id, "\(error)") }
     }
@@ -157,7 +157,7 @@ package final class RemoteSockets {
         switch line.stage {
         case .looking: break
         case .connecting(let rest): connected(id, line.descriptor, rest: rest)
-        case .shakingHands(let session): performHandshake(id, session)
+        case .handshaking(let session): performHandshake(id, session)
         case .open(let session):
             read(id, session)
             flush(id, session)

@@ -7,18 +7,18 @@ import XMLTree
 struct ClusterView {
     let settings: ManagerSettings
     let document: CIBDocument
-    let configuration: RunningConfiguration
+    let configuration: NormalizedConfiguration
     let options: ClusterOptions
     let phase: NodeLifecycle.Phase
     let incarnation: UInt64
     /// The members of the resource managers' CPG group, including those that have not sent their `Hello` message yet.
     let groupMembers: [GroupMember]
     /// The cluster members, as of the last time that all group members had exchanged their state (`Hello` messages).
-    let members: [Roster.Member]
+    let members: [DCElection.Member]
     /// Whether all members have exchanged their state and have the same CIB.
     let isSettled: Bool
     /// Whether this node is the DC, and all members have exchanged their state and have the same CIB.
-    let isSettledController: Bool
+    let isSettledDC: Bool
     /// Whether this node's controller is running transitions. A new DC may first wait for absent nodes.
     let isControllerActive: Bool
     let isQuorate: Bool

@@ -66,7 +66,7 @@ extension ResourceManagerNode {
                 if requester == .verdict, failure.code == .superseded { return }
                 report(.error, "the DC could not update the cluster state in the CIB: \(failure)")
             } else if !pendingChanges.blocksController {
-                perform(membership.recordLateDepartures(fenced: fencing.fencer.endedNodes, in: cluster))
+                perform(membership.recordLateDepartures(fenced: fencing.fencer.nodesKnownToBeDown, in: cluster))
             }
             control(.changesSettled)
         case .ownHistory, .unattended:
@@ -86,7 +86,7 @@ extension ResourceManagerNode {
             .configurationChanged(
                 version: version.description, user: root["update-user"] ?? "", client: root["update-client"] ?? ""))
         // A CIB imported from another cluster names the software that ran there.
-        if controller.isActive, isSettledController { perform(ControllerOwnedFields.corrections(in: cluster)) }
+        if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))
     }
 
@@ -115,6 +115,6 @@ extension ResourceManagerNode {
         tellReplica(.othersAreOff(membership.othersAreOff(in: cluster)))
         perform(configuration.logNodeListChange(from: previous, document: document))
         // A node that becomes the active DC later does this then.
-        if controller.isActive, isSettledController { change(document.corrections(of: settings.nodes)) }
+        if controller.isActive, isSettledDC { change(document.corrections(of: settings.nodes)) }
     }
 }

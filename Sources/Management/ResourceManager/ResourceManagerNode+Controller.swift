@@ -11,7 +11,7 @@ extension ResourceManagerNode {
         let surroundings = Controller.Surroundings(
             settings: settings, document: document, options: configuration.options,
             dependencies: configuration.dependencies, inFlight: transitions.inFlight,
-            pace: fencing.fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledController,
+            pace: fencing.fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledDC,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
             memberCount: membership.members.count, hasPacemakerNodes: !pacemaker.nodes.isEmpty,
             fencingTargets: fencing.fencer.targets)
@@ -30,7 +30,7 @@ extension ResourceManagerNode {
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
         case .execute(let order): perform(transitions.sendAction(order, from: settings.node))
         case .fence(let request): send(fencing.message(requesting: request, in: cluster))
-        case .letGo(let name):
+        case .permitShutdown(let name):
             guard let node = cluster.node(named: name) else { return }
             change(NodeStates.expectedDown(.init(id: node, name: name)), for: .controller)
             send(.shutDown(node))
@@ -46,7 +46,7 @@ extension ResourceManagerNode {
             change(HistoryChanges.forget(resource: resource, node: node), for: .controller)
             send(.forget(resource: resource, node: node))
             if configuration.dependencies.knows(resource) { control(.historyDeleted(resource: resource, node: name)) }
-        case .guestsEnded(let names):
+        case .markGuestsDown(let names):
             change(names.flatMap { NodeStates.remoteFenced($0) }, for: .controller)
         case .setAttributes(let attributes, let name):
             guard let node = cluster.stateOwner(named: name) else { return }
@@ -55,7 +55,7 @@ extension ResourceManagerNode {
         case .cancel(let timer): emit(.cancel(timer))
         case .announce(let activity):
             // Once the membership has settled, the controller computes a new transition and announces that.
-            if isSettledController { send(transitions.message(announcing: activity, version: document.version)) }
+            if isSettledDC { send(transitions.message(announcing: activity, version: document.version)) }
         case .publish(let kind): publish(kind)
         case .report(let level, let text): report(level, text)
         }

@@ -26,7 +26,7 @@ extension ResourceManagerNode {
         if fencing.register(hello.registered) { evaluateRules() }
         guard let change = membership.helloDelivered(hello, from: sender) else { return }
         attributes.membershipEstablished()
-        fencing.membershipEstablished(membership.fencingAccounts)
+        fencing.membershipEstablished(membership.reportedFencingStates)
         let busy = Set(transitions.inFlight.entries.map(\.node))
         transitions.membershipEstablished(abandoning: membership.record(change, busy: busy, own: settings.node))
         // A node that was away may have missed a change of a secret, or may have the latest one.
@@ -39,14 +39,14 @@ extension ResourceManagerNode {
     mutating func settleMembership() {
         guard isSettled else { return }
         beginServingIfQuorate()
-        let dc = membership.chooseController(among: replica.holders)
+        let dc = membership.chooseDC(among: replica.holders)
         perform(membership.publishChanges(controller: dc, in: cluster))
         let (effects, messages) = fencing.membershipSettled(controller: dc, in: cluster)
         perform(effects)
         for message in messages { perform(fencing.receive(message, in: cluster)) }
         perform(lifecycle.setShutdownAttribute(in: cluster))
         for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
-        if dc == settings.node { actAsController() } else { perform(membership.follow(controller: dc)) }
+        if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
         attributes.membershipSettled(in: cluster)
     }
 
@@ -54,16 +54,16 @@ extension ResourceManagerNode {
     ///
     /// The DC writes nothing while it waits. Otherwise a node that restarted alone would make its CIB newer than that
     /// of the cluster that it is about to join.
-    mutating func actAsController() {
-        guard isSettledController, lifecycle.phase != .departing else { return }
+    mutating func actAsDC() {
+        guard isSettledDC, lifecycle.phase != .departing else { return }
         perform(membership.awaitConfiguredNodes(in: cluster))
         guard membership.isStartWaitOver else { return }
         // The scheduler waits for the node states, so it also sees the node entries that are submitted before them.
         change(document.corrections(of: settings.nodes))
-        let (effects, renewed) = membership.recordNodeStates(fenced: fencing.fencer.endedNodes, in: cluster)
+        let (effects, renewed) = membership.recordNodeStates(fenced: fencing.fencer.nodesKnownToBeDown, in: cluster)
         perform(effects)
         perform(attributes.write(renewed: renewed, in: cluster))
-        perform(ControllerOwnedFields.corrections(in: cluster))
+        perform(DCOwnedFields.corrections(in: cluster))
         if controller.isActive {
             control(.reconsider(reason: "the membership changed", isUrgent: true))
         } else {
@@ -99,7 +99,7 @@ extension ResourceManagerNode {
     mutating func fencingConcluded(_ outcome: FencingOutcome) {
         perform(fencing.announce(outcome, in: cluster))
         guard lifecycle.phase != .ended else { return }
-        let fenced = fencing.fencer.endedNodes.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
+        let fenced = fencing.fencer.nodesKnownToBeDown.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
         if let fenced {
             membership.nodeWasFenced(fenced)
             let othersAreOff = membership.othersAreOff(in: cluster)

@@ -65,13 +65,13 @@ extension ResourceManagerNode {
     }
 
     private mutating func handle(_ message: ManagerMessage, from sender: GroupMember) {
-        let isFromController = sender.node == membership.controller
+        let isFromDC = sender.node == membership.controller
         switch message {
         case .hello(let hello): helloDelivered(hello, from: sender)
         case .execute(let order):
-            if isFromController { perform(transitions.actionDelivered(order, from: sender.node, in: cluster)) }
+            if isFromDC { perform(transitions.actionDelivered(order, from: sender.node, in: cluster)) }
         case .reported(let report):
-            guard isFromController || sender.node == report.node else { return }
+            guard isFromDC || sender.node == report.node else { return }
             perform(transitions.actionReported(report, in: cluster))
             if !report.judgement.isFailure, ["start", "monitor"].contains(report.key.operation) {
                 perform(fencing.resourceMayHaveRecovered(report.key.resource))
@@ -83,10 +83,10 @@ extension ResourceManagerNode {
             }
             perform(fencing.resourceMayHaveRecovered(resource))
         case .shutDown(let node):
-            guard isFromController, node == settings.node else { return }
+            guard isFromDC, node == settings.node else { return }
             perform(lifecycle.depart(isFencing: fencing.fencer.isFencingHere))
         case .activity(let announcement):
-            guard isFromController else { return }
+            guard isFromDC else { return }
             perform(transitions.announced(announcement, isOwn: sender.node == settings.node))
             // The DC announces its activity only after it has recorded the nodes that joined.
             membership.controllerBecameActive(isOwn: sender == settings.member)

@@ -54,7 +54,7 @@ extension ResourceManagerNode {
     }
 
     private var activity: ControllerActivity {
-        if controller.isActive, isSettledController, let own = controller.announced, own != .idle { return own }
+        if controller.isActive, isSettledDC, let own = controller.announced, own != .idle { return own }
         guard isSettled else { return .computing }
         let hasUndeliveredRequest = channel.hasUndelivered {
             if case .manager(.reconsider) = $0 { true } else { false }

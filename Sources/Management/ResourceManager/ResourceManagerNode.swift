@@ -84,14 +84,14 @@ package struct ResourceManagerNode: Sendable {
     /// Whether all members have exchanged their state and have the same CIB.
     var isSettled: Bool { membership.isEstablished && replica.isSynchronised }
 
-    var isSettledController: Bool { isSettled && membership.controller == settings.node }
+    var isSettledDC: Bool { isSettled && membership.controller == settings.node }
 
     var cluster: ClusterView {
         ClusterView(
             settings: settings, document: document, configuration: configuration.running,
             options: configuration.options, phase: lifecycle.phase, incarnation: lifecycle.incarnation,
             groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
-            isSettledController: isSettledController, isControllerActive: controller.isActive,
+            isSettledDC: isSettledDC, isControllerActive: controller.isActive,
             isQuorate: quorum.isQuorate, now: now, wallTime: wallTime)
     }
 
@@ -149,7 +149,7 @@ package struct ResourceManagerNode: Sendable {
         case .startWait:
             membership.endStartWait()
             report(.info, "some configured nodes did not join within dc-deadtime; continuing without them")
-            actAsController()
+            actAsDC()
         case .recheck, .retry, .pause, .transitionDelay: control(.timerFired(timer))
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))

@@ -5,7 +5,7 @@ import TransitionGraph
 /// This is a pure function: the same CIB and time give the same graph on every node. It returns a result for any CIB,
 /// and reports the parts that it cannot use in `notices`.
 package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
-    var notes = Notes(input)
+    var notes = SharedPhaseState(input)
     let cluster: ClusterState = readCluster(input, &notes)
     let constraints: ConstraintSet = readConstraints(cluster, &notes)
     let requiredPlan: ActionPlan = planRequiredActions(cluster, constraints, &notes)
@@ -18,6 +18,6 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
 
 /// Reads only the current state of a cluster, as the status commands show it.
 package func readClusterStatus(_ input: SchedulerInput) -> ClusterStatus {
-    var notes = Notes(input)
+    var notes = SharedPhaseState(input)
     return clusterStatus(of: readCluster(input, &notes), notes)
 }

@@ -33,14 +33,14 @@ package struct SchedulerOutput: Sendable {
     package var stalledCount = 0
 
     /// All actions that were considered, with their names and whether they are in the graph, for rendering.
-    package var pictured: DrawableGraph
+    package var drawableGraph: DrawableGraph
     /// The reasons for every decision, or `nil` unless `SchedulerOptions.explains` is set.
     package var ledger: Ledger?
 
     init(
         placement: [PlacedResource], graph: TransitionGraph, summary: TransitionSummary, scores: [ReportEntry],
         recheckAt: WallTime?, notices: [SchedulerNotice], status: ClusterStatus?, recordedNames: Set<String>,
-        pictured: DrawableGraph, ledger: Ledger?
+        drawableGraph: DrawableGraph, ledger: Ledger?
     ) {
         self.recordedNames = recordedNames
         self.placement = placement
@@ -50,7 +50,7 @@ package struct SchedulerOutput: Sendable {
         self.recheckAt = recheckAt
         self.notices = notices
         self.status = status
-        self.pictured = pictured
+        self.drawableGraph = drawableGraph
         self.ledger = ledger
     }
 }

@@ -89,7 +89,7 @@ extension TransitionGraph {
     /// Removes synapses with their actions, and renumbers the rest.
     ///
     /// - Parameter positions: The positions to remove, in ascending order.
-    package mutating func leaveOut(_ positions: [Int]) {
+    package mutating func removeSynapses(_ positions: [Int]) {
         if positions.isEmpty { return }
         let left = Set(positions)
         var gone: Set<ActionID> = []

@@ -10,7 +10,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var quorum = QuorumSettings()
     package var logging = LoggingSettings()
     package var system = SystemSettings()
-    package var resources = ResourceSettings()
+    package var resources = SelfMonitoringSettings()
     package var lockstep = LockstepSettings()
 
     package init(file: String) { self.file = file }
@@ -50,7 +50,7 @@ package struct ClusterSettings: Sendable, Equatable {
         let document = ConfigurationSection.parse(text, file: file, problems: &problems)
         var reader = SettingsReader(file: file, problems: problems)
         var admitted = self
-        reader.readAllowed(document, into: &admitted)
+        reader.readUIDGID(document, into: &admitted)
         problems = reader.problems.sorted { $0.line < $1.line }
         if problems.contains(where: { $0.severity == .error }) { throw ConfigurationFailure(problems: problems) }
         self = admitted

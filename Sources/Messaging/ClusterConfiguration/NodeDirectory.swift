@@ -50,7 +50,7 @@ package struct NodeDirectory: Sendable, Equatable {
     package var lock: String { run + "/lockstepd.lock" }
     /// The sysrq trigger file, which resets the node when written to. With `--root`, this is a regular file instead, so
     /// writing to it resets nothing.
-    package var machineReset: String { root == nil ? "/proc/sysrq-trigger" : run + "/sysrq-trigger" }
+    package var sysrqTriggerPath: String { root == nil ? "/proc/sysrq-trigger" : run + "/sysrq-trigger" }
     package var logs: String { place("var/log", system: "/var/log/lockstep") }
     package var logFile: String { logs + "/lockstep.log" }
     /// The cluster's event timeline, with one event per line. Older events are in the same path with `.old` appended.

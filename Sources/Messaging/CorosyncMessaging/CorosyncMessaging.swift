@@ -22,7 +22,7 @@ package final class CorosyncMessaging {
         }
     }
 
-    package struct Outlets: Sendable {
+    package struct Callbacks: Sendable {
         /// Called with each messaging event, in the order that all nodes agree on.
         package var deliver: @Sendable (MessagingEvent) -> Void
         /// Called when corosync cannot be reached or the connection is lost. No events follow.
@@ -50,7 +50,7 @@ package final class CorosyncMessaging {
 
     private let settings: Settings
     private let loop: EventLoop
-    private let outlets: Outlets
+    private let outlets: Callbacks
     private var connection: CorosyncConnection?
     private var alignment: CorosyncEventOrdering?
     /// The requests that corosync has not accepted yet, in order.
@@ -61,7 +61,7 @@ package final class CorosyncMessaging {
     private var isBlocked = false
     private var hasEnded = false
 
-    package init(_ settings: Settings, loop: EventLoop, outlets: Outlets) {
+    package init(_ settings: Settings, loop: EventLoop, outlets: Callbacks) {
         self.settings = settings
         self.loop = loop
         self.outlets = outlets

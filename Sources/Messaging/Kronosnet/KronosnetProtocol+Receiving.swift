@@ -23,7 +23,7 @@ extension KronosnetProtocol {
             else { return nil }
             peers[peer].links[link].counters.data.received.add(length)
             guard peers[peer].replays.admits(lap: header.lap) else {
-                askForLap(LinkIndex(peer: peer, link: link), now: now, into: &effects)
+                pingToRefreshLap(LinkIndex(peer: peer, link: link), now: now, into: &effects)
                 return nil
             }
             heard(LinkIndex(peer: peer, link: link), now: now, into: &effects)
@@ -38,7 +38,7 @@ extension KronosnetProtocol {
                 noteSequence(of: ping, index.peer)
             } else if ping.sequence == 0, !peers[index.peer].arrived.isEmpty {
                 // The node has restarted, unless this ping is a replay.
-                askForLap(index, now: now, into: &effects)
+                pingToRefreshLap(index, now: now, into: &effects)
             }
             var pong = ping
             pong.node = settings.node
@@ -64,8 +64,8 @@ extension KronosnetProtocol {
         return deadline(ofPeer: sender, now: now)
     }
 
-    private mutating func askForLap(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
-        if peers[index.peer].replays.shouldAsk(at: now) { ping(index, isTimed: true, now: now, into: &effects) }
+    private mutating func pingToRefreshLap(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
+        if peers[index.peer].replays.shouldSendExtraPing(at: now) { ping(index, isTimed: true, now: now, into: &effects) }
     }
 
     /// Records that a packet arrived from a peer over this link. A peer that was unreachable because of its silence

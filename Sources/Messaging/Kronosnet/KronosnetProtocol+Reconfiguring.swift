@@ -47,7 +47,7 @@ extension KronosnetProtocol {
         known.isPatient = parameters.isPatient
         if known != parameters {
             patience.forget(NodeID(UInt32(peer.node)))
-            link.formerSince = parameters.isFormer ? link.formerSince ?? now : nil
+            link.unconfiguredSince = parameters.isFormer ? link.unconfiguredSince ?? now : nil
             link.parameters = parameters
         }
         return link

@@ -25,7 +25,7 @@ struct LinkHealth: Equatable {
     private(set) var latency: Duration = .zero
     private(set) var samples: UInt32 = 0
     private(set) var pingDue: Instant
-    private var patientSince: Instant
+    private var initialTimeoutSince: Instant
     private var lastPong: Instant?
     /// When a packet other than a pong last arrived on this link.
     private var lastHeard: Instant?
@@ -44,12 +44,12 @@ struct LinkHealth: Equatable {
 
     init(now: Instant) {
         pingDue = now
-        patientSince = now
+        initialTimeoutSince = now
     }
 
     /// Returns how long the link may be silent before it is considered down.
     func timeout(_ parameters: LinkParameters, now: Instant) -> Duration {
-        let seconds = (now - patientSince).milliseconds / 1000
+        let seconds = (now - initialTimeoutSince).milliseconds / 1000
         let factor = isBackedUp ? 1 : max(1, Int64(Self.initialTimeoutFactor) - seconds)
         return parameters.effectiveTimeout * Double(factor) + latency * 2
     }
@@ -102,17 +102,17 @@ struct LinkHealth: Equatable {
     /// Records that a packet other than a pong arrived on this link.
     mutating func heard(now: Instant) {
         lastHeard = now
-        if answers == 0 { askAgain() }
+        if answers == 0 { scheduleEagerPing() }
     }
 
-    private mutating func askAgain() {
+    private mutating func scheduleEagerPing() {
         guard !isConnected, !isEager, eagerPings > 0 else { return }
         eagerPings -= 1
         isEager = true
     }
 
     mutating func fail(now: Instant) -> Change? {
-        (lastPong, lastHeard, answers, doubt, patientSince) = (nil, nil, 0, nil, now)
+        (lastPong, lastHeard, answers, doubt, initialTimeoutSince) = (nil, nil, 0, nil, now)
         guard isConnected else { return nil }
         isConnected = false
         connectedSince = nil
@@ -129,7 +129,7 @@ struct LinkHealth: Equatable {
         guard !isConnected, latency < timeout(parameters, now: now) else { return nil }
         guard answers >= Int(parameters.pongCount) else {
             answers += 1
-            askAgain()
+            scheduleEagerPing()
             return nil
         }
         isConnected = true

@@ -31,12 +31,12 @@ package struct LinkLossDetector {
         var recent: [Int64] = []
         /// The number of pings known to be lost.
         var lost: Int64?
-        var patientUntil: Instant?
+        var longTimeoutUntil: Instant?
     }
 
     /// The number of recent checks that are compared to tell lost pings from pings in flight. Checks are out of step
     /// with pings, so at least one of them sees the minimum number in flight.
-    private static let lookCount = 5
+    private static let recentCheckCount = 5
     static let memory: Duration = .seconds(1800)
     private var entries: [Entry] = []
 
@@ -63,13 +63,13 @@ package struct LinkLossDetector {
             return nil
         }
         entry.recent.append(Int64(clamping: count.sent) - Int64(clamping: count.answered))
-        if entry.recent.count > Self.lookCount { entry.recent.removeFirst() }
-        guard entry.recent.count == Self.lookCount, let unanswered = entry.recent.min() else { return nil }
-        let wasPatient = entry.patientUntil != nil
-        if let lost = entry.lost, lost < unanswered { entry.patientUntil = now + Self.memory }
+        if entry.recent.count > Self.recentCheckCount { entry.recent.removeFirst() }
+        guard entry.recent.count == Self.recentCheckCount, let unanswered = entry.recent.min() else { return nil }
+        let wasPatient = entry.longTimeoutUntil != nil
+        if let lost = entry.lost, lost < unanswered { entry.longTimeoutUntil = now + Self.memory }
         entry.lost = unanswered
-        if let end = entry.patientUntil, end <= now { entry.patientUntil = nil }
-        let isPatient = entry.patientUntil != nil
+        if let end = entry.longTimeoutUntil, end <= now { entry.longTimeoutUntil = nil }
+        let isPatient = entry.longTimeoutUntil != nil
         return isPatient == wasPatient ? nil : isPatient
     }
 

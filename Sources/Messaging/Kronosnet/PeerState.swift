@@ -95,7 +95,7 @@ struct PeerState {
     /// Returns whether a configured link has worked for long enough that the old links are no longer needed.
     func canRemoveOldLinks(after time: Duration, now: Instant) -> Bool {
         guard links.contains(where: \.parameters.isFormer) else { return false }
-        return links.allSatisfy { link in link.formerSince.map { now - $0 >= time } ?? true }
+        return links.allSatisfy { link in link.unconfiguredSince.map { now - $0 >= time } ?? true }
             && links.contains { link in
                 !link.parameters.isFormer && link.isUsable && now - (link.health.connectedSince ?? now) >= time
             }
@@ -131,7 +131,7 @@ struct LinkState {
     var path = PathMTUDiscovery()
     var counters = LinkCounters()
     /// When the link was removed from the configuration.
-    var formerSince: Instant?
+    var unconfiguredSince: Instant?
 
     init(_ parameters: LinkParameters, now: Instant) {
         self.parameters = parameters

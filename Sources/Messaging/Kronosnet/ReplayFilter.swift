@@ -13,14 +13,14 @@ struct ReplayFilter {
     /// The number of unanswered pings remembered per peer. The lap counter in a pong for an older ping is ignored.
     private static let pingLimit = 32
     /// The minimum time between the extra pings that are sent when a data packet has an unexpected lap counter.
-    private static let questionInterval: Duration = .milliseconds(20)
+    private static let extraPingInterval: Duration = .milliseconds(20)
 
     /// The peer's lap counter (which counts wraps of its sequence number) from its last pong; `nil` if it has not sent
     /// one.
     private(set) var lap: UInt16?
     /// The send times of the unanswered pings, oldest first.
     private var unansweredPings: [Instant] = []
-    private var nextQuestion: Instant?
+    private var nextExtraPing: Instant?
 
     func admits(lap other: UInt16) -> Bool { lap.map { other &- $0 <= Self.lapsAhead } ?? true }
 
@@ -41,11 +41,11 @@ struct ReplayFilter {
     }
 
     /// Returns whether to send an extra ping to a node that may have restarted.
-    mutating func shouldAsk(at now: Instant) -> Bool {
-        guard nextQuestion ?? now <= now else { return false }
+    mutating func shouldSendExtraPing(at now: Instant) -> Bool {
+        guard nextExtraPing ?? now <= now else { return false }
         // Limit extra pings, so that they do not evict pings whose pongs are still in flight.
         guard unansweredPings.count < Self.pingLimit / 2 else { return false }
-        nextQuestion = now + Self.questionInterval
+        nextExtraPing = now + Self.extraPingInterval
         return true
     }
 }

@@ -114,16 +114,16 @@ final class DatagramSocket {
         let perCall = min(Self.segmentLimit, max(1, Self.callLimit / segment)) * segment
         var attempts = 8
         while true {
-            let usesCuts = cuts && bytes.count > segment
-            let length = usesCuts ? min(bytes.count, perCall) : bytes.count
+            let usesSegmentation = cuts && bytes.count > segment
+            let length = usesSegmentation ? min(bytes.count, perCall) : bytes.count
             let count = destination.withAddress {
-                lockstep_send_datagrams(descriptor, start, length, segment, usesCuts ? 1 : 0, $0, $1)
+                lockstep_send_datagrams(descriptor, start, length, segment, usesSegmentation ? 1 : 0, $0, $1)
             }
             if count > 0 { return .success(count) }
             let code = errno
             attempts -= 1
             switch code {
-            case EINVAL where usesCuts, EIO where usesCuts, ENOPROTOOPT where usesCuts:
+            case EINVAL where usesSegmentation, EIO where usesSegmentation, ENOPROTOOPT where usesSegmentation:
                 // Either segmentation is unsupported or the datagrams are too large. Sending without it shows which.
                 let result = sendPlain(bytes, segment, destination)
                 if case .success = result { cuts = false }

@@ -30,7 +30,7 @@ extension KronosnetTransport {
             }
         }
         perform()
-        armWake()
+        scheduleWakeUp()
         return limit
     }
 

@@ -35,7 +35,7 @@ extension KronosnetTransport {
         closeUnused()
         for socket in sockets.values { socket.mark(settings.serviceClass) }
         perform()
-        armWake()
+        scheduleWakeUp()
         return failures
     }
 
@@ -64,7 +64,7 @@ extension KronosnetTransport {
         keyring.change(phase: phase)
         engine.changeCryptoOverhead(keyring.envelope, now: .now(), into: &effects)
         perform()
-        armWake()
+        scheduleWakeUp()
     }
 }
 
@@ -75,7 +75,7 @@ extension TransportSettings {
         var result = self
         for index in result.peers.indices {
             guard let known = running.peers.first(where: { $0.node == result.peers[index].node }) else { continue }
-            for var link in known.links where !result.peers[index].links.contains(where: link.connectsAs) {
+            for var link in known.links where !result.peers[index].links.contains(where: link.hasSameEndpoints) {
                 link.isFormer = true
                 result.peers[index].links.append(link)
             }
@@ -85,9 +85,9 @@ extension TransportSettings {
 
     /// Returns the settings that the protocol core needs.
     func protocolSettings(_ envelope: CryptoOverhead) throws(TransportFailure) -> KronosnetProtocol.Settings {
-        var result = KronosnetProtocol.Settings(node: try Self.hostNumber(node))
+        var result = KronosnetProtocol.Settings(node: try Self.knetHostID(node))
         for peer in peers {
-            result.peers.append(.init(node: try Self.hostNumber(peer.node), links: peer.links.map(\.parameters)))
+            result.peers.append(.init(node: try Self.knetHostID(peer.node), links: peer.links.map(\.parameters)))
         }
         result.linkMode = linkMode
         result.silenceLimit = silenceLimit

@@ -59,7 +59,7 @@ package final class KronosnetTransport: PacketTransport {
         if !settings.peers.isEmpty { try settings.requireAnAddress() }
         for link in settings.peers.flatMap(\.links) { _ = try socket(at: link.local) }
         updateRoutes()
-        armWake()
+        scheduleWakeUp()
     }
 
     deinit {
@@ -106,7 +106,7 @@ package final class KronosnetTransport: PacketTransport {
         guard packet.count >= PacketTarget.end, packet.count <= TransportSettings.packetLimit else { return }
         let now = Instant.now()
         let dispatch = engine.dispatch(
-            of: packet.count, to: node, isUrgent: PacketTarget.isAboutMembers(packet), now: now, into: &effects)
+            of: packet.count, to: node, isUrgent: PacketTarget.isMembershipPacket(packet), now: now, into: &effects)
         guard let dispatch else { return }
         let cut = packet.withUnsafeBytes {
             fragments.cut($0, for: node?.rawValue ?? 0, as: dispatch, sealedBy: keyring.active)
@@ -179,7 +179,7 @@ package final class KronosnetTransport: PacketTransport {
         let isMore = arrivals.receive(from: socket) { group in
             if let due = take(group, at: socket, now) { deadline = min(deadline ?? due, due) }
         }
-        if let deadline { armWake(at: deadline) }
+        if let deadline { scheduleWakeUp(at: deadline) }
         return isMore
     }
 
@@ -202,7 +202,7 @@ package final class KronosnetTransport: PacketTransport {
             if keyring.active != nil { statistics.opened.add(isTimed ? .now() - begin : nil) }
             isTimed = false
             guard let packet = content else {
-                complainOfKey(source, now)
+                reportUndecryptablePacket(source, now)
                 return
             }
             if let due = engine.receive(
@@ -215,7 +215,7 @@ package final class KronosnetTransport: PacketTransport {
         return deadline
     }
 
-    private func complainOfKey(_ source: Endpoint, _ now: Instant) {
+    private func reportUndecryptablePacket(_ source: Endpoint, _ now: Instant) {
         let isNews = complain(
             "packets from \(source) cannot be decrypted: all nodes must have the same authkey and crypto settings",
             .error, now)
@@ -262,9 +262,9 @@ package final class KronosnetTransport: PacketTransport {
 
     // MARK: Time
 
-    func armWake() { armWake(at: engine.deadline(now: .now())) }
+    func scheduleWakeUp() { scheduleWakeUp(at: engine.deadline(now: .now())) }
 
-    private func armWake(at deadline: Instant) {
+    private func scheduleWakeUp(at deadline: Instant) {
         if let wake {
             // Keep an earlier timer: waking up early is harmless.
             if wake.deadline <= deadline { return }
@@ -283,7 +283,7 @@ package final class KronosnetTransport: PacketTransport {
         guard receiver.isOpen else { return }
         engine.advance(now: .now(), into: &effects)
         perform()
-        armWake()
+        scheduleWakeUp()
     }
 
     // MARK: Closing

@@ -52,7 +52,7 @@ package enum PacketTarget {
 
     /// Returns whether this is a membership packet (a join message or commit token). Losing one can exclude a node from
     /// the ring.
-    static func isAboutMembers(_ packet: [UInt8]) -> Bool { packet.count > 3 && (packet[3] == 3 || packet[3] == 4) }
+    static func isMembershipPacket(_ packet: [UInt8]) -> Bool { packet.count > 3 && (packet[3] == 3 || packet[3] == 4) }
 
     /// Returns whether the packet is addressed to this node.
     static func admits(_ packet: [UInt8], node: NodeID) -> Bool {

@@ -29,7 +29,7 @@ package struct TransportSettings: Sendable, Equatable {
         package var isFormer = false
 
         /// Returns whether both links have the same number and addresses, ignoring their timers.
-        func connectsAs(_ other: Link) -> Bool {
+        func hasSameEndpoints(_ other: Link) -> Bool {
             number == other.number && local == other.local && remote == other.remote
         }
     }
@@ -104,7 +104,7 @@ extension TransportSettings {
         isVerbose = settings.logging.isVerbose
         if settings.totem.transport == .knet {
             protection = try Self.protection(settings, key: key)
-            for node in settings.nodes { _ = try Self.hostNumber(node.id) }
+            for node in settings.nodes { _ = try Self.knetHostID(node.id) }
         } else {
             datagrams = try Self.datagrams(settings)
         }
@@ -133,7 +133,7 @@ extension TransportSettings {
     }
 
     /// Returns a node's 16-bit knet host ID.
-    package static func hostNumber(_ node: NodeID) throws(TransportFailure) -> UInt16 {
+    package static func knetHostID(_ node: NodeID) throws(TransportFailure) -> UInt16 {
         guard let number = UInt16(exactly: node.rawValue), number > 0 else {
             throw TransportFailure("nodeid \(node) is out of range: transport knet supports 1 to \(nodeLimit)")
         }

@@ -29,7 +29,7 @@ final class KronosnetLog {
         /// The host that reported "connection refused", if this line is such a report.
         var refusedHost: String?
         /// Whether the line is from the UDP subsystem, whose debug messages are enabled only to obtain `refusedHost`.
-        var isFromDatagrams = false
+        var isFromUDPSubsystem = false
     }
 
     /// Returns all lines logged since the last call.
@@ -42,7 +42,7 @@ final class KronosnetLog {
             let subsystem = knet_log_get_subsystem_name(message.subsystem).map { String(cString: $0) } ?? "?"
             var line = Line(
                 severity: severity(message), text: explanation(of: text) ?? "kronosnet \(subsystem): \(text)")
-            line.isFromDatagrams = Int32(message.subsystem) == KNET_SUB_TRANSP_UDP
+            line.isFromUDPSubsystem = Int32(message.subsystem) == KNET_SUB_TRANSP_UDP
             line.refusedHost = Self.refusedHost(in: text)
             lines.append(line)
         }

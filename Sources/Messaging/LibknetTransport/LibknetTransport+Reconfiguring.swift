@@ -19,7 +19,7 @@ extension LibknetTransport {
         }
         for peer in settings.peers where !changed.peers.contains(where: { $0.node == peer.node }) {
             attempt { () throws(TransportFailure) in
-                try handle.removeNode(try TransportSettings.hostNumber(peer.node), links: peer.links.map(\.number))
+                try handle.removeNode(try TransportSettings.knetHostID(peer.node), links: peer.links.map(\.number))
             }
             receiver.pass(.reachabilityChanged(peer.node, isReachable: false))
             receiver.pass(.linkChanged)
@@ -28,7 +28,7 @@ extension LibknetTransport {
         for peer in changed.peers {
             let known = settings.peers.first { $0.node == peer.node }
             attempt { () throws(TransportFailure) in
-                let number = try TransportSettings.hostNumber(peer.node)
+                let number = try TransportSettings.knetHostID(peer.node)
                 if known == nil || changed.linkMode != settings.linkMode {
                     try handle.setNode(number, mode: changed.linkMode, isNew: known == nil)
                 }

@@ -38,7 +38,7 @@ package final class LibknetTransport: PacketTransport {
         self.receiver = receiver
         log = try KronosnetLog()
         relay = CallbackRelay(events: loop.makeMailbox { receiver.pass($0) })
-        let node = try TransportSettings.hostNumber(settings.node)
+        let node = try TransportSettings.knetHostID(settings.node)
         if !settings.peers.isEmpty { try settings.requireAnAddress() }
         // libknet can bind to an address that is missing, and uses it once it appears.
         for address in Set(settings.peers.flatMap { $0.links.map(\.local) }) where address.isLocal {
@@ -59,7 +59,7 @@ package final class LibknetTransport: PacketTransport {
 
     private func addNodes() throws(TransportFailure) {
         for peer in settings.peers {
-            let number = try TransportSettings.hostNumber(peer.node)
+            let number = try TransportSettings.knetHostID(peer.node)
             try handle.addNode(number, mode: settings.linkMode)
             for link in peer.links { try handle.addLink(link, to: number) }
         }
@@ -120,7 +120,7 @@ package final class LibknetTransport: PacketTransport {
             let isWanted =
                 switch line.severity {
                 case .error: complaints.admits(line.text, at: now)
-                case .debug: settings.isVerbose || !line.isFromDatagrams
+                case .debug: settings.isVerbose || !line.isFromUDPSubsystem
                 case .warning, .notice, .info: true
                 }
             if isWanted { receiver.pass(.reported(line.severity, line.text)) }

@@ -67,12 +67,12 @@ package struct MessagingDaemon: Sendable {
     }
 
     package private(set) var node: MessagingNode
-    private var processGroups: ProcessGroupService
+    private var processGroups: CPGService
     private var quorum: QuorumService
     private var voteQuorum: VoteQuorumService
-    package private(set) var configurationMap: ConfigurationMapService
-    private var configuration: AdministrationService
-    private var resources: ResourceServices
+    package private(set) var configurationMap: CmapService
+    private var configuration: CfgService
+    private var resources: SelfMonitoringServices
     private var figures = ClientStatistics()
     /// A buffer for the messaging layer's effects, reused between events to avoid allocations.
     private var nodeEffects: [MessagingNode.Effect] = []
@@ -89,10 +89,10 @@ package struct MessagingDaemon: Sendable {
         map: ConfigurationMap = ConfigurationMap(), lease: WatchdogLease? = nil
     ) {
         self.node = node
-        resources = ResourceServices(lease: lease)
-        configurationMap = ConfigurationMapService(localNode: localNode, map: map)
-        configuration = AdministrationService(localNode: localNode)
-        processGroups = ProcessGroupService(localNode: localNode, daemonProcessID: daemonProcessID)
+        resources = SelfMonitoringServices(lease: lease)
+        configurationMap = CmapService(localNode: localNode, map: map)
+        configuration = CfgService(localNode: localNode)
+        processGroups = CPGService(localNode: localNode, daemonProcessID: daemonProcessID)
         quorum = QuorumService()
         voteQuorum = VoteQuorumService(localNode: localNode)
     }

@@ -52,7 +52,7 @@ extension MessagingNode {
             effects.append(.configurationVersion(version, of: sender))
         case .administration(let message):
             // Every node receives this before any node can have changed its address.
-            if case .reload = message { expectMoves(at: now) }
+            if case .reload = message { expectAddressChanges(at: now) }
             effects.append(.administration(message, from: sender))
         case .foreign: break
         }

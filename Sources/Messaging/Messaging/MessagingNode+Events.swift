@@ -21,7 +21,7 @@ extension MessagingNode {
         case groupRequested(GroupRequest)
         /// An administrative message to send to all nodes. It is delivered as `administration` on every node, including
         /// this one.
-        case administered(AdministrationMessage)
+        case administered(CfgMessage)
         /// The configuration was reloaded, with these ring settings and this `config_version`.
         case reconfigured(RingSettings, version: UInt64)
         /// Multicasts a test message that no service reads, for tests that observe the ring. This is the only way to
@@ -69,7 +69,7 @@ extension MessagingNode {
         /// Stores these expected votes for the next start (`QuorumRules.trackedExpectedVotes`).
         case storeExpectedVotes(UInt32)
         /// An administrative message from node `from`, in agreed order.
-        case administration(AdministrationMessage, from: NodeID)
+        case administration(CfgMessage, from: NodeID)
         /// A node announced its `config_version`.
         case configurationVersion(UInt64, of: NodeID)
         /// Other nodes have a newer configuration, so this node must not join the cluster.

@@ -116,12 +116,12 @@ package struct MessagingNode: Sendable {
         case .timerFired(.lastManStanding):
             perform(quorum.lastManStandingTimerFired(), lane: .application, at: now, into: &effects)
         case .timerFired(.quorumDevice):
-            let lane = laneOfDevice
+            let lane = deviceVoteLane
             perform(quorum.deviceTimerFired(), lane: lane, at: now, into: &effects)
         case .quorumChangeRequested(let change): request(change, at: now, into: &effects)
         case .quorumDeviceRequested(let request):
             if quorum.refusal(of: request) != nil { break }  // The state changed after the caller checked.
-            let lane = laneOfDevice
+            let lane = deviceVoteLane
             perform(quorum.deviceRequested(request), lane: lane, at: now, into: &effects)
         case .quorumRulesChanged(let rules):
             perform(quorum.rulesChanged(rules), lane: .application, at: now, into: &effects)
@@ -130,12 +130,12 @@ package struct MessagingNode: Sendable {
         case .administered(let message):
             send(message.encoded(source: localNode), lane: .application, at: now)
         case .reconfigured(let settings, let version):
-            expectMoves(at: now)
+            expectAddressChanges(at: now)
             ring.begin(.settingsChanged(settings), at: now, into: &pending)
             guard version != versions.own else { break }
             versions.own = version
-            let message = ConfigurationMapMessage(
-                version: version, reason: ConfigurationMapMessage.Reason.newVersion)
+            let message = CmapMessage(
+                version: version, reason: CmapMessage.Reason.newVersion)
             send(message.encoded(), lane: .application, at: now)
         case .probeRequested(let payload, let guarantee):
             send(Self.probe(payload), guarantee, lane: .application, at: now)
@@ -154,7 +154,7 @@ package struct MessagingNode: Sendable {
     }
 
     /// Tells the ring that nodes are reloading their configuration and may change addresses.
-    mutating func expectMoves(at now: Instant) { ring.begin(.addressesMayChange, at: now, into: &pending) }
+    mutating func expectAddressChanges(at now: Instant) { ring.begin(.addressesMayChange, at: now, into: &pending) }
 
     /// Processes the next frame (a packed group of messages) or membership change that `begin` deferred. Returns false
     /// if there was nothing left.
@@ -178,7 +178,7 @@ extension MessagingNode {
 
     /// The send queue for the quorum device's vote. Ordinary messages wait until a new ring is synchronised, so a vote
     /// that the synchronisation itself is waiting for must use the synchronisation queue.
-    private var laneOfDevice: PackedRing.Lane { quorum.device.isAwaited ? .synchronisation : .application }
+    private var deviceVoteLane: PackedRing.Lane { quorum.device.isAwaited ? .synchronisation : .application }
 
     private mutating func request(_ change: QuorumChange, at now: Instant, into effects: inout [Effect]) {
         if let refusal = quorum.refusal(of: change) {
@@ -262,8 +262,8 @@ extension MessagingNode {
             case .multicast(.barrier(let ring)) where isVoting && quorum.device.isAwaited: heldBarrier = .barrier(ring)
             case .multicast(let message): send(message.encoded(), lane: .synchronisation, at: now)
             case .sendState(UInt32(ServiceID.configurationMap)):
-                let message = ConfigurationMapMessage(
-                    version: versions.own, reason: ConfigurationMapMessage.Reason.synchronisation)
+                let message = CmapMessage(
+                    version: versions.own, reason: CmapMessage.Reason.synchronisation)
                 send(message.encoded(), lane: .synchronisation, at: now)
             case .sendState(UInt32(ServiceID.processGroups)):
                 perform(groups.sendState(), lane: .synchronisation, at: now, into: &effects)
@@ -352,7 +352,7 @@ extension MessagingNode {
             case .deliver(let processID, let event):
                 deliver(.deliver(event, processID: processID), to: processID, into: &effects)
             case .multicastBatch(let group, let processID, let payloads):
-                let run = ProcessGroupMessage.run(group, processID: processID, payloads, source: localNode)
+                let run = CPGMessage.run(group, processID: processID, payloads, source: localNode)
                 send(run, lane: lane, at: now)
             case .pacemakerGroupChanged:
                 // This event is never delayed, because a client needs it before it acts on the quorum of a new ring.

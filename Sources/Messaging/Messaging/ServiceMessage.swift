@@ -1,10 +1,10 @@
 /// A decoded service message from the ring.
 enum ServiceMessage: Equatable, Sendable {
     case synchronisation(SynchronisationMessage)
-    case processGroups(ProcessGroupMessage)
+    case processGroups(CPGMessage)
     case voteQuorum(VoteQuorumMessage)
-    case configurationMap(ConfigurationMapMessage, isSwapped: Bool)
-    case administration(AdministrationMessage)
+    case configurationMap(CmapMessage, isSwapped: Bool)
+    case administration(CfgMessage)
     /// A message for a service that this node does not run, or a message stream that it does not use. It is ignored.
     case foreign
 
@@ -19,11 +19,11 @@ enum ServiceMessage: Equatable, Sendable {
             let header = try ServiceHeader(from: &reader)
             switch header.service {
             case ServiceID.processGroups:
-                self = .processGroups(try ProcessGroupMessage(function: header.function, &reader))
+                self = .processGroups(try CPGMessage(function: header.function, &reader))
             case ServiceID.configurationMap:
-                self = .configurationMap(try ConfigurationMapMessage(&reader), isSwapped: opened.isSwapped)
+                self = .configurationMap(try CmapMessage(&reader), isSwapped: opened.isSwapped)
             case ServiceID.administration:
-                self = .administration(try AdministrationMessage(function: header.function, &reader))
+                self = .administration(try CfgMessage(function: header.function, &reader))
             case ServiceID.voteQuorum: self = .voteQuorum(try VoteQuorumMessage(function: header.function, &reader))
             default: self = .foreign
             }

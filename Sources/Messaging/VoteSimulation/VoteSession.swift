@@ -43,7 +43,7 @@ package struct VoteSession: Sendable {
     /// Advances the clock by `elapsed`, executes one line and returns its output.
     package mutating func receive(_ line: String, after elapsed: Duration = .zero) -> [Output] {
         simulation.advance(by: elapsed)
-        tellDecisions()
+        outputQuorumChanges()
         do {
             if let command = try VoteCommand(line) { carryOut(command) }
         } catch {
@@ -157,19 +157,19 @@ package struct VoteSession: Sendable {
     }
 
     private mutating func settle() {
-        tellDecisions()
+        outputQuorumChanges()
         let states = simulation.states
         guard fences, isFencingDue, states.contains(where: \.isQuorate) else { return }
         isFencingDue = false
         for state in states where !state.isQuorate {
             if (try? simulation.stop(state.node)) == nil { continue }
             output.append(.console("\(state.partition):\(state.node): Quit (autofenced)"))
-            tellDecisions()
+            outputQuorumChanges()
         }
     }
 
     /// Outputs the quorum changes and log messages since the last call.
-    private mutating func tellDecisions() {
+    private mutating func outputQuorumChanges() {
         for occurrence in simulation.takeOccurrences() {
             switch occurrence {
             case .decided(let state): if printsAtOnce { output.append(.state(state.line)) }

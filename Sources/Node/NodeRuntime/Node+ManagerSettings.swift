@@ -47,7 +47,7 @@ extension NodeSettings {
     /// The timeouts for watchdog fencing, or `nil` if `watchdog_fencing` is off. Also `nil` with Corosync as the
     /// messaging layer, because only the built-in one supports watchdog fencing.
     var watchdogLimits: WatchdogLimits? {
-        guard transport != nil, let times = cluster.watchdogTimes else { return nil }
+        guard transport != nil, let times = cluster.watchdogFencingTimeouts else { return nil }
         return WatchdogLimits(
             timeout: times.timeout, shortestSetting: times.shortestSetting, shortestWait: times.shortestWait)
     }

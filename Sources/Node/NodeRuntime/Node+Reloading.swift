@@ -99,7 +99,7 @@ extension Node {
         }
         let text = try File.readText(file, limit: NodeSettings.configurationLimit)
         let content = try ClusterSettings.text(text, file: file, after: change)
-        if case .setKey(let key) = change.step { return (try settings.placeForNewKey(), key, true) }
+        if case .setKey(let key) = change.step { return (try settings.pathForNewKey(), key, true) }
         return (file, Array(content.utf8), false)
     }
 

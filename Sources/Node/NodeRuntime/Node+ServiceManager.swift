@@ -4,23 +4,23 @@ internal import EventLoop
 extension Node {
     /// How long the node waits for its first ring before it reports readiness anyway, so that dependent units can
     /// start.
-    private static let longestStart: Duration = .seconds(30)
+    private static let readinessTimeout: Duration = .seconds(30)
 
     func beginReporting(to own: Mailbox<Message>) {
-        _ = loop.schedule(after: Self.longestStart) { [unowned self] in
-            if !serviceManager.knowsRing { serviceManager.isReady("Waiting for the first cluster membership") }
+        _ = loop.schedule(after: Self.readinessTimeout) { [unowned self] in
+            if !serviceManager.hasJoinedRing { serviceManager.isReady("Waiting for the first cluster membership") }
         }
-        callThreads(own)
+        checkThreadLiveness(own)
     }
 
     func report(ring: String) {
-        serviceManager.knowsRing = true
+        serviceManager.hasJoinedRing = true
         if !isShutdownRequested { serviceManager.isReady(ring) }
     }
 
     /// Pings the messaging thread, the resource manager thread and the agent thread, and sends the systemd watchdog
     /// keep-alive once all have replied. Otherwise a hung thread could leave resources running unmanaged.
-    private func callThreads(_ own: Mailbox<Message>) {
+    private func checkThreadLiveness(_ own: Mailbox<Message>) {
         guard let patience = serviceManager.patience else { return }
         if serviceManager.awaitedAnswers == 0 {
             serviceManager.isAlive()
@@ -34,6 +34,6 @@ extension Node {
                 manager.post(.called(answer))
             }
         }
-        _ = loop.schedule(after: patience / 4) { [unowned self] in callThreads(own) }
+        _ = loop.schedule(after: patience / 4) { [unowned self] in checkThreadLiveness(own) }
     }
 }

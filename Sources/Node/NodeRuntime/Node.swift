@@ -155,7 +155,7 @@ final class Node {
         let store = CIBFileStore(directory: settings.directory.cib)
         let loaded = store.load()
         for note in loaded.notes { log.warning(note) }
-        let disk = try startDocumentDisk(store, manager)
+        let disk = try startCIBWriter(store, manager)
         let variables = PacemakerEnvironment.present
         let keys = [variables.remoteKey, settings.directory.remoteKey].compactMap { $0 }
         let remotes = try RemoteNodeThreads(
@@ -172,12 +172,12 @@ final class Node {
             if id.isOfPacemakerClient { programs.post(.responded(id, response)) } else { server.respond(id, response) }
         }
         let (agents, stopAgents) = try startAgents(
-            AgentDriver.Outlets(
+            AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond))
         try startManager(
             station, managerSettings,
-            ManagerDriver.Outlets(
+            ManagerDriver.Callbacks(
                 send: { messaging.send($0) },
                 store: { disk.post(CIBWriteRequest(id: $0, document: $1, lineage: $2)) },
                 agents: agents, remoteLine: { remoteLines.post($0) }, respond: respond,
@@ -185,7 +185,7 @@ final class Node {
                     server.publish($0)
                     programs.post(.published($0))
                 },
-                remoteProgram: { programs.post($0) }, changeFiles: { own.post(.changeFiles($0)) },
+                forwardToIPCServer: { programs.post($0) }, changeFiles: { own.post(.changeFiles($0)) },
                 exit: {
                     stopAgents()
                     own.post(.managerExited($0))
@@ -205,7 +205,7 @@ final class Node {
         return LocalServer(settings: serverSettings) { manager.post(.client($0, $1, by: $2)) }
     }
 
-    private func startDocumentDisk(
+    private func startCIBWriter(
         _ store: CIBFileStore, _ manager: Mailbox<ManagerDriver.Message>
     ) throws -> Mailbox<CIBWriteRequest> {
         let station = try LoopWorker<CIBWriteRequest>()
@@ -217,7 +217,7 @@ final class Node {
 
     private func startManager(
         _ station: sending LoopWorker<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
-        _ outlets: ManagerDriver.Outlets
+        _ outlets: ManagerDriver.Callbacks
     ) throws {
         let worker = SchedulerWorker.Settings(inputDirectory: settings.directory.schedulerInputs)
         let driver = ManagerDriver(managerSettings, worker: worker, loop: station.loop, log: log, outlets: outlets)
@@ -228,7 +228,7 @@ final class Node {
     /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
     /// and queued agents.
     private func startAgents(
-        _ outlets: AgentDriver.Outlets
+        _ outlets: AgentDriver.Callbacks
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
         let station = try LoopWorker<AgentDriver.Message>()
         let mailbox = station.mailbox
@@ -291,10 +291,10 @@ final class Node {
             if resetsMachine {
                 log.error("this node was fenced by \(peer) but is still running: resetting it now")
                 let reset = EmergencyReset(
-                    trigger: settings.directory.machineReset,
+                    trigger: settings.directory.sysrqTriggerPath,
                     action: settings.cluster.lockstep.panicAction ?? PacemakerEnvironment.present.panicAction
                         ?? .reboot,
-                    ownsMachine: settings.directory.root == nil)
+                    mayRebootHost: settings.directory.root == nil)
                 log.error("cannot reset this node: \(reset.perform())")
             }
             failure = DaemonFailure(.fenced, "this node was fenced by \(peer)")

@@ -74,7 +74,7 @@ private func systemServices(
                     node: localHostName(), client: programName, user: environment["USER"] ?? "root",
                     seconds: Int64(time(nil)))
                 let subject = options.user.flatMap { name in
-                    AccessSubject(restricted: name, groups: Account(name: name)?.memberships ?? [])
+                    ACLSubject(restricted: name, groups: Account(name: name)?.memberships ?? [])
                 }
                 return FileConnection(path: path, origin: origin, subject: subject)
             }
@@ -89,7 +89,7 @@ private func systemServices(
         pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) },
         hostName: localHostName(),
         observeMessaging: { root throws(CommandFailure) in try observeMessaging(root: root) },
-        endWaiting: { root throws(CommandFailure) in try endWaitingForAll(root: root) },
+        endWaiting: { root throws(CommandFailure) in try cancelWaitForAllVotes(root: root) },
         supervise: { order in superviseLocally(order, environment) }, interruptions: .ofThisProcess(streams),
         fencingHardware: { .ofLocalHost() })
 }

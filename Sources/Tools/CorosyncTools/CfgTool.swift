@@ -53,8 +53,8 @@ private struct CfgTool {
     /// Connects to the daemon's cfg service, or reports the error and exits.
     ///
     /// - Parameter named: whether to report an error by name instead of by number.
-    private func connect(named: Bool = false) throws -> AdministrationClient {
-        do { return try AdministrationClient(at: streams.place) } catch {
+    private func connect(named: Bool = false) throws -> CfgClient {
+        do { return try CfgClient(at: streams.place) } catch {
             let text = named ? error.name : String(error.rawValue)
             streams.complain("Could not initialize corosync configuration API error \(text)")
             throw ToolExit.failure
@@ -73,7 +73,7 @@ private struct CfgTool {
             status = Int32(error.rawValue)
         }
         // Set by corosync since 3.1.8.
-        if let message = try? MapClient(at: streams.place).get("config.reload_error_message").text {
+        if let message = try? CmapClient(at: streams.place).get("config.reload_error_message").text {
             streams.print("ERROR from reload: \(message) - see syslog for more information")
             streams.complain("Errors in applying config, corosync.conf might not match the running system")
             return 1
@@ -99,8 +99,8 @@ private struct CfgTool {
 
     private func observe() throws -> LinkObservations {
         let administration = try connect()
-        let map: MapClient
-        do { map = try MapClient(at: streams.place) } catch {
+        let map: CmapClient
+        do { map = try CmapClient(at: streams.place) } catch {
             streams.complain("Could not initialize corosync cmap API error \(error.rawValue)")
             throw ToolExit.failure
         }

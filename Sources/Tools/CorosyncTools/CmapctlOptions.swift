@@ -15,7 +15,7 @@ struct CmapctlOptions {
     }
 
     var action = Action.list
-    var map = MapClient.Map.configuration
+    var map = CmapClient.Map.configuration
     var isQuiet = false
     var showsBinary = false
     var words: [String] = []

@@ -19,10 +19,10 @@ package func runCmapctlTool(_ arguments: [String], program: String, place: Servi
     } catch { return (error as? ToolExit)?.status ?? 1 }
 }
 
-private func connect(_ map: MapClient.Map, _ streams: ToolStreams) throws -> MapClient {
+private func connect(_ map: CmapClient.Map, _ streams: ToolStreams) throws -> CmapClient {
     var attempts = 0
     while true {
-        do { return try MapClient(map, at: streams.place) } catch {
+        do { return try CmapClient(map, at: streams.place) } catch {
             attempts += 1
             guard error == .tryAgain, attempts <= 10 else {
                 streams.complain("Failed to initialize the cmap API. Error \(error.name)")
@@ -34,7 +34,7 @@ private func connect(_ map: MapClient.Map, _ streams: ToolStreams) throws -> Map
 }
 
 struct CmapctlTool {
-    let map: MapClient
+    let map: CmapClient
     let streams: ToolStreams
     let isQuiet: Bool
     let showsBinary: Bool
@@ -87,7 +87,7 @@ struct CmapctlTool {
         streams.print(text)
     }
 
-    private func entries(_ prefix: String) throws -> [MapClient.Entry] {
+    private func entries(_ prefix: String) throws -> [CmapClient.Entry] {
         do { return try map.entries(withPrefix: prefix) } catch {
             streams.complain("Failed to initialize iteration. Error \(error.name)")
             throw ToolExit.failure
@@ -213,7 +213,7 @@ struct CmapctlTool {
         return false
     }
 
-    private func show(_ change: MapClient.Change) {
+    private func show(_ change: CmapClient.Change) {
         let (word, value) =
             switch change.kind {
             case .added: ("create", change.new)

@@ -53,13 +53,13 @@ private struct CpgTool {
     }
 
     func show() throws {
-        let groups: GroupClient
-        let administration: AdministrationClient
-        do { groups = try GroupClient(at: streams.place) } catch {
+        let groups: CPGClient
+        let administration: CfgClient
+        do { groups = try CPGClient(at: streams.place) } catch {
             streams.complain("Could not initialize corosync cpg API error \(error.rawValue)")
             throw ToolExit.failure
         }
-        do { administration = try AdministrationClient(at: streams.place) } catch {
+        do { administration = try CfgClient(at: streams.place) } catch {
             streams.complain("Could not initialize corosync configuration API error \(error.rawValue)")
             throw ToolExit.failure
         }
@@ -77,12 +77,12 @@ private struct CpgTool {
 
     private func name(_ group: [UInt8]) -> String { escapes ? escaped(group) : String(decoding: group, as: UTF8.self) }
 
-    private func showNames(_ groups: GroupClient) throws(ServiceError) {
+    private func showNames(_ groups: CPGClient) throws(ServiceError) {
         for group in try groups.names() { streams.write(name(group) + String(delimiter ?? "\n")) }
         if delimiter != nil { streams.print() }
     }
 
-    private func showMembers(_ groups: GroupClient, _ administration: AdministrationClient) throws(ServiceError) {
+    private func showMembers(_ groups: CPGClient, _ administration: CfgClient) throws(ServiceError) {
         let members = try groups.members()
         guard delimiter == nil else { return showFields(members) }
         streams.print("Group Name\t\(NumberText.padded("PID", to: 10))\t\(NumberText.padded("Node ID", to: 10))")
@@ -97,7 +97,7 @@ private struct CpgTool {
         }
     }
 
-    private func showFields(_ members: [GroupClient.Member]) {
+    private func showFields(_ members: [CPGClient.Member]) {
         let delimiter = String(delimiter ?? ",")
         streams.print(["GRP_NAME", "PID", "NODEID"].joined(separator: delimiter))
         for member in members {

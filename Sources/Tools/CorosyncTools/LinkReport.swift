@@ -7,7 +7,7 @@ struct LinkObservations {
     struct Node {
         var id: UInt32
         /// The node's link status, or `nil` if the daemon returned `error` instead.
-        var status: AdministrationClient.NodeStatus?
+        var status: CfgClient.NodeStatus?
         var error = ServiceError.ok
     }
 
@@ -19,7 +19,7 @@ struct LinkObservations {
     var linkTransports: [Int: String]
 
     /// Reads the `totem.interface.N.knet_transport` keys.
-    static func linkTransports(_ map: MapClient) -> [Int: String] {
+    static func linkTransports(_ map: CmapClient) -> [Int: String] {
         let prefix = "totem.interface."
         var transports: [Int: String] = [:]
         for entry in (try? map.entries(withPrefix: prefix)) ?? [] {
@@ -36,7 +36,7 @@ struct NodeListKeys {
     private(set) var identifiers: [UInt32] = []
     private var names: [UInt32: String] = [:]
 
-    init(_ map: MapClient) throws(ServiceError) {
+    init(_ map: CmapClient) throws(ServiceError) {
         for entry in try map.entries(withPrefix: "nodelist.node.") {
             let parts = entry.key.split(separator: ".")
             guard parts.count == 4, parts[3] == "nodeid", entry.kind == .uint32,
@@ -59,12 +59,12 @@ struct LinkReport {
 
     private func transport(of link: Int) -> String { observed.linkTransports[link] ?? (isKronosnet ? "udp" : "") }
 
-    private func showHead(_ streams: ToolStreams) {
+    private func printLinkHeader(_ streams: ToolStreams) {
         streams.print("Local node ID \(observed.local), transport \(observed.transport)")
     }
 
     func showNodes(_ streams: ToolStreams) {
-        showHead(streams)
+        printLinkHeader(streams)
         for node in observed.nodes {
             guard let status = node.status, status.isReachable, status.node != observed.local else { continue }
             streams.print(
@@ -82,7 +82,7 @@ struct LinkReport {
     }
 
     func showLinks(isBrief: Bool, _ streams: ToolStreams) {
-        showHead(streams)
+        printLinkHeader(streams)
         for node in observed.nodes where node.status == nil {
             streams.complain(
                 "Could not get the node status for nodeid \(node.id), the error is: \(node.error.rawValue)")

@@ -2,10 +2,10 @@ internal import ClusterConfiguration
 
 /// Parses cmap values from the command line.
 enum MapValueText {
-    struct Mistake: Error, Equatable { var message: String }
+    struct MapValueError: Error, Equatable { var message: String }
 
     /// Parses text as a value of a non-binary kind. Returns `nil` if it is too long for the map.
-    static func value(_ kind: MapValue.Kind, _ text: String) throws(Mistake) -> MapValue? {
+    static func value(_ kind: MapValue.Kind, _ text: String) throws(MapValueError) -> MapValue? {
         switch kind {
         case .int8: try signed(kind, text, as: Int8.self)
         case .int16: try signed(kind, text, as: Int16.self)
@@ -21,29 +21,29 @@ enum MapValueText {
         }
     }
 
-    private static func read<Number>(_ kind: MapValue.Kind, _ text: String, _ number: Number?) throws(Mistake) -> Number
+    private static func read<Number>(_ kind: MapValue.Kind, _ text: String, _ number: Number?) throws(MapValueError) -> Number
     {
-        guard let number else { throw Mistake(message: "\(text) is not valid \(kind.name) type value") }
+        guard let number else { throw MapValueError(message: "\(text) is not valid \(kind.name) type value") }
         return number
     }
 
     private static func signed<Number: FixedWidthInteger>(
         _ kind: MapValue.Kind, _ text: String, as type: Number.Type
-    ) throws(Mistake) -> MapValue? {
+    ) throws(MapValueError) -> MapValue? {
         try value(kind, fitting(kind, text, read(kind, text, NumberText.signed(text)?.value), as: type))
     }
 
     private static func unsigned<Number: FixedWidthInteger>(
         _ kind: MapValue.Kind, _ text: String, as type: Number.Type
-    ) throws(Mistake) -> MapValue? {
+    ) throws(MapValueError) -> MapValue? {
         try value(kind, fitting(kind, text, read(kind, text, NumberText.unsigned(text)), as: type))
     }
 
     private static func fitting<Number: FixedWidthInteger>(
         _ kind: MapValue.Kind, _ text: String, _ number: some FixedWidthInteger, as type: Number.Type
-    ) throws(Mistake) -> Number {
+    ) throws(MapValueError) -> Number {
         guard let fitting = Number(exactly: number) else {
-            throw Mistake(message: "\(text) is not valid \(kind.name) integer")
+            throw MapValueError(message: "\(text) is not valid \(kind.name) integer")
         }
         return fitting
     }

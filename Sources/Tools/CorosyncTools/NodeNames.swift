@@ -7,10 +7,10 @@ internal import LocalServices
 struct NodeNames {
     private let order: QuorumToolOptions
     private let list: NodeListKeys?
-    private let administration: AdministrationClient
+    private let administration: CfgClient
     private let streams: ToolStreams
 
-    init(_ order: QuorumToolOptions, _ map: MapClient, _ administration: AdministrationClient, _ streams: ToolStreams) {
+    init(_ order: QuorumToolOptions, _ map: CmapClient, _ administration: CfgClient, _ streams: ToolStreams) {
         self.order = order
         self.administration = administration
         self.streams = streams

@@ -11,7 +11,7 @@ struct QuorumReport {
     let notice: QuorumClient.Notice
     /// The ring's representative.
     let representative: UInt32
-    let votes: VoteClient?
+    let votes: VoteQuorumClient?
     let names: NodeNames
 
     private func text(_ node: UInt32) -> String { order.isHexadecimal ? NumberText.hexadecimal(node) : String(node) }
@@ -29,7 +29,7 @@ struct QuorumReport {
         streams.print("Ring ID:          \(ring)")
         streams.print("Quorate:          \(isQuorate ? "Yes" : "No")")
         guard let votes else { return true }
-        let information: VoteClient.Information
+        let information: VoteQuorumClient.Information
         do { information = try votes.information(of: localNode) } catch {
             streams.complain("Unable to get node info: \(error.name)")
             showMembers(streams)
@@ -48,7 +48,7 @@ struct QuorumReport {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    private func show(_ information: VoteClient.Information, _ streams: ToolStreams) {
+    private func show(_ information: VoteQuorumClient.Information, _ streams: ToolStreams) {
         let flags: [(VoteQuorumFlags, String)] = [
             (.twoNode, "2Node "), (.quorate, "Quorate "), (.waitForAll, "WaitForAll "),
             (.lastManStanding, "LastManStanding "), (.autoTieBreaker, "AutoTieBreaker "),
@@ -69,14 +69,14 @@ struct QuorumReport {
 
     private struct Member {
         var node: UInt32
-        var information: VoteClient.Information?
+        var information: VoteQuorumClient.Information?
         var name: String
     }
 
     private func members(_ streams: ToolStreams) -> [Member] {
         var members: [Member] = []
         for node in notice.members {
-            var information: VoteClient.Information?
+            var information: VoteQuorumClient.Information?
             if let votes {
                 information = try? votes.information(of: node)
                 if information == nil { streams.print("Unable to get node \(node) info") }
@@ -95,7 +95,7 @@ struct QuorumReport {
     func showMembers(_ streams: ToolStreams) {
         let members = members(streams)
         let device = members.first { $0.information?.flags.contains(.deviceRegistered) == true }?.information
-        let showsDevice = votes != nil && (device != nil || order.isForMachines)
+        let showsDevice = votes != nil && (device != nil || order.usesMachineReadableFormat)
         func column(_ text: String) -> String { NumberText.padded(text, to: 10) + " " }
         streams.print("\nMembership information")
         streams.print("----------------------")
@@ -115,7 +115,7 @@ struct QuorumReport {
     }
 
     private func show(
-        _ device: VoteClient.Information, isVoting: Bool, _ column: (String) -> String, _ streams: ToolStreams
+        _ device: VoteQuorumClient.Information, isVoting: Bool, _ column: (String) -> String, _ streams: ToolStreams
     ) {
         let id = order.isHexadecimal ? "0x00000000 " : column("0")
         let votes = column(isVoting ? String(device.deviceVotes) : "0")

@@ -20,12 +20,12 @@ private struct QuorumTool {
 
     let order: QuorumToolOptions
     let streams: ToolStreams
-    let map: MapClient
+    let map: CmapClient
     let quorum: QuorumClient
-    let administration: AdministrationClient
+    let administration: CfgClient
     let provider: String?
     /// The connection to the votequorum service, or `nil` if the quorum provider is not votequorum.
-    let votes: VoteClient?
+    let votes: VoteQuorumClient?
     var localNode: UInt32 = 0
 
     init(_ order: QuorumToolOptions, _ streams: ToolStreams) throws {
@@ -37,15 +37,15 @@ private struct QuorumTool {
                 throw ToolExit.failure
             }
         }
-        map = try connecting("Cannot initialize CMAP service") { try MapClient(at: streams.place) }
+        map = try connecting("Cannot initialize CMAP service") { try CmapClient(at: streams.place) }
         quorum = try connecting("Cannot initialize QUORUM service") { try QuorumClient(at: streams.place) }
-        administration = try connecting("Cannot initialise CFG service") { try AdministrationClient(at: streams.place) }
+        administration = try connecting("Cannot initialise CFG service") { try CfgClient(at: streams.place) }
         provider = quorum.hasProvider ? try? map.get("quorum.provider").text : nil
         guard provider == "corosync_votequorum" else {
             votes = nil
             return
         }
-        votes = try connecting("Cannot initialise VOTEQUORUM service") { try VoteClient(at: streams.place) }
+        votes = try connecting("Cannot initialise VOTEQUORUM service") { try VoteQuorumClient(at: streams.place) }
         localNode = try connecting("Unable to retrieve this_node_id") { [map] in
             UInt32(clamping: try map.get("runtime.votequorum.this_node_id").integer ?? 0)
         }
@@ -86,7 +86,7 @@ private struct QuorumTool {
         }
     }
 
-    private func change(_ refusal: String, _ work: (VoteClient) -> String?) throws -> Int32 {
+    private func change(_ refusal: String, _ work: (VoteQuorumClient) -> String?) throws -> Int32 {
         guard let votes else {
             streams.complain("\(refusal), corosync is not using votequorum")
             return 1
@@ -148,7 +148,7 @@ private struct QuorumTool {
         return nextRepresentative(votes)
     }
 
-    private func nextRepresentative(_ votes: VoteClient) -> UInt32? {
+    private func nextRepresentative(_ votes: VoteQuorumClient) -> UInt32? {
         do {
             while true { if let node = try votes.nextRepresentative(milliseconds: -1) { return node } }
         } catch {

@@ -17,7 +17,7 @@ struct QuorumToolOptions {
     var showsAllAddresses = false
     var showsAddressesOnly = false
     var isHexadecimal = false
-    var isForMachines = false
+    var usesMachineReadableFormat = false
 
     init(_ arguments: [String], _ streams: ToolStreams) throws {
         var options = OptionReader(arguments, program: streams.program, letters: "VHaslpmfe:v:hin:o:")
@@ -42,7 +42,7 @@ struct QuorumToolOptions {
         case "a": showsAllAddresses = true
         case "i": showsAddressesOnly = true
         case "H": isHexadecimal = true
-        case "p": isForMachines = true
+        case "p": usesMachineReadableFormat = true
         case "e":
             action = .setExpectedVotes(
                 try Self.number(

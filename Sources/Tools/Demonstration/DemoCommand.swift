@@ -11,7 +11,7 @@ package func runDemoCommand(arguments: [String]) -> Int32 {
     switch messaging {
     case .builtIn: break
     case .corosync:
-        do { try becomeAbleToMount() } catch {
+        do { try ensureMountPrivileges() } catch {
             print("lockstep demo: \(error)")
             return 69
         }
@@ -41,7 +41,7 @@ private func chosenMessaging(_ arguments: [String]) throws(DemoFailure) -> DemoM
 ///
 /// Root can do so directly. For any other user, the process re-executes itself as root in a user namespace, which
 /// grants no additional access to the host.
-private func becomeAbleToMount() throws(DemoFailure) {
+private func ensureMountPrivileges() throws(DemoFailure) {
     guard succeeds(["corosync", "-v"]) else {
         throw DemoFailure("--messaging=corosync requires Corosync (package corosync)")
     }

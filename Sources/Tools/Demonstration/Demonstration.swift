@@ -46,7 +46,7 @@ struct Demonstration {
         try startPair()
         try loseActiveNode()
         try bringNodeBack()
-        try moveHome()
+        try moveServiceBack()
         try stopPair()
     }
 
@@ -113,7 +113,7 @@ struct Demonstration {
         output.done("n1 is online again; the service stayed on n2 (resource-stickiness)")
     }
 
-    private func moveHome() throws(DemoFailure) {
+    private func moveServiceBack() throws(DemoFailure) {
         output.title("Moving the service back to n1")
         output.typed("crm resource move web n1")
         let begin = MonotonicClock.now()

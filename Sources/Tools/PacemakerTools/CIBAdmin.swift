@@ -95,12 +95,12 @@ private func showAccess(_ session: Session, _ arguments: Arguments, verb: String
     guard let form = isAutomatic ? usual : AnnotatedCIB.Form(rawValue: word) else {
         throw CommandFailure.usage("Unrecognized value for --show-access: \"\(word)\"")
     }
-    guard let subject = AccessSubject(restricted: user, groups: Account(name: user)?.memberships ?? []) else {
+    guard let subject = ACLSubject(restricted: user, groups: Account(name: user)?.memberships ?? []) else {
         throw CommandFailure(.configuration, "ACLs do not apply to user \(user), who has full access")
     }
     let document = try session.connection().document()
     var (element, access) = (
-        document.root, try AccessRules(evaluating: document, for: subject).access(to: document.root)
+        document.root, try ACLPermissions(evaluating: document, for: subject).access(to: document.root)
     )
     for part in arguments.value("scope").flatMap(CIBSection.init(rawValue:))?.path ?? [] {
         guard let index = element.childIndex(part) else { throw CommandFailure.noSuchDevice }

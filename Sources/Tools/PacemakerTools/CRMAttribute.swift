@@ -216,12 +216,12 @@ private func runAttributeProgram(
             return
         }
         // In a running cluster, transient attributes are kept outside the CIB and have no ID to report.
-        let isTold = try !session.connection().isLive || !request.isTransient
+        let reportsAttributeID = try !session.connection().isLive || !request.isTransient
         let what = [.section(.clusterOptions), .tickets].contains(request.place) ? "option" : "attribute"
         let set = request.set.map { "set=\($0) " } ?? ""
         for pair in present {
             try change(pair.name, to: nil, session, request)
-            guard isTold else { continue }
+            guard reportsAttributeID else { continue }
             output.remark("Deleted \(request.scope) \(what): id=\(pair.id ?? "") \(set)name=\(pair.name)")
         }
     }
@@ -303,7 +303,7 @@ private func change(
             ? .delete(pair, in: .section(.status)) : .modify(tickets, in: .section(.status), allowsCreation: true)
         _ = try session.connection().change([edit], expecting: nil)
     case .node(let node, let setName):
-        if increment == nil, let value, try changeStanding(name, value, session, request) { return }
+        if increment == nil, let value, try updateExistingPermanentAttribute(name, value, session, request) { return }
         try session.edit(checks: false) { draft throws(CommandFailure) in
             let present = try only(draft.requireNode(node).values(in: setName).filter { request.means($0, name) })
             let value = increment?.applied(to: present?.value) ?? value
@@ -329,7 +329,7 @@ private func change(
 /// Updates an existing permanent node attribute without fetching the whole CIB, because agents do this frequently.
 ///
 /// - Returns: Whether the attribute existed and was handled.
-private func changeStanding(
+private func updateExistingPermanentAttribute(
     _ name: String, _ value: String, _ session: Session, _ request: AttributeRequest
 ) throws(CommandFailure) -> Bool {
     guard !session.isBatch, request.set == nil, try session.connection().isLive else { return false }

@@ -33,7 +33,7 @@ let crmMonProgram = Command(
         CommandOption("text-fancy", "Use formatted text output (default)"),
         CommandOption("pending", "j", "Show pending operations (default)"),
         CommandOption("xml-file", "x", value: "FILE", "Read the CIB from FILE"),
-    ] + pageOptions + commonToolOptions, run: monitor)
+    ] + htmlOutputOptions + commonToolOptions, run: monitor)
 
 private func monitor(_ session: Session, _ arguments: Arguments) throws {
     if let path = arguments.value("xml-file") { session.options.place = .file(path) }
@@ -43,12 +43,12 @@ private func monitor(_ session: Session, _ arguments: Arguments) throws {
     let isForServer = arguments.has("web-cgi") || arguments.has("html-cgi")
     if arguments.has("as-html") || isForServer { format = .html }
     var view = StatusView(session.console)
-    view.sections = format.usualSections
+    view.sections = format.defaultStatusSections
     if format != .xml { view.sections.formUnion([.fencingFailed, .fencingPending]) }
-    try view.apply(arguments, usual: format.usualSections, everything: format.allSections)
+    try view.apply(arguments, usual: format.defaultStatusSections, everything: format.allSections)
     var request = StatusRequest(view: view, format: format, commandLine: session.commandLine)
     request.title = arguments.value("html-title") ?? request.title
-    request.namesDaemon = true
+    request.includesDaemonStatus = true
     request.stylesheet = arguments.value("html-stylesheet")
     if arguments.has("as-xml") { request.root = XMLElement("crm_mon", ["version": ToolVersion.number]) }
     if isForServer { session.console.write("Content-Type: text/html\n\n") }

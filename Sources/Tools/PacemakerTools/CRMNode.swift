@@ -65,12 +65,12 @@ private func nodeLines(_ session: Session) throws(CommandFailure) -> [String] {
             return "\(node.id ?? "") \(name) \(members.contains(name) ? "member" : "lost")"
         }
     }
-    return try session.status().nodes.map { "\($0.id) \($0.name) \($0.takesPart ? "member" : "lost")" }
+    return try session.status().nodes.map { "\($0.id) \($0.name) \($0.isActiveMember ? "member" : "lost")" }
 }
 
 private func members(_ session: Session) throws(CommandFailure) -> [String] {
     if let activity = try session.connection().activity() { return activity.members }
-    return try session.status().nodes.filter(\.takesPart).map(\.name)
+    return try session.status().nodes.filter(\.isActiveMember).map(\.name)
 }
 
 private func isQuorate(_ session: Session) throws(CommandFailure) -> Bool {
@@ -79,5 +79,5 @@ private func isQuorate(_ session: Session) throws(CommandFailure) -> Bool {
 }
 
 extension NodeCondition {
-    fileprivate var takesPart: Bool { isMember || (isRemote && isOnline) }
+    fileprivate var isActiveMember: Bool { isMember || (isRemote && isOnline) }
 }

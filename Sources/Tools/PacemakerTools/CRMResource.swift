@@ -74,15 +74,15 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
     var output = session.toolOutput(arguments)
     if try !answerAgentQuery(session, arguments, &output),
         try !OptionList.answer(OptionList.ofResources, arguments, &output),
-        try !answerAboutAll(session, arguments, &output)
+        try !handleResourcelessCommand(session, arguments, &output)
     {
-        try workOnResource(session, arguments, &output)
+        try runResourceCommand(session, arguments, &output)
     }
     try session.show(&output, arguments)
 }
 
 /// Handles the commands that do not require a resource. Returns `false` if the command requires one.
-private func answerAboutAll(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws -> Bool {
+private func handleResourcelessCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws -> Bool {
     let resource = arguments.value("resource")
     let node = session.nodeOption(arguments)
     let kinds = [("cleanup", HistoryKind.cleanup), ("refresh", .refresh)]
@@ -122,7 +122,7 @@ private func answerAboutAll(_ session: Session, _ arguments: Arguments, _ output
     {
         if output.form == .text(isFancy: false) { output = ToolOutput(.text(isFancy: true)) }
         var view = StatusView()
-        (view.sections, view.showsInactive, view.namesPlaces) = (.resources, true, false)
+        (view.sections, view.showsInactive, view.showsResourceNodes) = (.resources, true, false)
         output.report(try session.status(), view, clock: .local)
     } else {
         return false
@@ -161,7 +161,7 @@ private func requireConfigured(_ id: String, _ session: Session) throws(CommandF
     throw CommandFailure(.noSuchObject, "Resource '\(id)' not found\nError performing operation: No such object")
 }
 
-private func workOnResource(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
+private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
     guard let id = arguments.value("resource") else {
         throw CommandFailure.usage("Must supply a resource id with -r")
     }
@@ -218,7 +218,7 @@ private func workOnResource(_ session: Session, _ arguments: Arguments, _ output
         let deletion = CIBOperation.delete(XMLElement(type, ["id": id]), in: .section(.resources))
         try reportingConfigurationErrors { _ = try session.connection().change([deletion], expecting: nil) }
     } else {
-        try workOnValue(of: element, id: id, session, arguments, &output)
+        try runParameterCommand(of: element, id: id, session, arguments, &output)
     }
 }
 
@@ -308,7 +308,7 @@ private func move(
     }
 }
 
-private func workOnValue(
+private func runParameterCommand(
     of element: XMLElement, id: String, _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws {
     func change(_ name: String, to value: String?) throws(CommandFailure) {

@@ -8,7 +8,7 @@ internal import XMLTree
 /// metadata`. lockstepd does the daemons' real work.
 ///
 /// - Source: the metadata of Pacemaker 2.1.5, with its option names.
-let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
+let daemonMetadataPrograms: [Command] = daemonOptions.map { daemon in
     Command(
         daemon.tool.rawValue, "Show the options of \(daemon.subject)", usage: ["metadata", "version"],
         options: commonToolOptions

@@ -13,7 +13,7 @@ package let pacemakerTools: [Command] =
         crmNodeProgram, crmResourceProgram, cibadminProgram, crmMonProgram, crmShadowProgram, crmDiffProgram,
         crmAdminProgram, stonithAdminProgram, cibsecretProgram, crmTicketProgram, crmErrorProgram, pacemakerdProgram,
         crmReportProgram, fenceWatchdogProgram,
-    ] + optionDocumentPrograms
+    ] + daemonMetadataPrograms
 
 /// Runs one of the tools and returns its exit status.
 ///

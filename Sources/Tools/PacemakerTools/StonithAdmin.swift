@@ -53,11 +53,11 @@ let stonithAdminProgram = Command(
         CommandOption(
             "output-as", value: "FORMAT", choices: ["text", "xml", "html", "none"],
             "Output format: text, xml, html or none"),
-    ] + outputFormatOptions.filter { $0.long != "output-as" } + pageOptions
+    ] + outputFormatOptions.filter { $0.long != "output-as" } + htmlOutputOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
     if try !fence(session, arguments), try !registerFencing(session, arguments),
-        try !tellHistory(session, arguments, &output),
+        try !showFencingHistory(session, arguments, &output),
         try !listDevices(session, arguments, &output), try !askDevice(session, arguments, &output)
     {
         throw CommandFailure.usage("no command specified, such as --reboot NODE; see --help")
@@ -108,7 +108,7 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
 }
 
 /// Handles `--last` and `--history`. Returns `false` if neither is given.
-private func tellHistory(
+private func showFencingHistory(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
     if let asked = arguments.value("last") {

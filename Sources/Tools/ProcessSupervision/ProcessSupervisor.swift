@@ -67,7 +67,7 @@ package final class ProcessSupervisor {
     private func run(_ place: ServiceSocketLocation) throws -> Int32 {
         if lockstep_adopt_orphans() != 0 { throw SystemCallFailure.latest("prctl") }
         // Do this before starting any thread, so that signals are delivered to this loop.
-        try loop.watchSignals(Self.signals) { [unowned self] in signalCame($0) }
+        try loop.watchSignals(Self.signals) { [unowned self] in signalReceived($0) }
         let thread = try startLink(place)
         if !settings.followsQuorum { begin(isQuorate: false) }
         loop.run()
@@ -84,7 +84,7 @@ package final class ProcessSupervisor {
     // MARK: - The daemon
 
     private func startLink(_ place: ServiceSocketLocation) throws -> EventLoopThread {
-        let own = loop.makeMailbox { [unowned self] (notice: SupervisorDaemonConnection.Notice) in noticeCame(notice) }
+        let own = loop.makeMailbox { [unowned self] (notice: SupervisorDaemonConnection.Notice) in handleDaemonNotice(notice) }
         let station = try LoopWorker<SupervisorDaemonConnection.Message>()
         let link = SupervisorDaemonConnection(place: place, settings: settings, loop: station.loop) { own.post($0) }
         station.settle { link.receive($0) }
@@ -93,7 +93,7 @@ package final class ProcessSupervisor {
         return try LoopWorker.start(station, name: "cluster")
     }
 
-    private func noticeCame(_ notice: SupervisorDaemonConnection.Notice) {
+    private func handleDaemonNotice(_ notice: SupervisorDaemonConnection.Notice) {
         switch notice {
         case .quorum(let isQuorate) where hasBegun: receive(.quorumChanged(isQuorate: isQuorate))
         case .quorum(let isQuorate): begin(isQuorate: isQuorate)
@@ -106,7 +106,7 @@ package final class ProcessSupervisor {
 
     // MARK: - Signals
 
-    private func signalCame(_ signal: ReceivedSignal) {
+    private func signalReceived(_ signal: ReceivedSignal) {
         switch signal.number {
         case SIGCHLD:
             Children.reap(except: checks.processIDs + (instance.process.map { [$0] } ?? []))
@@ -115,7 +115,7 @@ package final class ProcessSupervisor {
             receive(.endRequested(signal: signal.number, isDelivered: signal.isFromKernel))
         // SIGHUP from the kernel means that the terminal closed. From a process, it is the usual request to reload.
         case SIGHUP where signal.isFromKernel: receive(.endRequested(signal: SIGHUP, isDelivered: true))
-        default: receive(.signalCame(signal.number))
+        default: receive(.signalReceived(signal.number))
         }
     }
 

@@ -121,7 +121,7 @@ final class SupervisedInstance {
     private func readHeartbeats() {
         var bytes = [UInt8](repeating: 0, count: 4096)
         let count = read(heartbeats, &bytes, bytes.count)
-        if count > 0 { return report(.heartbeatCame) }
+        if count > 0 { return report(.heartbeatReceived) }
         if count < 0, errno == EAGAIN || errno == EINTR { return }
         // The command closed the pipe. The heartbeat timeout will detect this.
         stopListening()

@@ -35,7 +35,7 @@ final class SupervisorDaemonConnection {
     private let settings: SupervisionSettings
     private let loop: EventLoop
     private let tell: @Sendable (Notice) -> Void
-    private var map: MapClient?
+    private var map: CmapClient?
     private var quorum: QuorumClient?
     private var state: PublishedState?
     private var isRetrying = false
@@ -86,7 +86,7 @@ final class SupervisorDaemonConnection {
     }
 
     private func connectToMap() throws(ServiceError) {
-        let client = try MapClient(at: place)
+        let client = try CmapClient(at: place)
         try client.set(key("recovery"), .string(settings.recovery.rawValue))
         try client.set(key("poll_period"), .uint64(pollPeriod))
         if let state { try client.set(key("state"), .string(state.rawValue)) }
@@ -124,7 +124,7 @@ final class SupervisorDaemonConnection {
         write { map throws(ServiceError) in try map.set(key(name), value) }
     }
 
-    private func write(_ change: (MapClient) throws(ServiceError) -> Void) {
+    private func write(_ change: (CmapClient) throws(ServiceError) -> Void) {
         guard let map else { return }
         do throws(ServiceError) { try change(map) } catch {
             switch error {

@@ -89,8 +89,8 @@ private struct SimulationRun {
             options.processes && options.injections.isEmpty ? scheduled(clock, reportsStatus: !output.isQuiet) : nil
         let status = early == nil ? readClusterStatus(input(clock)) : early?.status
         if let status, !output.isQuiet {
-            let isAnySaid = output.reportRestrictions(status)
-            if isAnySaid { output.spacer() }
+            let printedRestrictions = output.reportRestrictions(status)
+            if printedRestrictions { output.spacer() }
             report(status, "Current cluster status", "cluster_status", &output)
             needsSpacer = true
         }
@@ -198,7 +198,7 @@ private struct SimulationRun {
     private func saveArtifacts(_ result: SchedulerOutput) -> ExitCode? {
         if let path = options.graphFile, write(result.graph, to: path) != nil { return .ioError }
         guard let path = options.dotFile else { return nil }
-        let picture = result.pictured.dot(allActions: options.showsAllActions)
+        let picture = result.drawableGraph.dot(allActions: options.showsAllActions)
         return write(Array(picture.utf8), to: path) == nil ? nil : .ioError
     }
 }

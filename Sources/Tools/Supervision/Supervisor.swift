@@ -43,11 +43,11 @@ package struct Supervisor: Sendable {
         case .instanceStarted: instanceStarted()
         case .instanceNotStarted(let reason, let status): instanceNotStarted(reason, status)
         case .instanceEnded(let end): instanceEnded(end, now)
-        case .heartbeatCame: heartbeatCame()
+        case .heartbeatReceived: heartbeatReceived()
         case .checkEnded(let failure): checkEnded(failure)
         case .quorumChanged(let isQuorate): quorumChanged(isQuorate)
         case .endRequested(let signal, let isDelivered): endRequested(signal, isDelivered)
-        case .signalCame(let signal): if hasInstance { effects.append(.sendSignal(signal)) }
+        case .signalReceived(let signal): if hasInstance { effects.append(.sendSignal(signal)) }
         case .timerExpired(let timer): timerExpired(timer)
         }
         return effects
@@ -92,14 +92,14 @@ package struct Supervisor: Sendable {
 
     // MARK: - Health
 
-    private mutating func heartbeatCame() {
+    private mutating func heartbeatReceived() {
         guard phase == .running, settings.healthCheck == .heartbeat else { return }
         effects += [.publishHealth, .setTimer(.health, after: settings.interval)]
     }
 
     private mutating func checkEnded(_ failure: String?) {
         guard phase == .running else { return }
-        if let failure { return beginEnding(.unwell, saying: "the health check failed: \(failure)") }
+        if let failure { return beginStoppingCommand(.unwell, saying: "the health check failed: \(failure)") }
         effects += [.publishHealth, .setTimer(.health, after: settings.interval)]
     }
 
@@ -108,7 +108,7 @@ package struct Supervisor: Sendable {
         switch settings.healthCheck {
         case .none: break
         case .command: effects.append(.runCheck)
-        case .heartbeat: beginEnding(.unwell, saying: "no heartbeat for \(settings.interval.timeText)")
+        case .heartbeat: beginStoppingCommand(.unwell, saying: "no heartbeat for \(settings.interval.timeText)")
         }
     }
 
@@ -121,14 +121,14 @@ package struct Supervisor: Sendable {
         case .waitingForQuorum where isQuorate:
             effects.append(.say("quorate"))
             startWhenQuorate()
-        case .running where !isQuorate: beginEnding(.quorumLost, saying: "quorum lost: stopping the command")
+        case .running where !isQuorate: beginStoppingCommand(.quorumLost, saying: "quorum lost: stopping the command")
         case .waitingForQuorum, .running, .pausing, .ending, .over: break
         }
     }
 
     // MARK: - Stopping
 
-    private mutating func beginEnding(_ reason: Reason, saying text: String) {
+    private mutating func beginStoppingCommand(_ reason: Reason, saying text: String) {
         phase = .ending(reason)
         effects += [.say(text), .cancelTimer(.health), .abandonCheck]
         effects += [.sendSignal(settings.warningSignal), .setTimer(.grace, after: settings.grace)]
@@ -203,9 +203,9 @@ package struct Supervisor: Sendable {
         effects += [.publish(.stopped), .setTimer(.pause, after: settings.pause)]
     }
 
-    private enum Farewell { case failed, withdrawn }
+    private enum FinalPublication { case failed, withdrawn }
 
-    private mutating func finish(_ status: Int32, _ farewell: Farewell) {
+    private mutating func finish(_ status: Int32, _ farewell: FinalPublication) {
         phase = .over
         for timer in SupervisorTimer.allCases { effects.append(.cancelTimer(timer)) }
         switch farewell {

@@ -7,7 +7,7 @@ package enum SupervisorEvent: Sendable, Equatable {
     case instanceNotStarted(reason: String, status: Int32)
     /// The command and all its descendants have exited.
     case instanceEnded(InstanceEnd)
-    case heartbeatCame
+    case heartbeatReceived
     /// The health check has finished. `failure` is `nil` if it succeeded.
     case checkEnded(failure: String?)
     /// This node gained or lost quorum. An unreachable daemon counts as a loss of quorum.
@@ -17,7 +17,7 @@ package enum SupervisorEvent: Sendable, Equatable {
     /// - Parameter isDelivered: whether the terminal has also sent the signal to the command.
     case endRequested(signal: Int32, isDelivered: Bool)
     /// A signal to forward to the command.
-    case signalCame(Int32)
+    case signalReceived(Int32)
     case timerExpired(SupervisorTimer)
 }
 

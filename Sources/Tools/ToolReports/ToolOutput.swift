@@ -37,7 +37,7 @@ package struct ToolOutput: Sendable {
     private var errors: [String] = []
     private var page = HTMLPage()
 
-    private let saysHowItEnded: Bool
+    private let includesStatusElement: Bool
 
     /// Creates an empty output in the given format.
     ///
@@ -45,7 +45,7 @@ package struct ToolOutput: Sendable {
     ///   - request: the command line to include in XML output.
     ///   - root: a root element to use instead of `pacemaker-result`. The output then has no `status` element.
     package init(_ form: Form, isQuiet: Bool = false, request: String = "", root: XMLElement? = nil) {
-        saysHowItEnded = root == nil
+        includesStatusElement = root == nil
         self.form = form
         self.isQuiet = isQuiet && form != .xml
         open = [root ?? XMLElement("pacemaker-result", ["api-version": "2.25", "request": request])]
@@ -162,7 +162,7 @@ package struct ToolOutput: Sendable {
             list.children = errors.map { XMLElement("error", text: $0) }
             status.children = [list]
         }
-        if saysHowItEnded { open[0].children.append(status) }
+        if includesStatusElement { open[0].children.append(status) }
         chunks.append(Chunk(isProblem: false, text: open[0].formatted()))
     }
 

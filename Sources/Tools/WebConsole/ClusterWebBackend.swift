@@ -108,7 +108,7 @@ final class ClusterWebBackend: WebBackend {
     /// Returns the explanation of a resource's placement.
     private func explain(_ order: JSON, _ user: String) throws -> JSON {
         let name = try WebAction.name(order["resource"])
-        let said = Said()
+        let said = CapturedOutput()
         try session(for: user, said).run(["explain", name, "--output-as=json"])
         return (try? JSON(parsing: Array(said.output.utf8))) ?? .null
     }
@@ -118,7 +118,7 @@ final class ClusterWebBackend: WebBackend {
     private func choices(_ order: JSON, _ user: String) throws -> JSON {
         let object = try WebAction.name(order["resource"])
         let constraints =
-            try session(for: user, Said()).currentDraft().configuration.child("constraints")?.children ?? []
+            try session(for: user, CapturedOutput()).currentDraft().configuration.child("constraints")?.children ?? []
         return .object([
             "may": permitted(["start", "stop", "move", "clear", "cleanup"], object, user),
             "moved": .bool(constraints.contains { $0["rsc"] == object && $0.id?.hasPrefix("cli-") == true }),
@@ -127,7 +127,7 @@ final class ClusterWebBackend: WebBackend {
 
     /// Returns those of the given actions that the ACLs permit for the user.
     private func permitted(_ verbs: [String], _ object: String, _ user: String) -> JSON {
-        let node = try? session(for: user, Said()).currentDraft().nodeNames.first
+        let node = try? session(for: user, CapturedOutput()).currentDraft().nodeNames.first
         return .array(
             verbs.filter { verb in
                 let order = JSON.object([
@@ -148,7 +148,7 @@ final class ClusterWebBackend: WebBackend {
     }
 
     private func perform(_ order: JSON, _ user: String) throws -> JSON {
-        let said = Said()
+        let said = CapturedOutput()
         let session = session(for: user, said)
         session.foretells = false
         try session.run(try WebAction(order).words(session))
@@ -158,7 +158,7 @@ final class ClusterWebBackend: WebBackend {
     // MARK: Running commands
 
     /// The captured output of a command.
-    final class Said {
+    final class CapturedOutput {
         fileprivate(set) var output = ""
         private var messages = ""
 
@@ -180,7 +180,7 @@ final class ClusterWebBackend: WebBackend {
     /// Returns a session that runs commands on behalf of a user, on the calling thread.
     ///
     /// - Parameter user: `nil` for the web server's own account, which ACLs do not restrict.
-    func session(for user: String?, _ said: Said, connection: (any ClusterConnection)? = nil) -> Session {
+    func session(for user: String?, _ said: CapturedOutput, connection: (any ClusterConnection)? = nil) -> Session {
         let console = Console { said.take($0, $1) }
         let client = client(for: user)
         let session = Session(
@@ -225,7 +225,7 @@ final class ClusterWebBackend: WebBackend {
                 401, "the metrics require a bearer token. To locate it, run: \(programName) web status")
         }
         do {
-            let session = session(for: nil, Said())
+            let session = session(for: nil, CapturedOutput())
             let document = try session.connection().document()
             let text = try ClusterMetrics(
                 status: session.status(of: document, withDetails: true), messaging: messaging(),

@@ -10,7 +10,7 @@ internal import XMLTree
 /// cluster.
 final class DryRunConnection: ClusterConnection {
     private let live: any ClusterConnection
-    private let subject: AccessSubject?
+    private let subject: ACLSubject?
     /// The complete CIB, including the parts that are hidden from the user, because those contain the ACLs.
     private var whole: CIBDocument
 
@@ -19,7 +19,7 @@ final class DryRunConnection: ClusterConnection {
     /// - Parameters:
     ///   - live: the user's connection to the live cluster.
     ///   - subject: the user whose ACLs apply, or `nil` for unrestricted access.
-    init(_ whole: CIBDocument, live: any ClusterConnection, subject: AccessSubject?) {
+    init(_ whole: CIBDocument, live: any ClusterConnection, subject: ACLSubject?) {
         (self.whole, self.live, self.subject) = (whole, live, subject)
     }
 
@@ -27,7 +27,7 @@ final class DryRunConnection: ClusterConnection {
 
     func document() throws(CommandFailure) -> CIBDocument {
         do throws(CIBFailure) {
-            guard let subject, let rules = AccessRules(in: whole, for: subject) else { return whole }
+            guard let subject, let rules = ACLPermissions(in: whole, for: subject) else { return whole }
             return try CIBDocument(rules.visiblePart(of: whole.root))
         } catch { throw CommandFailure(error) }
     }

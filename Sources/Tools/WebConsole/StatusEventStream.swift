@@ -64,7 +64,7 @@ final class StatusEventStream: IteratorProtocol {
         return output
     }
 
-    private var session: Session { desk.session(for: user, ClusterWebBackend.Said()) }
+    private var session: Session { desk.session(for: user, ClusterWebBackend.CapturedOutput()) }
 
     private func run(_ step: Step) throws(RequestFailure) {
         switch step {

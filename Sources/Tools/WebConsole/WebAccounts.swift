@@ -19,7 +19,7 @@ struct WebAccounts {
 
     /// Authenticates a user. The password is checked only for root and for members of `haclient`.
     func logIn(_ user: String, password: String, from origin: String) -> WebLogin? {
-        let deadline = Patience(Self.refusalTime)
+        let deadline = WaitDeadline(Self.refusalTime)
         var reason = "not a member of haclient"
         if Self.isEntitled(user) {
             do throws(PasswordFailure) {

@@ -57,11 +57,11 @@ struct WebAction {
     ///
     /// - Parameter isBrief: only check that the action is allowed, and return an empty plan.
     func rehearse(for user: String, _ desk: ClusterWebBackend, isBrief: Bool = false) throws -> Plan {
-        let whole = try desk.session(for: nil, ClusterWebBackend.Said()).connection().document()
-        let live = try desk.session(for: user, ClusterWebBackend.Said()).connection()
-        let subject = AccessSubject(restricted: user, groups: Account(name: user)?.memberships ?? [])
+        let whole = try desk.session(for: nil, ClusterWebBackend.CapturedOutput()).connection().document()
+        let live = try desk.session(for: user, ClusterWebBackend.CapturedOutput()).connection()
+        let subject = ACLSubject(restricted: user, groups: Account(name: user)?.memberships ?? [])
         let stage = DryRunConnection(whole, live: live, subject: subject)
-        let said = ClusterWebBackend.Said()
+        let said = ClusterWebBackend.CapturedOutput()
         let session = desk.session(for: user, said, connection: stage)
         let before = try stage.document()
         // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.

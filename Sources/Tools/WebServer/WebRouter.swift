@@ -31,7 +31,7 @@ package final class WebRouter: Sendable {
     /// seconds.
     private static let (checkLimit, checkLimitPerAddress) = (16, 2)
 
-    private struct Door {
+    private struct LoginState {
         var sessions = LoginSessions()
         var pace = LoginThrottle()
         /// The client address of each password check in progress.
@@ -39,7 +39,7 @@ package final class WebRouter: Sendable {
     }
 
     private let desk: any WebBackend
-    private let door = Mutex(Door())
+    private let door = Mutex(LoginState())
 
     package init(_ desk: any WebBackend) { self.desk = desk }
 

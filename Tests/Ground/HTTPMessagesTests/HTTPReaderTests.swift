@@ -42,7 +42,7 @@ private let examples = [
             Issue.record("no head")
             return
         }
-        #expect(head.start.method == "POST" && head.start.target == "/a" && !head.start.isOldVersion)
+        #expect(head.start.method == "POST" && head.start.target == "/a" && !head.start.isHTTP10)
         #expect(head.values("transfer-encoding") == ["Chunked"] && head.values("host") == [])
         #expect(head.lists("close", in: "connection") && !head.lists("clos", in: "connection"))
         #expect(try reader.next() == .body(Array("abc".utf8)[...]))

@@ -97,7 +97,7 @@ import Testing
     }
 
     @Test func betweenEqualGroupsTheSeniorStays() {
-        let negotiation = Negotiation([
+        let negotiation = VersionNegotiation([
             (TestGroup.member(1), Greeting(versions: 2...2, seniority: 5)),
             (TestGroup.member(2), Greeting(versions: 1...1, seniority: 9)),
         ])

@@ -32,7 +32,7 @@ import Testing
 
     /// A node with a new disk has forgotten which numbers were drawn, and so makes no majority with one that was not there.
     @Test func countingANewDiskIsCaught() {
-        var model = MergeModel(nodeCount: 3, rule: .present(nodeCount: 3, asksForMemory: false), replacesDisk: true)
+        var model = MergeModel(nodeCount: 3, rule: .present(nodeCount: 3, discountsNewDisks: false), replacesDisk: true)
         model.beginning = .lived
         // Node 2 was away when the others drew their last number.
         for node in [0, 2] { model.beginning[node].disk = MergeState.Copy(lineage: 4, drawn: 4) }

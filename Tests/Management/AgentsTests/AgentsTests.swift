@@ -41,7 +41,7 @@ import XMLTree
                 "<resource-agent><parameters><parameter name='user'/><parameter name='ip'/></parameters></resource-agent>"
         )
         #expect(metadata.privateParameters == ["user"])
-        #expect(metadata.followsAPI11 == false)
+        #expect(metadata.implementsOCF11 == false)
     }
 
     @Test(arguments: ["", "no xml", "<html/>", "<resource-agent>", "<resource-agent><a></resource-agent>"])
@@ -54,7 +54,7 @@ import XMLTree
     ])
     func theVersionDecidesWhatReloadMeans(version: String, follows: Bool) throws {
         let metadata = try AgentMetadata(parsing: "<resource-agent><version>\(version)</version></resource-agent>")
-        #expect(metadata.followsAPI11 == follows)
+        #expect(metadata.implementsOCF11 == follows)
     }
 }
 

@@ -20,7 +20,7 @@ import XMLTree
         for name in ["b", "c"] {
             #expect(site.learned[name]?.map(\.result) == [.succeeded])
             #expect(site.learned[name]?.first?.requests == [.init("r"), .init("successor")])
-            #expect(site.fencers[name]?.endedNodes == ["a"])
+            #expect(site.fencers[name]?.nodesKnownToBeDown == ["a"])
         }
         #expect(site.steps.count == 1)
     }
@@ -54,7 +54,7 @@ import XMLTree
         try site.endRun(.exited(0))
         #expect(site.steps.count == 1)
         #expect(site.learned["c"]?.map(\.result) == [.succeeded])
-        #expect(site.fencers["c"]?.endedNodes == ["d"])
+        #expect(site.fencers["c"]?.nodesKnownToBeDown == ["d"])
     }
 
     @Test func anOrderThatNobodyHeardIsGivenAgain() throws {
@@ -83,7 +83,7 @@ import XMLTree
         site.isHolding = false
         #expect(site.steps.count == 1 && site.runs.isEmpty)
         #expect(site.learned["b"]?.map(\.result) == [.succeeded])
-        #expect(site.fencers["c"]?.endedNodes == ["d"])
+        #expect(site.fencers["c"]?.nodesKnownToBeDown == ["d"])
     }
 
     @Test(arguments: [FencingRequest.Purpose.safety, .order])
@@ -107,7 +107,7 @@ import XMLTree
         try site.endRun(.exited(0))
         site.fence("c", id: "again")
         #expect(site.outcomes.map(\.result) == [.succeeded, .succeeded])
-        #expect(site.outcomes.last?.isForegone == true)
+        #expect(site.outcomes.last?.wasAlreadyDown == true)
         #expect(site.steps.count == 1)
         site.fence("c", id: "operator", purpose: .order)
         #expect(site.steps.count == 2)
@@ -125,8 +125,8 @@ import XMLTree
             site.change(to: ["b"])
         }
         site.change(to: ["b", "a"])
-        #expect(site.fencers["b"]?.endedNodes == (wasBackAtOthers ? [] : ["c"]))
-        #expect(site.fencers["a"]?.endedNodes == site.fencers["b"]?.endedNodes)
+        #expect(site.fencers["b"]?.nodesKnownToBeDown == (wasBackAtOthers ? [] : ["c"]))
+        #expect(site.fencers["a"]?.nodesKnownToBeDown == site.fencers["b"]?.nodesKnownToBeDown)
     }
 
     /// The first member coordinates, and calls the device.
@@ -184,7 +184,7 @@ import XMLTree
         #expect(site.runs.count == 1)
         try site.endRun(.exited(0))
         #expect(site.outcomes.map(\.result) == [.succeeded])
-        #expect(site.fencers["a"]?.endedNodes == [])
+        #expect(site.fencers["a"]?.nodesKnownToBeDown == [])
         // Lost once more, it is fenced once more.
         site.change(to: ["a"])
         site.fence("b", id: "again")
@@ -216,7 +216,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
         #expect(site.outcomes.first?.requests.count == 2)
         #expect(site.runs.isEmpty)
-        #expect(site.fencers["a"]?.endedNodes == ["b"])
+        #expect(site.fencers["a"]?.nodesKnownToBeDown == ["b"])
     }
 
     @Test func aRequestThatComesTooLateIsVoid() throws {
@@ -279,7 +279,7 @@ import XMLTree
                         id: .init("r\(number)"), target: "b", action: .reboot, origin: "a",
                         client: FencingRequest.controller)))
             try site.endRun(.exited(0))
-            #expect(site.fencers["a"]?.endedNodes == [])
+            #expect(site.fencers["a"]?.nodesKnownToBeDown == [])
             #expect(try wait(site) == .seconds(number))
         }
         #expect(site.fencers["a"]?.pace.failures.isEmpty == true)

@@ -12,8 +12,8 @@ import XMLTree
         children: (0..<6000).map { XMLElement("node", ["id": String($0), "uname": "node \($0)"]) })
 
     /// As the other side does: the last message brings the content.
-    private func read(_ messages: [MessageWriting.Message]) throws -> (MessageHeader, XMLElement)? {
-        var reading = MessageReading()
+    private func read(_ messages: [IPCMessageWriter.Message]) throws -> (MessageHeader, XMLElement)? {
+        var reading = IPCMessageReader()
         var last: (MessageHeader, XMLElement)?
         for message in messages { last = try reading.read((message.head + message.rest)[...]) }
         return last
@@ -22,7 +22,7 @@ import XMLTree
     /// Whole, compressed, and in parts, as programs since 3.0.1 want it.
     @Test(arguments: [(1 << 20, false, 1), (1 << 16, false, 1), (1 << 20, true, 2)])
     func whatIsWrittenCanBeReadInAnyForm(limit: Int, inParts: Bool, count: Int) throws {
-        var writing = MessageWriting()
+        var writing = IPCMessageWriter()
         let enclosing = [XMLElement("cib-reply", ["cib_rc": "0"]), XMLElement("cib_calldata")]
         let messages = writing.messages(
             .document(Self.root, inside: enclosing), number: 3, flags: 0x200, limit: limit, inParts: inParts)
@@ -34,11 +34,11 @@ import XMLTree
     }
 
     @Test func largeMessagesWaitForTheAccessRules() throws {
-        var writing = MessageWriting()
+        var writing = IPCMessageWriter()
         let compressed = try #require(
             writing.messages(.element(Self.root), number: 1, flags: 0, limit: 1 << 16, inParts: false).first)
         let message = (compressed.head + compressed.rest)[...]
-        let size = MessageReading().textSize(with: message)
+        let size = IPCMessageReader().textSize(with: message)
         #expect(size == Self.root.compact().utf8.count + 1)
         var gate = LargeMessageGate()
         let verdicts = [gate.take([1], textSize: 1), gate.take(message, textSize: size), gate.take([2], textSize: 1)]
@@ -48,13 +48,13 @@ import XMLTree
     }
 
     @Test func whatIsTooLargeEvenCompressedIsNotWritten() {
-        var writing = MessageWriting()
+        var writing = IPCMessageWriter()
         let messages = writing.messages(.element(Self.root), number: 1, flags: 0, limit: 200, inParts: false)
         #expect(messages.isEmpty)
     }
 
     @Test func whatIsLargeIsWrittenOnce() {
-        var writing = MessageWriting()
+        var writing = IPCMessageWriter()
         let before = writing.documentMessageSize
         _ = writing.messages(.document(Self.root, inside: []), number: 1, flags: 0, limit: 1 << 20, inParts: false)
         #expect(writing.documentMessageSize < before)
@@ -64,14 +64,14 @@ import XMLTree
     /// happens.
     @Test(arguments: UInt64(1)...4) func anyBytesAreReadOrRefused(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
-        var writing = MessageWriting()
+        var writing = IPCMessageWriter()
         let small = XMLElement("cib", children: Array(Self.root.children.prefix(50)))
         let good = [(1 << 20, false), (800, false), (1 << 20, true)].flatMap { limit, inParts in
             writing.messages(.element(small), number: 1, flags: 0, limit: limit, inParts: inParts).map {
                 $0.head + Array($0.rest)
             }
         }
-        var reading = MessageReading()
+        var reading = IPCMessageReader()
         var refused = 0
         for _ in 0..<1500 {
             var bytes = good[generator.below(good.count)]

@@ -31,7 +31,7 @@ struct IPCHarness {
 
     mutating func connect(_ id: UInt64, to service: PacemakerService, as user: String = "root") {
         let identity = ClientIdentity(
-            user: user, client: "program", subject: AccessSubject(restricted: user, groups: []))
+            user: user, client: "program", subject: ACLSubject(restricted: user, groups: []))
         receive(.connected(PacemakerClient(id: id, service: service, processID: 7, identity: identity)))
     }
 

@@ -35,9 +35,9 @@ import XMLTree
         return cluster
     }
 
-    private let reader = AccessSubject(user: "reader")
-    private let `operator` = AccessSubject(user: "eve", groups: ["operators"])
-    private let stranger = AccessSubject(user: "stranger", groups: ["haclient"])
+    private let reader = ACLSubject(user: "reader")
+    private let `operator` = ACLSubject(user: "eve", groups: ["operators"])
+    private let stranger = ACLSubject(user: "stranger", groups: ["haclient"])
 
     private static let requests: [ClientRequest] = [
         .status, .followEvents, .queryCIB(xpath: nil), .attributes, .fencingHistory,
@@ -48,7 +48,7 @@ import XMLTree
     ]
 
     /// A letter a request: `n` for what is forbidden.
-    private func answers(to subject: AccessSubject, _ cluster: TestCluster) -> String {
+    private func answers(to subject: ACLSubject, _ cluster: TestCluster) -> String {
         String(
             Self.requests.map { request in
                 let id = cluster.request(1, request, by: subject)
@@ -93,7 +93,7 @@ import XMLTree
         #expect(sent == 0)
     }
 
-    private func code(of request: ClientRequest, by subject: AccessSubject, _ cluster: TestCluster) -> ClientFailure
+    private func code(of request: ClientRequest, by subject: ACLSubject, _ cluster: TestCluster) -> ClientFailure
         .Code?
     {
         if case .refused(let failure) = cluster.response(1, cluster.request(1, request, by: subject)) {

@@ -37,7 +37,7 @@ enum MessageSamples {
         let changes = [
             CIBChange(operations, expectedVersion: version, origin: origin),
             CIBChange(
-                [.bump], isFromClient: true, subject: AccessSubject(user: "ann", groups: ["ops"]), origin: origin),
+                [.bump], isFromClient: true, subject: ACLSubject(user: "ann", groups: ["ops"]), origin: origin),
         ]
         return [
             .copy(ReplicaVersion(version: version, lineage: CIBLineage(9), digest: "d41d")),

@@ -136,7 +136,7 @@ import XMLTree
 
     @Test func itIsForRootAlone() {
         let cluster = pair()
-        let member = AccessSubject(user: "alice", groups: ["haclient"])
+        let member = ACLSubject(user: "alice", groups: ["haclient"])
         guard case .refused(let failure) = cluster.response(1, cluster.request(1, Self.addition, by: member)) else {
             Issue.record("it was not refused")
             return

@@ -38,7 +38,7 @@ import Testing
         let cluster = TestCluster(1)
         cluster.start(1)
         cluster.run(.seconds(2))
-        let member = AccessSubject(user: "alice", groups: ["haclient"])
+        let member = ACLSubject(user: "alice", groups: ["haclient"])
         for request in [ClientRequest.setSecret(resource: "d", parameter: "p", value: "x"), .shareSecrets] {
             guard case .refused(let failure) = cluster.response(1, cluster.request(1, request, by: member)) else {
                 Issue.record("\(request) was not refused")

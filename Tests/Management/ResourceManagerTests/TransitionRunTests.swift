@@ -64,7 +64,7 @@ import XMLTree
         #expect(take(&run) == [1])
         run.fail(.init(1))
         for told in 2...3 {
-            #expect(run.takeOwed().map(\.id.rawValue) == [told])
+            #expect(run.takeDueNotifications().map(\.id.rawValue) == [told])
             run.confirm(.init(told))
         }
         #expect(take(&run) == [] && run.isFinished)

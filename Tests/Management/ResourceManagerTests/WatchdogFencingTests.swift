@@ -122,7 +122,7 @@ import XMLTree
 
     @Test func aRemoteNodeHasNoWatchdogUnlessItIsListed() {
         var fencing = FencingConfiguration(nodes: [.init(name: "n1", number: 1), .init(name: "far")])
-        fencing.resetWait = .seconds(10)
+        fencing.watchdogResetWait = .seconds(10)
         #expect(fencing.canFence("n1", from: ["n2"], hasMajority: true))
         #expect(!fencing.canFence("far", from: ["n2"], hasMajority: true))
     }

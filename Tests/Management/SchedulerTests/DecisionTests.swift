@@ -110,7 +110,7 @@ import XMLTree
         let promotion = try #require(output.graph.actions.first { $0.kind == .resource && $0.operation == "promote" })
         let waits = GraphAncestry(output.graph).everything(before: [promotion.id]).contains(probe.id)
         #expect(waits == !matchesPacemaker)
-        let picture = output.pictured.dot(allActions: false)
+        let picture = output.drawableGraph.dot(allActions: false)
         #expect(picture.contains(#"_monitor_0 n2" -> "q_promote_0 n1" [ style = bold]"#) == !matchesPacemaker)
     }
 

@@ -50,7 +50,7 @@ import XMLTree
         var graph = graph([1: [9], 2: [1], 3: []])
         let stalled = graph.stalledSynapses()
         #expect(graph.obstacles(of: stalled) == [.absent(ActionID(9), neededBy: ActionID(1))])
-        graph.leaveOut(stalled)
+        graph.removeSynapses(stalled)
         #expect(graph.actions.map(\.id) == [ActionID(3)])
         #expect(graph.synapses == [.init(id: 0, actions: [ActionID(3)], inputs: [])])
     }

@@ -8,7 +8,7 @@ import Totem
 @Suite struct MulticastBatchTests {
     private static let source = NodeID(3)
 
-    private func messages(_ generator: inout SeededGenerator) -> [ProcessGroupMessage] {
+    private func messages(_ generator: inout SeededGenerator) -> [CPGMessage] {
         let groups = [group, .resourceManager]
         return (0..<12).map { _ in
             let group = groups[generator.below(10) == 0 ? 1 : 0]
@@ -22,9 +22,9 @@ import Totem
     @Test func aRunIsWrittenAsItsMessagesByThemselves() {
         let block: [UInt8] = Array(0..<200)
         let payloads = ByteStrings(in: block[...], at: [0..<0, 5..<150, 150..<151])
-        let run = ProcessGroupMessage.run(group, processID: 7, payloads, source: Self.source)
+        let run = CPGMessage.run(group, processID: 7, payloads, source: Self.source)
         for (index, payload) in payloads.enumerated() {
-            let alone = ProcessGroupMessage.multicast(group, processID: 7, payload: payload)
+            let alone = CPGMessage.multicast(group, processID: 7, payload: payload)
             #expect(run.head(index) + run.payloads[index] == alone.encoded(source: Self.source)[...])
         }
     }
@@ -47,11 +47,11 @@ import Totem
                 continue
             }
             for range in ranges {
-                guard let payload = ProcessGroupMessage.payload(of: range, like: first, in: block[...]) else {
+                guard let payload = CPGMessage.payload(of: range, like: first, in: block[...]) else {
                     continue
                 }
                 read += 1
-                let expected = ProcessGroupMessage.multicast(group, processID: process, payload: block[payload])
+                let expected = CPGMessage.multicast(group, processID: process, payload: block[payload])
                 #expect(try ServiceMessage(block[range]) == .processGroups(expected))
             }
         }
@@ -59,8 +59,8 @@ import Totem
     }
 
     @Test func aMessageInTheOtherByteOrderIsReadInFull() {
-        var message = ProcessGroupMessage.multicast(group, processID: 7, payload: [1]).encoded(source: Self.source)
+        var message = CPGMessage.multicast(group, processID: 7, payload: [1]).encoded(source: Self.source)
         message.replaceSubrange(0..<4, with: [0, 1, 0, 1])
-        #expect(ProcessGroupMessage.payload(of: message.indices, like: message.indices, in: message[...]) == nil)
+        #expect(CPGMessage.payload(of: message.indices, like: message.indices, in: message[...]) == nil)
     }
 }

@@ -7,12 +7,12 @@ import Testing
     private static let samples: [[UInt8]] = [
         SynchronisationMessage.barrier(ring).encoded(),
         SynchronisationMessage.serviceBuild(ring, services: [2, 5]).encoded(),
-        ProcessGroupMessage.join(group, processID: 7, reason: 1).encoded(source: NodeID(1)),
-        ProcessGroupMessage.leave(group, processID: 7, reason: 5).encoded(source: NodeID(1)),
-        ProcessGroupMessage.joinList([.init(group: group, processID: 7), .init(group: group, processID: 8)])
+        CPGMessage.join(group, processID: 7, reason: 1).encoded(source: NodeID(1)),
+        CPGMessage.leave(group, processID: 7, reason: 5).encoded(source: NodeID(1)),
+        CPGMessage.joinList([.init(group: group, processID: 7), .init(group: group, processID: 8)])
             .encoded(source: NodeID(1)),
-        ProcessGroupMessage.multicast(group, processID: 7, payload: [1, 2, 3]).encoded(source: NodeID(1)),
-        ProcessGroupMessage.downList(oldMemberCount: 3, left: [NodeID(2)]).encoded(source: NodeID(1)),
+        CPGMessage.multicast(group, processID: 7, payload: [1, 2, 3]).encoded(source: NodeID(1)),
+        CPGMessage.downList(oldMemberCount: 3, left: [NodeID(2)]).encoded(source: NodeID(1)),
         VoteQuorumMessage.nodeInfo(.init(node: 1, votes: 1, expectedVotes: 2, flags: [.quorate, .isFirst])).encoded(),
     ]
 
@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test func aMulticastIsSpelledAsCorosyncDoes() {
-        let message = ProcessGroupMessage.multicast(group, processID: 0x0102, payload: [0xAA, 0xBB])
+        let message = CPGMessage.multicast(group, processID: 0x0102, payload: [0xAA, 0xBB])
             .encoded(source: NodeID(3))
         #expect(message.prefix(21) == [1, 0, 1, 0, 0x61, 3, 0, 2, 0, 0, 0, 0, 0, 186, 0, 0, 0, 0, 0, 0, 0])
         #expect(message[21..<32] == [3, 0, 0, 0, 0, 0, 0, 0, 0x77, 0x65, 0x62])
@@ -41,7 +41,7 @@ import Testing
     }
 
     @Test func whatIsWrittenIsReadBack() throws {
-        let messages: [ProcessGroupMessage] = [
+        let messages: [CPGMessage] = [
             .join(group, processID: 7, reason: 1), .leave(group, processID: 7, reason: 5), .joinList([]),
             .joinList([.init(group: group, processID: 7), .init(group: .resourceManager, processID: 8)]),
             .multicast(group, processID: 7, payload: []), .downList(oldMemberCount: 3, left: [NodeID(2), NodeID(3)]),
@@ -85,12 +85,12 @@ import Testing
     }
 
     @Test func lengthsFromOutsideAreLimited() {
-        var list = ProcessGroupMessage.downList(oldMemberCount: 0, left: []).encoded(source: NodeID(1))
+        var list = CPGMessage.downList(oldMemberCount: 0, left: []).encoded(source: NodeID(1))
         list.replaceSubrange(29..<33, with: [0xFF, 0xFF, 0xFF, 0xFF])
         #expect(throws: MessageFailure.limitExceeded(field: "left node count", value: 0xFFFF_FFFF, limit: 384)) {
             try ServiceMessage(list[...])
         }
-        var multicast = ProcessGroupMessage.multicast(group, processID: 1, payload: [1]).encoded(source: NodeID(1))
+        var multicast = CPGMessage.multicast(group, processID: 1, payload: [1]).encoded(source: NodeID(1))
         multicast.replaceSubrange(157..<161, with: [0xFF, 0xFF, 0xFF, 0x7F])
         #expect(throws: MessageFailure.self) { try ServiceMessage(multicast[...]) }
     }

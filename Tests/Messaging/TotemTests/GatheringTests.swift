@@ -89,7 +89,7 @@ import Testing
         var gathering = gathering(hearing: [2, 3, 4])
         var words = [join(of: 3, failed: [2]), join(of: 2, failed: [3])]
         if isMissed {
-            gathering.missDaemon(of: NodeID(2))
+            gathering.recordDaemonMissing(of: NodeID(2))
         } else {
             let first = JoinMessage(
                 sender: NodeID(2), processors: NodeSet([NodeID(2)]), failed: NodeSet(), ringSequence: 8)

@@ -10,7 +10,7 @@ import Testing
     @Test(arguments: [(LockstepSettings.PanicAction.reboot, "b"), (.crash, "c"), (.off, "o")])
     func theKernelGetsOneLetter(action: LockstepSettings.PanicAction, order: String) throws {
         let root = try TemporaryDirectory()
-        let trigger = NodeDirectory(root: root.path).machineReset
+        let trigger = NodeDirectory(root: root.path).sysrqTriggerPath
         try #require(trigger.hasPrefix(root.path))
         #expect(EmergencyReset(trigger: trigger, action: action).perform() == "\(trigger): No such file or directory")
         try Directory.create(NodeDirectory(root: root.path).run, mode: 0o700)

@@ -31,7 +31,7 @@ import Testing
 
     @Test func othersOfTheFileAreForAgents() {
         let text = "# TZ=UTC\nPCMK_debug=yes\n  https_proxy=\"http://proxy:3128\"\nnonsense\nTZ=CET\n"
-        #expect(PacemakerEnvironment.foreignNames(in: text) == ["https_proxy", "TZ"])
+        #expect(PacemakerEnvironment.nonPacemakerNames(in: text) == ["https_proxy", "TZ"])
     }
 
     /// What the machine's own file describes is known here.

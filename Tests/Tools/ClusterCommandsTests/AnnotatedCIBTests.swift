@@ -14,7 +14,7 @@ import XMLTree
                     <group id="g"/></resources><constraints/><acls><acl_role id="r">\(permissions)</acl_role>\
                     <acl_target id="u"><role id="r"/></acl_target></acls></configuration><status/></cib>
                     """))
-        let rules = AccessRules(evaluating: document, for: AccessSubject(user: "u"))
+        let rules = ACLPermissions(evaluating: document, for: ACLSubject(user: "u"))
         let access = try rules.access(to: document.root)
         let resources = (document.root.children[0].children[2], access.children[0].children[2])
         return AnnotatedCIB(resources.0, resources.1, form: form).text

@@ -146,8 +146,8 @@ import XMLTree
             ("2025-12-23", 1_766_444_400), ("2025-12-23 20:14:00", 1_766_517_240),
         ] { #expect(try Period.moment(text, clock) == seconds, "\(text)") }
         #expect(throws: CommandFailure.self) { try Period.moment("yesterday", clock) }
-        #expect(try Period.pastMoment("23:59", clock) == Period.moment("23:59", clock) - 86_400)
-        #expect(throws: CommandFailure.self) { try Period.pastMoment("2100-01-01", clock) }
+        #expect(try Period.parsePastTime("23:59", clock) == Period.moment("23:59", clock) - 86_400)
+        #expect(throws: CommandFailure.self) { try Period.parsePastTime("2100-01-01", clock) }
     }
 
     @Test("who made the last change elsewhere is not blamed for what a merge has undone here")

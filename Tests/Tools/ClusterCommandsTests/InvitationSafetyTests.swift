@@ -27,7 +27,7 @@ import ToolReports
         for machine in ["beta at 192.0.2.2", "beta at 192.0.2.9", "beta at 192.0.2.2"] {
             #expect(directory.secret(named: name) == secret && directory.take(name))
             #expect(try directory.bind(name, to: machine) == "beta at 192.0.2.2")
-            directory.giveBack(name)
+            directory.releaseInvitation(name)
         }
         directory.withdraw(name)
         #expect(throws: CommandFailure.self) { try directory.bind(name, to: "beta at 192.0.2.2") }

@@ -75,7 +75,7 @@ import XMLTree
             "property enable-acl=true",
         ])
         let reader = DryRunConnection(
-            cluster.stored, live: cluster, subject: AccessSubject(user: "reader"))
+            cluster.stored, live: cluster, subject: ACLSubject(user: "reader"))
         let everybody = DryRunConnection(cluster.stored, live: cluster, subject: nil)
         for (stage, isAllowed) in [(reader, false), (everybody, true)] {
             let session = testSession(on: stage)

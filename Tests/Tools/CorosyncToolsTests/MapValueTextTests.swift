@@ -20,7 +20,7 @@ import Testing
     ])
     func whatDoesNotFitIsNamed(kind: String, text: String, message: String) throws {
         let kind = try #require(MapValue.Kind(named: kind))
-        #expect(throws: MapValueText.Mistake(message: message)) { try MapValueText.value(kind, text) }
+        #expect(throws: MapValueText.MapValueError(message: message)) { try MapValueText.value(kind, text) }
     }
 
     @Test func linesOfAFileSetAndDelete() {

@@ -107,14 +107,14 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
         var harness = SupervisorHarness { $0.healthCheck = .heartbeat }
         _ = harness.tell(.began(isQuorate: false))
         #expect(harness.tell(.instanceStarted) == [.publish(.running), .setTimer(.health, after: .seconds(2))])
-        #expect(harness.tell(.heartbeatCame) == [.publishHealth, .setTimer(.health, after: .seconds(2))])
+        #expect(harness.tell(.heartbeatReceived) == [.publishHealth, .setTimer(.health, after: .seconds(2))])
         #expect(
             harness.tell(.timerExpired(.health))
                 == [
                     .say("no heartbeat for 2s"), .cancelTimer(.health), .abandonCheck, .sendSignal(15),
                     .setTimer(.grace, after: .seconds(3)),
                 ])
-        #expect(harness.tell(.heartbeatCame).isEmpty, "too late")
+        #expect(harness.tell(.heartbeatReceived).isEmpty, "too late")
         #expect(
             harness.tell(.timerExpired(.grace)) == [
                 .say("the command did not exit in time: sending SIGKILL"), .cancelTimer(.grace), .kill,
@@ -248,8 +248,8 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
     @Test func otherSignalsGoToTheCommandWhileThereIsOne() {
         var harness = SupervisorHarness()
         harness.begin()
-        #expect(harness.tell(.signalCame(1)) == [.sendSignal(1)])
+        #expect(harness.tell(.signalReceived(1)) == [.sendSignal(1)])
         _ = harness.tell(.instanceEnded(.exited(1)))
-        #expect(harness.tell(.signalCame(1)).isEmpty)
+        #expect(harness.tell(.signalReceived(1)).isEmpty)
     }
 }

@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func idleConnectionsMakeWayAndAuthenticatedOnesStay() {
-        var slots = ConnectionSlots(limit: 5, limitEach: 3)
+        var slots = ConnectionSlots(limit: 5, limitPerAddress: 3)
         let entries = zip(Int32(1)..., ["b", "a", "a", "a", "a", "b", "c"]).map { slots.enter($0, from: $1) }
         #expect(entries == [.admitted, .admitted, .admitted, .admitted, .replacing(2), .admitted, .replacing(3)])
         for id in Int32(1)...7 { slots.authenticate(id) }

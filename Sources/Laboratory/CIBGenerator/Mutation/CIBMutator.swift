@@ -37,11 +37,11 @@ package struct CIBMutator {
         case 8, 9: failOperation(&cib)
         case 10: addLocation(&cib)
         case 11: changeMeta(&cib)
-        default: changeWidely(&cib, kind - 12)
+        default: applyExtendedMutation(&cib, kind - 12)
         }
     }
 
-    private mutating func changeWidely(_ cib: inout XMLElement, _ kind: Int) {
+    private mutating func applyExtendedMutation(_ cib: inout XMLElement, _ kind: Int) {
         switch kind {
         case 0: addColocation(&cib)
         case 1: addOrder(&cib)

@@ -82,11 +82,11 @@ enum StatusRepair {
         return history.children.compactMap {
             var record = $0
             guard record.name == "lrm_rsc_op", record["op-status"] != "-1", isPossible(record),
-                history["type"] != "remote" || isOfConnection(record),
+                history["type"] != "remote" || isValidForConnection(record),
                 let id = id(of: record, in: history), seen.insert(id).inserted
             else { return nil }
             record["id"] = id
-            if record["last-rc-change"].flatMap({ Int64($0) }) ?? 0 <= 0 { record["last-rc-change"] = longAgo(record) }
+            if record["last-rc-change"].flatMap({ Int64($0) }) ?? 0 <= 0 { record["last-rc-change"] = fallbackTimestamp(record) }
             record.children = []
             return record
         }
@@ -94,7 +94,7 @@ enum StatusRepair {
 
     /// Returns a timestamp for a record from a release that wrote none. Such records keep their call order and precede
     /// all other events.
-    private static func longAgo(_ record: XMLElement) -> String {
+    private static func fallbackTimestamp(_ record: XMLElement) -> String {
         String(1_000_000_000 + Int64(record["call-id"].flatMap { Int32($0) } ?? 0) % 100_000_000)
     }
 
@@ -105,7 +105,7 @@ enum StatusRepair {
 
     /// Returns whether a remote connection could have this record. Connections are never promoted, and their probes and
     /// stops do not fail.
-    private static func isOfConnection(_ record: XMLElement) -> Bool {
+    private static func isValidForConnection(_ record: XMLElement) -> Bool {
         switch record["operation"] {
         case "monitor" where record["interval"] == "0": ["0", "7"].contains(record["rc-code"])
         case "stop": record["rc-code"] == "0"

@@ -37,8 +37,8 @@ struct SafetyChecks {
 
     /// One message per violation.
     var violations: [String] {
-        startsOfBanned + startsWithoutQuorum + startsBeforeEnds + startsOutOfOrder
-            + promotionsTooMany + maintenanceDisturbed
+        startsOfBanned + startsWithoutQuorum + startsBeforeStops + startsOutOfOrder
+            + excessPromotions + actionsInMaintenance
     }
 
     private var starts: [(resource: String, node: String, action: TransitionGraph.ActionID)] {
@@ -64,7 +64,7 @@ struct SafetyChecks {
         return starts.map { "quorum: \($0.resource) is started on \($0.node) by a partition without quorum" }
     }
 
-    private var promotionsTooMany: [String] {
+    private var excessPromotions: [String] {
         var promoted: [String: Set<String>] = [:]
         for action in graph.actions where action.kind == .resource && action.operation == "promote" {
             guard let resource = action.resource, let node = action.node else { continue }
@@ -77,7 +77,7 @@ struct SafetyChecks {
         }
     }
 
-    private var maintenanceDisturbed: [String] {
+    private var actionsInMaintenance: [String] {
         guard let options = facts.options, options["maintenance-mode"] == "true" else { return [] }
         return graph.actions.compactMap { action in
             guard action.kind == .resource, ["start", "stop", "promote", "demote"].contains(action.operation),
@@ -89,11 +89,11 @@ struct SafetyChecks {
 
     // MARK: - Ordering
 
-    private var startsBeforeEnds: [String] {
+    private var startsBeforeStops: [String] {
         starts.flatMap { start in
             let others = (facts.active[start.resource] ?? []).subtracting([start.node])
             if others.isEmpty { return [String]() }
-            let before = everythingBefore(start.action)
+            let before = allPrerequisites(start.action)
             return others.sorted().filter { mayRun(start.resource, on: $0, after: before) }
                 .map { "twice: \(start.resource) may start on \(start.node) before it has stopped on \($0)" }
         }
@@ -118,14 +118,14 @@ struct SafetyChecks {
         for start in starts where facts.isOrdinary(start.node) { startOf[start.resource] = start.action }
         return facts.startOrders.compactMap { order in
             guard let first = startOf[order.first], let then = startOf[order.then],
-                !everythingBefore(then).contains(first)
+                !allPrerequisites(then).contains(first)
             else { return nil }
             return "order: \(order.then) may start before \(order.first)"
         }
     }
 
     /// Returns all actions that must complete before the given action starts.
-    private func everythingBefore(_ action: TransitionGraph.ActionID) -> Set<TransitionGraph.ActionID> {
+    private func allPrerequisites(_ action: TransitionGraph.ActionID) -> Set<TransitionGraph.ActionID> {
         var result: Set<TransitionGraph.ActionID> = []
         var pending = [action]
         while let next = pending.popLast() {

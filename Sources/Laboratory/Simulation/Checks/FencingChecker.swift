@@ -40,7 +40,7 @@ struct FencingChecker {
             lastFencings[node] = isReported && executor != node ? FencingRecord(time: time, executor: executor) : nil
         }
         if wanted.remove(node) != nil { return }
-        if isForCurrentIncarnation, let last = lastFencings[node]?.time, groundTruth.lastTrouble(node) <= last,
+        if isForCurrentIncarnation, let last = lastFencings[node]?.time, groundTruth.lastFaultEnd(node) <= last,
             groundTruth.areOthersHealthy(than: node, since: last, at: time)
         {
             violations.append(

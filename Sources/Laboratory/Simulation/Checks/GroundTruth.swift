@@ -7,13 +7,13 @@ struct GroundTruth {
     private struct State {
         var isUp = false
         /// The end of the most recent fault that could make the node appear dead.
-        var troubledUntil = Instant.origin
+        var faultyUntil = Instant.origin
         /// The latest period in which the node was suspended or partly unreachable. Periods in quick succession are
         /// merged into one.
         var disturbance: (from: Instant, until: Instant)?
         /// When the node first formed a ring with all running nodes after its last fault began.
-        var metAllAt: Instant?
-        var isWithAll = false
+        var inFullRingSince: Instant?
+        var isInFullRing = false
     }
 
     /// A disturbance shorter than this does not justify declaring a node dead. It is well below the token timeout.
@@ -32,7 +32,7 @@ struct GroundTruth {
     /// Records that the daemon is gone: it was killed, lost power, was fenced or was shut down.
     mutating func ended(_ node: NodeID, at time: Instant) {
         states[node]?.isUp = false
-        states[node]?.isWithAll = false
+        states[node]?.isInFullRing = false
         trouble(node, until: time)
     }
 
@@ -51,22 +51,22 @@ struct GroundTruth {
     mutating func allRepaired(at time: Instant) {
         states = states.mapValues { state in
             var state = state
-            state.troubledUntil = min(state.troubledUntil, time)
+            state.faultyUntil = min(state.faultyUntil, time)
             return state
         }
     }
 
     private mutating func trouble(_ node: NodeID, until end: Instant) {
-        let end = max(lastTrouble(node), end)
-        states[node]?.troubledUntil = end
-        states[node]?.metAllAt = nil
+        let end = max(lastFaultEnd(node), end)
+        states[node]?.faultyUntil = end
+        states[node]?.inFullRingSince = nil
     }
 
     mutating func ringFormed(of members: [NodeID], on node: NodeID, at time: Instant) {
         guard var state = states[node] else { return }
-        state.metAllAt = healthySince(node, at: time)
-        state.isWithAll = states.allSatisfy { !$0.value.isUp || members.contains($0.key) }
-        if state.metAllAt == nil, state.isWithAll { state.metAllAt = max(time, state.troubledUntil) }
+        state.inFullRingSince = healthySince(node, at: time)
+        state.isInFullRing = states.allSatisfy { !$0.value.isUp || members.contains($0.key) }
+        if state.inFullRingSince == nil, state.isInFullRing { state.inFullRingSince = max(time, state.faultyUntil) }
         states[node] = state
     }
 
@@ -75,12 +75,12 @@ struct GroundTruth {
     ///
     /// The other nodes' view is irrelevant: a node that is wrongly excluded from a ring is still healthy.
     func healthySince(_ node: NodeID, at time: Instant) -> Instant? {
-        guard let state = states[node], state.isUp, state.troubledUntil <= time else { return nil }
-        return state.metAllAt.map { max($0, state.troubledUntil) } ?? (state.isWithAll ? state.troubledUntil : nil)
+        guard let state = states[node], state.isUp, state.faultyUntil <= time else { return nil }
+        return state.inFullRingSince.map { max($0, state.faultyUntil) } ?? (state.isInFullRing ? state.faultyUntil : nil)
     }
 
     /// Returns when the node's last fault ends, which may be in the future.
-    func lastTrouble(_ node: NodeID) -> Instant { states[node]?.troubledUntil ?? .origin }
+    func lastFaultEnd(_ node: NodeID) -> Instant { states[node]?.faultyUntil ?? .origin }
 
     func isUp(_ node: NodeID) -> Bool { states[node]?.isUp ?? false }
 

@@ -72,7 +72,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case durability
 
         /// The checks that apply only to hard runs.
-        package static let ofHardRuns: [Promise] = [
+        package static let onlyInHardRuns: [Promise] = [
             .noNeedlessFencing, .oneFencing, .fencingIsRetried, .noEndByItself, .failuresRemembered, .honestAnswers,
         ]
     }

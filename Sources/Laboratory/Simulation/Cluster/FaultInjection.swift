@@ -49,5 +49,5 @@ struct FaultInjection {
         dropsPacketsWhilePaused = copy.chance(0.3)
     }
 
-    var actsInTheNetwork: Bool { repeatsOldPackets || forgesPackets }
+    var hasNetworkAttacker: Bool { repeatsOldPackets || forgesPackets }
 }

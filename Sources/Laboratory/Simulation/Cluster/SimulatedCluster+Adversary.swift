@@ -33,7 +33,7 @@ extension SimulatedCluster {
     }
 
     func actAsAdversary() {
-        guard isBreaking else { return }
+        guard isInFaultPhase else { return }
         scheduleAdversary()
         guard var packet = capturedPackets.drawn(&adversary) else { return }
         switch adversary.below(faultInjection.forgesPackets ? 8 : 4) {

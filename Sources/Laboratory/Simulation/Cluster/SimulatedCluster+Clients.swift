@@ -132,8 +132,8 @@ extension SimulatedCluster {
     /// Delivers a message to a client. In a checker self-test, one delivery is reordered, dropped or duplicated.
     private func deliver(_ message: GroupMessage, toClient index: Int, on node: Int) {
         let member = nodes[node].clients[index].member
-        if let first = nodes[node].clients[index].keptBack {
-            nodes[node].clients[index].keptBack = nil
+        if let first = nodes[node].clients[index].withheldMessage {
+            nodes[node].clients[index].withheldMessage = nil
             record(message, to: member, on: node)
             record(first, to: member, on: node)
             return
@@ -145,7 +145,7 @@ extension SimulatedCluster {
             switch options.selfTest {
             case .swapDeliveries:
                 selfTestIsDue = false
-                nodes[node].clients[index].keptBack = message
+                nodes[node].clients[index].withheldMessage = message
                 return
             case .loseDelivery where message.sender != member:
                 selfTestIsDue = false

@@ -16,7 +16,7 @@ extension SimulatedCluster {
     func converge() {
         let start = now
         // A watchdog that is about to expire may still reset a node.
-        let bound = token * 12 + .seconds(2) + (watchdogTimes?.timeout ?? .zero) * 2
+        let bound = token * 12 + .seconds(2) + (watchdogFencingTimeouts?.timeout ?? .zero) * 2
         advance(by: .milliseconds(20), atMost: bound) { isAgreed }
         guard isAgreed else {
             violations.append(.init(.convergence, at: now, "no common ring \(bound) after repair: \(disagreement)"))
@@ -29,7 +29,7 @@ extension SimulatedCluster {
         }
         advance(to: now + .milliseconds(1000))
         isSending = false
-        deliverTheRest()
+        drainMessages()
         if !isAgreed {
             violations.append(.init(.convergence, at: now, "the ring of all nodes broke up again: \(disagreement)"))
         }
@@ -37,7 +37,7 @@ extension SimulatedCluster {
     }
 
     /// Advances time until no messages are in flight, which can take a while with many nodes.
-    private func deliverTheRest() {
+    private func drainMessages() {
         let end = now + .seconds(60)
         var delivered: Int
         advance(to: now + token)

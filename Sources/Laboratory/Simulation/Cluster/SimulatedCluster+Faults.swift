@@ -34,7 +34,7 @@ extension SimulatedCluster {
 
     /// Simulates a cluster-wide power failure. Only data on disk survives, and the nodes restart at different times.
     private func loseAllPower() {
-        traceWorld("all power is lost")
+        traceCluster("all power is lost")
         for node in nodes.indices { crashFor(generator.duration(in: token / 5...token * 2), node) }
     }
 
@@ -76,7 +76,7 @@ extension SimulatedCluster {
 
     private func block(_ directions: [(from: Int, to: Int)], for duration: Duration, disturbing disturbed: [Int]) {
         for node in disturbed { groundTruth.disturbed(nodes[node].id, for: duration, at: now) }
-        traceWorld(
+        traceCluster(
             "cut \(directions.map { "\(nodes[$0.from].id)→\(nodes[$0.to].id)" }.joined(separator: " ")) for \(duration)"
         )
         for (from, to) in directions { network.block(from: from, to: to) }
@@ -91,7 +91,7 @@ extension SimulatedCluster {
         conditions.delay = .microseconds(50)...(.microseconds(500 + generator.below(20_000)))
         network.conditions = conditions
         for node in nodes { groundTruth.disturbed(node.id, for: max(duration, token), at: now) }
-        traceWorld("bad network for \(duration): \(conditions)")
+        traceCluster("bad network for \(duration): \(conditions)")
         schedule(.repaired(.goodNetwork), after: duration)
     }
 
@@ -112,8 +112,8 @@ extension SimulatedCluster {
 
     /// Ends the fault phase: starts every node and heals the network.
     func repairEverything() {
-        traceWorld("everything is repaired")
-        isBreaking = false
+        traceCluster("everything is repaired")
+        isInFaultPhase = false
         network.heal()
         if options.selfTest == .leaveCut { network.block(from: 0, to: 1) }
         for node in nodes.indices {

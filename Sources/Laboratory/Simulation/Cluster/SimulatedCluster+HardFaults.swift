@@ -20,7 +20,7 @@ extension SimulatedCluster {
 
     func injectHardFault() {
         outcome.faultCount += 1
-        if faultProfile.hangsDisks, diskTrouble.chance(0.4) { hangDisk(diskTrouble.below(nodes.count)) }
+        if faultProfile.hangsDisks, diskFaultGenerator.chance(0.4) { hangDisk(diskFaultGenerator.below(nodes.count)) }
         if let hang = protocolFaults.drawHang(nodeCount: nodes.count) {
             hangManager(hang.node, for: min(hang.duration, .origin + faultTime - now))
         }
@@ -41,8 +41,8 @@ extension SimulatedCluster {
             duration = moment
             suspendDaemon(node, duration)
         case 5, 6: suspendDaemon(node, longTime)
-        case 7...10: duration = leaveForSomeTime(node)
-        case 11, 12: returnAlone(node, longTime)
+        case 7...10: duration = stopTemporarily(node)
+        case 11, 12: crashAndRestart(node, longTime)
         case 13, 14: duration = replaceDisk(node)
         case 15, 16: partition(longTime)
         case 17:
@@ -63,7 +63,7 @@ extension SimulatedCluster {
 
     /// Delays the node's disk writes, which are lost if it loses power first. The node is otherwise healthy.
     private func hangDisk(_ node: Int) {
-        let duration = diskTrouble.duration(in: .seconds(2)...(.seconds(12)))
+        let duration = diskFaultGenerator.duration(in: .seconds(2)...(.seconds(12)))
         trace(node, "its disk hangs for \(duration)")
         nodes[node].diskHangsUntil = min(now + duration, .origin + faultTime)
     }
@@ -79,7 +79,7 @@ extension SimulatedCluster {
     /// Applies an address change after the reload. As with Corosync and libknet, the node starts rejecting packets at
     /// its old address some time before the other nodes know the new one.
     func leaveAddress(_ node: Int) {
-        guard isBreaking, let duration = nodes[node].addressChangeIsolation else { return }
+        guard isInFaultPhase, let duration = nodes[node].addressChangeIsolation else { return }
         nodes[node].addressChangeIsolation = nil
         trace(node, "switches to its new address")
         nodes[node].rejectsUntil = now + duration
@@ -87,7 +87,7 @@ extension SimulatedCluster {
     }
 
     /// Shuts the node down cleanly. It may be isolated for a while after it restarts.
-    private func leaveForSomeTime(_ node: Int) -> Duration {
+    private func stopTemporarily(_ node: Int) -> Duration {
         guard nodes[node].manager != nil else { return .zero }
         let absence = adversary.duration(in: .milliseconds(50)...(.seconds(5)))
         let isolation = adversary.chance(0.5) ? adversary.duration(in: .milliseconds(100)...(.seconds(4))) : .zero
@@ -97,7 +97,7 @@ extension SimulatedCluster {
     }
 
     /// Powers the node off. It restarts with the data on its disk and may be isolated for a while.
-    private func returnAlone(_ node: Int, _ duration: Duration) {
+    private func crashAndRestart(_ node: Int, _ duration: Duration) {
         crashFor(adversary.duration(in: .milliseconds(10)...duration), node)
         if adversary.chance(0.5) { isolate(node, duration) }
     }
@@ -157,7 +157,7 @@ extension SimulatedCluster {
     func checkFailCounts() {
         guard let newcomer = failCountChecker.newcomer else { return }
         // A node that has left since then has legitimately lost its fail counts.
-        let hasLost = nodes.contains { !groundTruth.isUp($0.id) && groundTruth.lastTrouble($0.id) > newcomer.since }
+        let hasLost = nodes.contains { !groundTruth.isUp($0.id) && groundTruth.lastFaultEnd($0.id) > newcomer.since }
         guard !hasLost, groundTruth.areOthersHealthy(than: newcomer.node, since: newcomer.since, at: now) else {
             failCountChecker.giveUp()
             return

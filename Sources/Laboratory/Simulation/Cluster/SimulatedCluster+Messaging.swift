@@ -33,7 +33,7 @@ extension SimulatedCluster {
         nodes[node].timers[timer] = generation
         schedule(
             .timerExpires(node: node, life: nodes[node].life, timer, generation: generation),
-            after: nodes[node].worldDuration(duration))
+            after: nodes[node].simulatedDuration(duration))
     }
 
     private func perform(_ effect: ServiceEffect, on node: Int) {
@@ -97,7 +97,7 @@ extension SimulatedCluster {
             schedule(answer, after: .microseconds(200))
             return false
         }
-        if faultInjection.actsInTheNetwork, isBreaking, adversary.chance(0.05) {
+        if faultInjection.hasNetworkAttacker, isInFaultPhase, adversary.chance(0.05) {
             capturedPackets.note(.init(bytes: packet, from: from, to: to))
         }
         let (first, second) = network.arrivals(from: from, to: to, &generator)

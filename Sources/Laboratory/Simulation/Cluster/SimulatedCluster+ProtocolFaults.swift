@@ -91,13 +91,13 @@ extension SimulatedCluster {
     /// Makes one member of a stable cluster hang or become incompatible.
     ///
     /// - Returns: whether the other members still recovered resources.
-    func outlastBadMembers() -> Bool {
+    func surviveFaultyMembers() -> Bool {
         // A hung daemon's own exit, which its watchdog depends on, is not simulated.
-        if protocolFaults.hangsManagers, !options.hasWatchdogs, !outlastSilentMember() { return false }
-        return !protocolFaults.triesIncompatibleNode || outlastIncompatibleMember()
+        if protocolFaults.hangsManagers, !options.hasWatchdogs, !surviveHungMember() { return false }
+        return !protocolFaults.triesIncompatibleNode || surviveIncompatibleMember()
     }
 
-    private func outlastSilentMember() -> Bool {
+    private func surviveHungMember() -> Bool {
         let node = protocolFaults.drawNode(of: nodes.count)
         let life = nodes[node].life
         hangManager(node, for: .seconds(3600))
@@ -107,7 +107,7 @@ extension SimulatedCluster {
         return expect("a hung member is not fenced and replaced") { nodes[node].life != life && isSettled }
     }
 
-    private func outlastIncompatibleMember() -> Bool {
+    private func surviveIncompatibleMember() -> Bool {
         let node = protocolFaults.drawNode(of: nodes.count)
         let others = nodes.indices.filter { $0 != node }
         let life = nodes[node].life

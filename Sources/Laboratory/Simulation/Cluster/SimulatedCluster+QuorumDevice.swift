@@ -15,7 +15,7 @@ struct SimulatedQnetd {
     /// The corosync-qdevice process of each node, by node index.
     var programs: [Program]
     /// Whether the server has timed out a node that was alive, as qnetd does when heartbeats stop.
-    var hasGivenUpOnLiveNode = false
+    var hasTimedOutLiveNode = false
 
     /// corosync-qdevice on one node.
     struct Program {
@@ -69,11 +69,11 @@ extension SimulatedCluster {
     func quorumDevicePolls(_ node: Int, repeats: Bool) {
         guard let arbiter else { return }
         if repeats { schedule(.quorumDevicePolls(node: node, life: nodes[node].life, repeats: true), after: token / 2) }
-        if isBreaking, arbiter.isGoneUntil <= now, adversary.chance(0.01) {
+        if isInFaultPhase, arbiter.isGoneUntil <= now, adversary.chance(0.01) {
             self.arbiter?.isGoneUntil = now + adversary.duration(in: token...token * 20)
-            traceWorld("the quorum device's server is temporarily unavailable")
+            traceCluster("the quorum device's server is temporarily unavailable")
         }
-        guard arbiter.isGoneUntil <= now || !isBreaking, let ring = arbiter.rings[node] else { return }
+        guard arbiter.isGoneUntil <= now || !isInFaultPhase, let ring = arbiter.rings[node] else { return }
         guard let castsVote = vote(for: ring, on: node, arbiter) else { return }
         self.arbiter?.programs[node].lastVote = (ring, castsVote)
         if !isRegistered(node) { feed(node, .quorumDeviceRequested(.register(name: Self.quorumDevice))) }
@@ -86,7 +86,7 @@ extension SimulatedCluster {
     ///   drops a client after 1.5 intervals, and the client gives up on qnetd after at most 2.
     private func vote(for ring: RingID, on node: Int, _ arbiter: SimulatedQnetd) -> Bool? {
         let heartbeat = (votes.device?.timeout ?? .zero) * 8 / 10
-        func silence(_ node: Int) -> Duration? { isBreaking ? arbiter.programs[node].silence(at: now) : nil }
+        func silence(_ node: Int) -> Duration? { isInFaultPhase ? arbiter.programs[node].silence(at: now) : nil }
         if let silence = silence(node) {
             let program = arbiter.programs[node]
             if program.stalled?.contains(now) == true { return nil }
@@ -97,7 +97,7 @@ extension SimulatedCluster {
         let heard = alive.filter { silence($0) ?? .zero < heartbeat * 3 / 2 }
         // The server decides on a new ring only after every client has reported or timed out.
         if arbiter.programs[node].lastVote?.ring != ring, heard.contains(where: { silence($0) != nil }) { return nil }
-        if heard != alive { self.arbiter?.hasGivenUpOnLiveNode = true }
+        if heard != alive { self.arbiter?.hasTimedOutLiveNode = true }
         let chosen = arbiter.chosen(among: heard)
         return ring == chosen && !heard.contains { arbiter.rings[$0] != chosen && countsDeviceVote($0) }
     }

@@ -16,7 +16,7 @@ extension WatchdogTimeouts {
     /// Returns the timeouts for a simulated cluster, using the shortest allowed `watchdog_timeout`.
     static func simulated(token: Duration, device: QuorumDevice.Rules?) -> WatchdogTimeouts {
         WatchdogTimeouts(
-            timeout: ResourceSettings.watchdogTimeouts.lowerBound, token: token, consensus: token * 12 / 10,
+            timeout: SelfMonitoringSettings.watchdogTimeouts.lowerBound, token: token, consensus: token * 12 / 10,
             device: device.map { ($0.timeout, $0.synchronisationTimeout) })
     }
 }
@@ -26,18 +26,18 @@ extension SimulatedCluster {
     /// The cmap contents that every simulated daemon starts with: the watchdog settings, if any.
     var configurationMap: ConfigurationMap {
         var map = ConfigurationMap()
-        guard let watchdogTimes else { return map }
-        map.put(ResourceSettings.deviceKey, .string("/dev/watchdog"))
-        map.put(ResourceSettings.timeoutKey, .uint32(UInt32(clamping: watchdogTimes.timeout.milliseconds / 1000)))
+        guard let watchdogFencingTimeouts else { return map }
+        map.put(SelfMonitoringSettings.deviceKey, .string("/dev/watchdog"))
+        map.put(SelfMonitoringSettings.timeoutKey, .uint32(UInt32(clamping: watchdogFencingTimeouts.timeout.milliseconds / 1000)))
         return map
     }
 
     func watchdogLease(_ node: Int) -> WatchdogLease? {
-        watchdogTimes.map { WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.generation != nil) }
+        watchdogFencingTimeouts.map { WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.generation != nil) }
     }
 
     var watchdogLimits: WatchdogLimits? {
-        watchdogTimes.map { times in
+        watchdogFencingTimeouts.map { times in
             WatchdogLimits(
                 timeout: times.timeout, shortestSetting: times.shortestSetting,
                 shortestWait: options.selfTest == .shortenWatchdogWait ? times.timeout * 2 : times.shortestWait)
@@ -45,14 +45,14 @@ extension SimulatedCluster {
     }
 
     func operateWatchdog(_ request: WatchdogRequest, on node: Int) {
-        guard let timeout = watchdogTimes?.timeout else { return }
+        guard let timeout = watchdogFencingTimeouts?.timeout else { return }
         if request == .disarm {
             nodes[node].watchdog.generation = nil
             return watchdogChecker.ended(nodes[node].id)
         }
         let generation = nextGeneration()
         nodes[node].watchdog.generation = generation
-        schedule(.watchdogExpires(node: node, generation: generation), after: nodes[node].worldDuration(timeout))
+        schedule(.watchdogExpires(node: node, generation: generation), after: nodes[node].simulatedDuration(timeout))
         if request != .ping { feedDaemon(node, .watchdog(.armed(timeout: timeout))) }
     }
 
@@ -65,7 +65,7 @@ extension SimulatedCluster {
     /// Notifies the checker when a resource manager starts waiting for a watchdog, and when it counts the target as
     /// fenced.
     func watchFencing(_ event: ClusterEvent, on node: Int) {
-        guard watchdogTimes != nil else { return }
+        guard watchdogFencingTimeouts != nil else { return }
         func id(_ target: String) -> NodeID? { nodes.indices.first { name($0) == target }.map { nodes[$0].id } }
         switch event.kind {
         case .fencingStarted(let target, _, _, let executor) where executor == name(node):
@@ -83,7 +83,7 @@ extension SimulatedCluster {
     ///
     /// - Returns: the time until the next fault, or `nil` if no fault was injected.
     func injectLongIsolation() -> Duration? {
-        guard let wait = watchdogTimes?.shortestWait, generator.chance(0.4) else { return nil }
+        guard let wait = watchdogFencingTimeouts?.shortestWait, generator.chance(0.4) else { return nil }
         outcome.faultCount += 1
         let node = generator.below(nodes.count)
         let duration = generator.duration(in: wait / 2...wait * 3 / 2)

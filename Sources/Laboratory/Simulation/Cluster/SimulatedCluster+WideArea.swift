@@ -5,7 +5,7 @@ internal import Messaging
 extension SimulatedCluster {
     /// Waits for all nodes to form a ring, and then checks for an hour that the ring does not change.
     func endure() {
-        isBreaking = false
+        isInFaultPhase = false
         network.conditions = .wideArea(lossPercent: options.lossPercent)
         let bound = token * 30
         while !isAgreed, now < .origin + bound { advance(to: now + .milliseconds(20)) }

@@ -21,7 +21,7 @@ final class SimulatedCluster {
     var adversary: SeededGenerator
     var capturedPackets = CapturedPackets()
     /// A separate generator for disk faults.
-    var diskTrouble: SeededGenerator
+    var diskFaultGenerator: SeededGenerator
     var frozenDisk: FrozenDisk?
     var protocolFaults: ProtocolFaults
     /// Whether the message being sent is a probe.
@@ -40,7 +40,7 @@ final class SimulatedCluster {
     var cibChecker = CIBChecker()
     var violations: [Violation] = []
     var outcome: SimulationOutcome
-    var isBreaking = true
+    var isInFaultPhase = true
     var isSending = true
     var nextProcessID: UInt32 = 100
     var nextMessageID: UInt64 = 1
@@ -63,7 +63,7 @@ final class SimulatedCluster {
     /// Whether unnecessary retransmissions are checked, which is the case in all scopes except `cluster`.
     let checksRetransmissions: Bool
     /// The timeouts for watchdog fencing, or `nil` if the cluster uses a fence device.
-    let watchdogTimes: WatchdogTimeouts?
+    let watchdogFencingTimeouts: WatchdogTimeouts?
 
     init(_ options: SimulationOptions) {
         self.options = options
@@ -75,7 +75,7 @@ final class SimulatedCluster {
         let count = max(fewest, min(128, options.hasQuorumDevice ? drawnNodes / 2 * 2 : drawnNodes))
         if options.hasQuorumDevice { arbiter = SimulatedQnetd(nodeCount: count) }
         adversary = SeededGenerator(seed: options.seed ^ 0x6164_7665_7273)
-        diskTrouble = SeededGenerator(seed: options.seed ^ 0x6469_736B)
+        diskFaultGenerator = SeededGenerator(seed: options.seed ^ 0x6469_736B)
         faultInjection = FaultInjection(isCalm: options.scope != .messaging, &adversary)
         faultProfile = options.scope == .cluster && !options.isMild ? FaultProfile(&adversary) : FaultProfile()
         protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
@@ -93,10 +93,10 @@ final class SimulatedCluster {
             options.hasQuorumDevice
             ? QuorumDevice.Rules(
                 votes: 1, timeout: token * 8, synchronisationTimeout: token * (options.hasWatchdogs ? 24 : 16)) : nil
-        watchdogTimes = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
+        watchdogFencingTimeouts = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
         let drawnFaultTime =
             Duration.milliseconds(4000 + generator.below(6000)) + faultProfile.time
-            + (watchdogTimes?.shortestWait ?? .zero) * 2
+            + (watchdogFencingTimeouts?.shortestWait ?? .zero) * 2
         faultTime = options.faultTime ?? (options.scope == .wideArea ? .seconds(3600) : drawnFaultTime)
         waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
         // In half of the runs, the 32-bit sequence numbers wrap around.
@@ -154,7 +154,7 @@ final class SimulatedCluster {
         } else {
             if !faultProfile.isQuiet { scheduleFault() }
             scheduleHardFault()
-            if faultInjection.actsInTheNetwork { scheduleAdversary() }
+            if faultInjection.hasNetworkAttacker { scheduleAdversary() }
             advance(to: .origin + faultTime)
             repairEverything()
             converge()
@@ -163,12 +163,12 @@ final class SimulatedCluster {
         orderChecker.finish(at: now, present: present)
         ringChecker.finish(at: now, calmSince: now + .seconds(-2), isStill: !hasManagers)
         outcome.violations = foundSoFar + viewChecker.violations(at: now) + retransmissionChecker.violations(at: now)
-        if arbiter?.hasGivenUpOnLiveNode == true {
+        if arbiter?.hasTimedOutLiveNode == true {
             // One partition may then have the device's vote before another has noticed losing it.
             outcome.violations.removeAll { $0.promise == .oneQuorum }
         }
         if options.isMild {
-            outcome.violations.removeAll { Violation.Promise.ofHardRuns.contains($0.promise) }
+            outcome.violations.removeAll { Violation.Promise.onlyInHardRuns.contains($0.promise) }
         }
         if faultInjection.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
         outcome.startCount = activityChecker.startCount
@@ -205,7 +205,7 @@ final class SimulatedCluster {
         options.trace?("\(now) \(nodes[node].id) \(text())")
     }
 
-    func traceWorld(_ text: @autoclosure () -> String) {
+    func traceCluster(_ text: @autoclosure () -> String) {
         options.trace?("\(now) * \(text())")
     }
 
@@ -267,15 +267,15 @@ final class SimulatedCluster {
             quorumDevicePolls(node, repeats: repeats)
         case .watchdogExpires(let node, let generation): watchdogExpires(node, generation: generation)
         case .faultIsDue:
-            guard isBreaking else { return }
+            guard isInFaultPhase else { return }
             if let calm = injectLongIsolation() { return schedule(.faultIsDue, after: calm) }
             strike()
             scheduleFault()
         case .hardFaultIsDue:
-            guard isBreaking else { return }
+            guard isInFaultPhase else { return }
             injectHardFault()
         case .repaired(let repair):
-            guard isBreaking else { return }
+            guard isInFaultPhase else { return }
             perform(repair)
         }
     }

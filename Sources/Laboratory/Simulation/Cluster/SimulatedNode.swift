@@ -74,7 +74,7 @@ final class SimulatedNode {
     }
 
     /// Converts a duration on the node's clock to simulated time. It rounds up so that no timer expires early.
-    func worldDuration(_ duration: Duration) -> Duration {
+    func simulatedDuration(_ duration: Duration) -> Duration {
         .nanoseconds(Int64((Double(duration.nanoseconds) / clockRate).rounded(.up)) + 2)
     }
 
@@ -88,5 +88,5 @@ struct LoadClient {
     var isJoined = false
     var isLeaving = false
     /// A delivery that a checker self-test is withholding.
-    var keptBack: GroupMessage?
+    var withheldMessage: GroupMessage?
 }

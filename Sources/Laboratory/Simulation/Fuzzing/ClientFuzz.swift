@@ -36,25 +36,25 @@ struct ClientFuzz {
             return channel
         }
         return [
-            { _ = try AdministrationClient(over: over(.configuration)).localNode() },
-            { _ = try AdministrationClient(over: over(.configuration)).status(of: 1) },
-            { _ = try AdministrationClient(over: over(.configuration)).addresses(of: 1) },
-            { _ = try AdministrationClient(over: over(.configuration)).reload() },
-            { _ = try GroupClient(over: over(.processGroups)).names() },
-            { _ = try GroupClient(over: over(.processGroups)).members() },
-            { _ = try MapClient(over: over(.configurationMap)).get("totem.token") },
-            { _ = try MapClient(over: over(.configurationMap)).entries(withPrefix: "") },
-            { _ = try MapClient(.statistics, over: over(.configurationMap)).entries(withPrefix: "stats.") },
-            { try Self.track(MapClient(over: over(.configurationMap))) },
+            { _ = try CfgClient(over: over(.configuration)).localNode() },
+            { _ = try CfgClient(over: over(.configuration)).status(of: 1) },
+            { _ = try CfgClient(over: over(.configuration)).addresses(of: 1) },
+            { _ = try CfgClient(over: over(.configuration)).reload() },
+            { _ = try CPGClient(over: over(.processGroups)).names() },
+            { _ = try CPGClient(over: over(.processGroups)).members() },
+            { _ = try CmapClient(over: over(.configurationMap)).get("totem.token") },
+            { _ = try CmapClient(over: over(.configurationMap)).entries(withPrefix: "") },
+            { _ = try CmapClient(.statistics, over: over(.configurationMap)).entries(withPrefix: "stats.") },
+            { try Self.track(CmapClient(over: over(.configurationMap))) },
             { _ = try QuorumClient(over: over(.quorum)).isQuorate() },
             { try Self.follow(QuorumClient(over: over(.quorum))) },
-            { _ = try VoteClient(over: over(.voteQuorum)).information(of: 1) },
-            { try VoteClient(over: over(.voteQuorum)).setExpectedVotes(1) },
-            { try Self.follow(VoteClient(over: over(.voteQuorum))) },
+            { _ = try VoteQuorumClient(over: over(.voteQuorum)).information(of: 1) },
+            { try VoteQuorumClient(over: over(.voteQuorum)).setExpectedVotes(1) },
+            { try Self.follow(VoteQuorumClient(over: over(.voteQuorum))) },
         ]
     }
 
-    private static func track(_ client: MapClient) throws {
+    private static func track(_ client: CmapClient) throws {
         try client.track("fuzz.", isPrefix: true)
         for value: MapValue in [.uint32(1), .string("text"), .uint32(2)] {
             try client.set("fuzz.key", value)
@@ -70,7 +70,7 @@ struct ClientFuzz {
         try client.stopTracking()
     }
 
-    private static func follow(_ client: VoteClient) throws {
+    private static func follow(_ client: VoteQuorumClient) throws {
         try client.startTracking(follows: true)
         while try client.nextRepresentative(milliseconds: 0) != nil {}
     }

@@ -45,7 +45,7 @@ struct DecoderFuzz {
             ring.packetSizeLimit = generator.chance(0.5) ? 1500 : 65535
             let messaging = MessagingNode(ring: ring, quorum: QuorumRules(expectedVotes: 2))
             var map = ConfigurationMap()
-            map.put(ResourceSettings.deviceKey, .string("/dev/watchdog"))
+            map.put(SelfMonitoringSettings.deviceKey, .string("/dev/watchdog"))
             daemons.append(
                 Daemon(messaging: MessagingDaemon(messaging, localNode: node, daemonProcessID: 1, map: map)))
         }

@@ -10,7 +10,7 @@ enum MergeEvent: Sendable, CustomStringConvertible {
     case acknowledged(Int)
     case died(Int)
     /// The node died right after forming a ring with its peer.
-    case diedOnMeeting(Int)
+    case crashedBeforeComparison(Int)
     /// The resource manager left cleanly. `vanished` follows when the daemon exits.
     case stopped(Int)
     case vanished(Int)
@@ -32,7 +32,7 @@ enum MergeEvent: Sendable, CustomStringConvertible {
         case .lineageTaken(let nodes): return "\(nodes) have the same number on disk and take it as their lineage"
         case .acknowledged(let node): return "\(NodeSet(node: node)) acknowledges the change as durable"
         case .died(let node): return "\(NodeSet(node: node)) dies"
-        case .diedOnMeeting(let node):
+        case .crashedBeforeComparison(let node):
             return "the nodes form a ring, and \(NodeSet(node: node)) dies before they have compared their copies"
         case .stopped(let node): return "\(NodeSet(node: node)) is stopped"
         case .vanished(let node): return "the daemon on \(NodeSet(node: node)) exits"

@@ -23,7 +23,7 @@ struct MergeExploration: Sendable {
                 if model.isOver(state) || !known.insert(state).inserted { continue }
                 states.append(state)
                 origins.append((UInt32(truncatingIfNeeded: next), event))
-                if model.isLost(state) || model.isMute(state) {
+                if model.isLost(state) || model.cannotAcknowledge(state) {
                     stateCount = states.count
                     fault = Self.trace(to: states.count - 1, origins)
                     fault?.append(

@@ -35,18 +35,18 @@ struct MergeModel: Sendable {
     func isLost(_ state: MergeState) -> Bool {
         guard state.isAcknowledged else { return false }
         return (0..<nodeCount).contains { node in
-            state[node].power == .on && !state[node].memory.hasChange && isStanding(node, in: state)
+            state[node].power == .on && !state[node].memory.hasChange && isRingIntact(node, in: state)
                 && (isPrimary(node, in: state) || state[node].members == all || hasDevice && isQuorate(node, in: state))
         }
     }
 
     /// Returns whether a majority has the change on all its disks but still cannot acknowledge it as durable.
-    func isMute(_ state: MergeState) -> Bool {
+    func cannotAcknowledge(_ state: MergeState) -> Bool {
         guard state.isMade, !state.isAcknowledged else { return false }
         return (0..<nodeCount).contains { node in
             let members = state[node].members
             guard members == all || remembering(members, in: state).count * 2 > nodeCount,
-                isStanding(node, in: state), state[node].memory.hasChange
+                isRingIntact(node, in: state), state[node].memory.hasChange
             else { return false }
             let isStill = (0..<nodeCount).allSatisfy { member in
                 !members.contains(member)
@@ -72,7 +72,7 @@ struct MergeModel: Sendable {
                 steps.append((.died(node), powerOff(node, in: state)))
                 steps += writes(of: node, in: state)
                 steps += fencings(by: node, in: state)
-                guard isStanding(node, in: state) else { continue }
+                guard isRingIntact(node, in: state) else { continue }
                 if hasDevice, state[node].ring != all { steps += askDevice(about: node, in: state) }
                 steps += leave(node, in: state)
                 if !state.isMade { steps += change(at: node, in: state) }
@@ -80,9 +80,9 @@ struct MergeModel: Sendable {
                 if let answered = acknowledge(at: node, in: state) { steps.append(answered) }
             }
         }
-        for bits in 1...all.bits { addMeetings(of: NodeSet(bits), in: state, to: &steps) }
-        if nodeCount == 2 { steps += (0..<nodeCount).compactMap { dieOnMeeting($0, in: state) } }
-        if nodeCount > 2 { steps = steps.flatMap { leaveOneBehind($0, after: state) } }
+        for bits in 1...all.bits { addRingFormations(of: NodeSet(bits), in: state, to: &steps) }
+        if nodeCount == 2 { steps += (0..<nodeCount).compactMap { crashBeforeComparison($0, in: state) } }
+        if nodeCount > 2 { steps = steps.flatMap { limitToOneLaggingDisk($0, after: state) } }
         for index in steps.indices {
             simplify(&steps[index].state)
             steps[index].state.normalise()
@@ -92,7 +92,7 @@ struct MergeModel: Sendable {
 
     /// Limits the model to one lagging disk: the one that was already lagging, or else any one. The others complete
     /// their writes immediately.
-    private func leaveOneBehind(_ step: Step, after former: MergeState) -> [Step] {
+    private func limitToOneLaggingDisk(_ step: Step, after former: MergeState) -> [Step] {
         func isBehind(_ node: Int, in state: MergeState) -> Bool {
             state[node].power != .off && state[node].disk != state[node].memory
         }
@@ -109,7 +109,7 @@ struct MergeModel: Sendable {
     /// Clears state that cannot affect later steps.
     private func simplify(_ state: inout MergeState) {
         let original = state
-        for node in 0..<nodeCount where state[node].power == .on && !isStanding(node, in: original) {
+        for node in 0..<nodeCount where state[node].power == .on && !isRingIntact(node, in: original) {
             state[node].ring = .none
             // A membership survives only if all its members move to the next ring together.
             let members = state[node].members
@@ -119,7 +119,7 @@ struct MergeModel: Sendable {
             if !mayStay { state[node].members = .none }
         }
         for node in 0..<nodeCount {
-            if !rule.asksForInstallation { state[node].isInstalledHere = false }
+            if !rule.dependsOnInstallRing { state[node].isInstalledHere = false }
             if nodeCount > 2, state[node].members.count * 2 <= nodeCount { state[node].mayDraw = false }
         }
     }
@@ -130,7 +130,7 @@ struct MergeModel: Sendable {
 
 extension MergeModel {
     /// Returns whether all members of the node's ring are still in it. Messages are delivered only in that case.
-    private func isStanding(_ node: Int, in state: MergeState) -> Bool {
+    private func isRingIntact(_ node: Int, in state: MergeState) -> Bool {
         let own = state[node]
         guard own.power == .on, own.ring.contains(node) else { return false }
         return (0..<nodeCount).allSatisfy { other in
@@ -286,7 +286,7 @@ extension MergeModel {
     /// Lets a quorate node fence its missing peer. The result arrives in a later step, possibly after the peer has
     /// rejoined.
     private func fencings(by node: Int, in state: MergeState) -> [Step] {
-        guard nodeCount == 2, isStanding(node, in: state) else { return [] }
+        guard nodeCount == 2, isRingIntact(node, in: state) else { return [] }
         let other = 1 - node
         var steps: [Step] = []
         if state[node].unconfirmedFencing.contains(other) {
@@ -306,7 +306,7 @@ extension MergeModel {
     }
 
     /// Models two nodes forming a ring, after which one dies before they have compared their copies.
-    private func dieOnMeeting(_ victim: Int, in state: MergeState) -> Step? {
+    private func crashBeforeComparison(_ victim: Int, in state: MergeState) -> Step? {
         let other = 1 - victim
         if state[0].power == .leaving || state[1].power == .leaving || state[other].ring == all { return nil }
         var state = powerOff(victim, in: state)
@@ -318,14 +318,14 @@ extension MergeModel {
         state[other].unconfirmedFencing = .none
         state[other].hasDeviceVote = false
         if !rule.waitsForComparison { state[other].hasMetAll = true }
-        return (.diedOnMeeting(victim), state)
+        return (.crashedBeforeComparison(victim), state)
     }
 
     /// Adds the steps in which exactly these nodes form a ring, regardless of their previous rings.
-    private func addMeetings(of nodes: NodeSet, in state: MergeState, to steps: inout [Step]) {
+    private func addRingFormations(of nodes: NodeSet, in state: MergeState, to steps: inout [Step]) {
         var state = state
         for node in 0..<nodeCount where nodes.contains(node) {
-            if state[node].power == .leaving || state[node].ring == nodes && isStanding(node, in: state) { return }
+            if state[node].power == .leaving || state[node].ring == nodes && isRingIntact(node, in: state) { return }
             if state[node].power == .off {
                 state[node].power = .on
                 state[node].memory = state[node].disk

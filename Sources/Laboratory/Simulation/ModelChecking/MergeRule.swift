@@ -25,20 +25,20 @@ struct MergeRule: Sendable {
     /// having shared a ring is enough.
     let waitsForComparison: Bool
     /// Whether the rule depends on the ring on which a membership was installed.
-    let asksForInstallation: Bool
+    let dependsOnInstallRing: Bool
     /// Decides whether a primary membership on this ring may acknowledge changes as durable.
     let promises: @Sendable (_ members: NodeSet, _ ring: NodeSet) -> Bool
 
     init(
         nodeCount: Int, raisesLineage: Bool = true, waitsForDisks: Bool = true, waitsForComparison: Bool = true,
-        asksForInstallation: Bool = false, promises: @escaping @Sendable (NodeSet, NodeSet) -> Bool = { _, _ in true },
+        dependsOnInstallRing: Bool = false, promises: @escaping @Sendable (NodeSet, NodeSet) -> Bool = { _, _ in true },
         isPrimary: Primacy
     ) {
         self.promises = promises
         self.waitsForComparison = waitsForComparison
         self.raisesLineage = raisesLineage
         self.waitsForDisks = waitsForDisks
-        self.asksForInstallation = asksForInstallation
+        self.dependsOnInstallRing = dependsOnInstallRing
         table = (0..<4096).map { (number: Int) -> Bool in
             func nodes(_ shift: Int) -> NodeSet { NodeSet(UInt8(truncatingIfNeeded: number >> shift) & 7) }
             func flag(_ bit: Int) -> Bool { number & bit != 0 }
@@ -57,7 +57,7 @@ struct MergeRule: Sendable {
     /// Returns the rules that `CIBReplica` and `InitialSyncGate` implement. The flags disable individual safeguards:
     /// waiting for disks, waiting for the comparison of copies, and discounting nodes with new disks.
     static func present(
-        nodeCount: Int, waitsForDisks: Bool = true, waitsForComparison: Bool = true, asksForMemory: Bool = true
+        nodeCount: Int, waitsForDisks: Bool = true, waitsForComparison: Bool = true, discountsNewDisks: Bool = true
     ) -> MergeRule {
         MergeRule(nodeCount: nodeCount, waitsForDisks: waitsForDisks, waitsForComparison: waitsForComparison) {
             members, remembering, ring, _, isQuorate, othersAreOff in
@@ -65,7 +65,7 @@ struct MergeRule: Sendable {
                 isQuorate: isQuorate, ring: RingID(representative: NodeID(1), sequence: 1), members: ring.ids,
                 votes: ring.count, expectedVotes: nodeCount, quorum: nodeCount == 2 ? 1 : nodeCount / 2 + 1)
             return PrimaryMembership(
-                nodes: members.ids, remembering: asksForMemory ? remembering.count : members.count, view: view,
+                nodes: members.ids, remembering: discountsNewDisks ? remembering.count : members.count, view: view,
                 othersAreOff: othersAreOff
             ).isPrimary
         }
@@ -97,7 +97,7 @@ struct MergeRule: Sendable {
     /// quorate membership could acknowledge changes if it covered every node of the ring it was installed on, and
     /// two-node clusters did not use lineages.
     static func former(nodeCount: Int) -> MergeRule {
-        MergeRule(nodeCount: nodeCount, raisesLineage: nodeCount > 2, asksForInstallation: true) {
+        MergeRule(nodeCount: nodeCount, raisesLineage: nodeCount > 2, dependsOnInstallRing: true) {
             members, _, ring, isInstalledOnIt, isQuorate, _ in
             isQuorate && isInstalledOnIt && ring.isSubset(of: members)
         }

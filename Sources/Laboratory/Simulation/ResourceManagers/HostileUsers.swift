@@ -31,7 +31,7 @@ struct HostileUsers {
     mutating func client() -> ClientIdentity {
         let user = pick(["reader", "guest"])
         var client = ClientIdentity(
-            user: user, client: "simulator", subject: AccessSubject(user: user, groups: ["haclient"]))
+            user: user, client: "simulator", subject: ACLSubject(user: user, groups: ["haclient"]))
         client.hasGroups = true
         return client
     }

@@ -15,7 +15,7 @@ extension SimulatedCluster {
         nodes[node].manager?.openRuns.insert(run)
         var duration = generator.duration(in: .milliseconds(2)...(.milliseconds(40)))
         var ending = AgentOutcome.Ending.exited(0)
-        if isBreaking {
+        if isInFaultPhase {
             if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
             if case .power = task, generator.chance(0.25) { ending = .exited(1) }
             if case .operation(let resource, "stop") = task, faultProfile.failsStops, adversary.chance(0.1) {
@@ -52,7 +52,7 @@ extension SimulatedCluster {
                 action: action, target: victim, by: node, life: nodes[node].life,
                 powerCycle: nodes[node].machine.powerCycle, sight: sight),
             after: moment)
-        if faultProfile.delaysFencingResults, isBreaking, adversary.chance(0.5) {
+        if faultProfile.delaysFencingResults, isInFaultPhase, adversary.chance(0.5) {
             suspendDaemon(node, duration + adversary.duration(in: .milliseconds(1)...token * 3 / 2))
         }
         return .query

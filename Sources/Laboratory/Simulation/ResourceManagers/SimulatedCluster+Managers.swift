@@ -122,7 +122,7 @@ extension SimulatedCluster {
             let generation = nextGeneration()
             nodes[node].manager?.timers[timer] = generation
             scheduleForManager(
-                node, .timerExpires(timer, generation: generation), after: nodes[node].worldDuration(duration))
+                node, .timerExpires(timer, generation: generation), after: nodes[node].simulatedDuration(duration))
         case .cancel(let timer): nodes[node].manager?.timers[timer] = nil
         case .store(let id, let document, let lineage):
             let delay = generator.duration(in: .microseconds(200)...(.milliseconds(10)))
@@ -174,8 +174,8 @@ extension SimulatedCluster {
         if reason == .shutDown { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)
         let usual = Duration.milliseconds(500 + generator.below(1500))
-        let absence = isBreaking ? nodes[node].absence ?? usual : usual
-        if isBreaking, nodes[node].isolation > .zero { isolate(node, absence + nodes[node].isolation) }
+        let absence = isInFaultPhase ? nodes[node].absence ?? usual : usual
+        if isInFaultPhase, nodes[node].isolation > .zero { isolate(node, absence + nodes[node].isolation) }
         (nodes[node].absence, nodes[node].isolation) = (nil, .zero)
         schedule(.machineStarts(node: node), after: absence)
     }

@@ -98,7 +98,7 @@ extension SimulatedCluster {
         let remembering = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
         let isMajority = view.members.count == nodes.count || remembering * 2 > nodes.count
         return isMajority && quorumChecker.ringAge(of: nodes[node].id, at: now) > .seconds(2)
-            && view.members.allSatisfy { member in groundTruth.lastTrouble(member) < now + .seconds(-2) }
+            && view.members.allSatisfy { member in groundTruth.lastFaultEnd(member) < now + .seconds(-2) }
     }
 
     /// Whether every resource is running on exactly one node and all CIB replicas have the same version.
@@ -125,7 +125,7 @@ extension SimulatedCluster {
         outcome.settlingTime = settled - start
         guard surviveFrozenDisk() else { return }
         if let outage = faultProfile.outage, !options.hasWatchdogs, !outlast(outage) { return }
-        guard outlastBadMembers() else { return }
+        guard surviveFaultyMembers() else { return }
         isSending = false
         // A slow fence device may still fence a node.
         guard waitUntilSettled(for: .seconds(1)) != nil else { return }
@@ -143,7 +143,7 @@ extension SimulatedCluster {
             advance(to: min(repairTime, now + .milliseconds(300)))
             if outage.isBusy { askForChange((victim + 1) % nodes.count) }
         }
-        traceWorld("the fence device works again")
+        traceCluster("the fence device works again")
         return waitUntilSettled(for: .seconds(1), or: .fencingIsRetried) != nil
     }
 

@@ -2,11 +2,11 @@ internal import Glibc
 
 /// Prints the seeds that were running when the process crashes, which would otherwise be unknown.
 enum CrashReport {
-    static let placeLimit = 64
+    static let threadSlotCount = 64
     /// The current seed of each thread. It is kept in raw memory because a signal handler reads it.
     nonisolated(unsafe) private static let seeds: UnsafeMutablePointer<UInt64> = {
-        let seeds = UnsafeMutablePointer<UInt64>.allocate(capacity: placeLimit)
-        seeds.initialize(repeating: 0, count: placeLimit)
+        let seeds = UnsafeMutablePointer<UInt64>.allocate(capacity: threadSlotCount)
+        seeds.initialize(repeating: 0, count: threadSlotCount)
         return seeds
     }()
 
@@ -21,12 +21,12 @@ enum CrashReport {
         }
     }
 
-    static func begins(_ seed: UInt64, in place: Int) { seeds[place % placeLimit] = seed }
+    static func begins(_ seed: UInt64, in place: Int) { seeds[place % threadSlotCount] = seed }
 
     /// Prints the seeds without allocating heap memory, because the process may be in any state.
     private static func tell() {
         write("\nlockstep-simulator: crashed while running these seeds:")
-        for place in 0..<placeLimit where seeds[place] != 0 {
+        for place in 0..<threadSlotCount where seeds[place] != 0 {
             withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { text in
                 var (value, start) = (seeds[place], text.count)
                 repeat {

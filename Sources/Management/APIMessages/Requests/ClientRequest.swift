@@ -10,11 +10,11 @@ package struct ClientIdentity: Sendable, Equatable {
     /// The name that the client program reports (`crm_resource`, `lockstep`), or empty if it is unknown.
     package var client: String
     /// The user and groups that ACLs apply to, or `nil` for a user with full access, such as root.
-    package var subject: AccessSubject?
+    package var subject: ACLSubject?
     /// Whether the subject's groups have been looked up. That is done only when ACLs are in effect.
     package var hasGroups = false
 
-    package init(user: String, client: String = "", subject: AccessSubject? = nil) {
+    package init(user: String, client: String = "", subject: ACLSubject? = nil) {
         self.user = user
         self.client = client
         self.subject = subject

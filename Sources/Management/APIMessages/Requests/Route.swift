@@ -38,7 +38,7 @@ extension Route {
     ///   or body).
     package init(method: String, target: String, body: [UInt8]) throws(RouteFailure) {
         let target = try RequestTarget(target)
-        guard target.path.first == "v1" else { throw Self.unknownPlace(target) }
+        guard target.path.first == "v1" else { throw Self.unknownPath(target) }
         let place = target.path.dropFirst()
         let candidates: [String: () throws(RouteFailure) -> Route]
         switch (place.count, place.first) {
@@ -79,7 +79,7 @@ extension Route {
                     try Self.node(place.dropFirst().first ?? "", place.last ?? "", target, body)
                 }
             ]
-        default: throw Self.unknownPlace(target)
+        default: throw Self.unknownPath(target)
         }
         guard let route = candidates[method] else {
             let allowed = candidates.keys.sorted().joined(separator: ", ")
@@ -88,7 +88,7 @@ extension Route {
         self = try route()
     }
 
-    private static func unknownPlace(_ target: RequestTarget) -> RouteFailure {
+    private static func unknownPath(_ target: RequestTarget) -> RouteFailure {
         RouteFailure(404, "not-found", "/\(target.path.joined(separator: "/")) does not exist in the local API")
     }
 
@@ -103,7 +103,7 @@ extension Route {
                 throw .invalid("expected a resource and a node: /v1/resources/NAME/fail?node=NODE")
             }
             return .request(.reportFailure(resource: resource, node: node))
-        default: throw unknownPlace(target)
+        default: throw unknownPath(target)
         }
     }
 
@@ -135,7 +135,7 @@ extension Route {
         case "confirm-fenced": return .request(.confirmFenced(node: name))
         case "attributes": return .request(.setAttribute(try AttributeBody.read(body, node: name)))
         default:
-            guard let kind = ClusterFileBody.NodeChange(rawValue: verb) else { throw unknownPlace(target) }
+            guard let kind = ClusterFileBody.NodeChange(rawValue: verb) else { throw unknownPath(target) }
             return .request(.changeFiles(try ClusterFileBody.change(body, kind, node: name)))
         }
     }

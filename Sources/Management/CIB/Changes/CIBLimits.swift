@@ -95,7 +95,7 @@ package enum CIBLimits {
 
     /// Rejects a query result that is much larger than the CIB itself, which can happen because matches may contain one
     /// another. Used for users who are subject to ACLs.
-    package static func checkAnswer(_ matches: [XMLElement], from root: XMLElement) throws(CIBFailure) {
+    package static func checkQueryResultSize(_ matches: [XMLElement], from root: XMLElement) throws(CIBFailure) {
         func size(of element: XMLElement) -> Int {
             element.attributes.reduce(16 + element.text.utf8.count) { $0 + 16 + $1.value.utf8.count }
                 + element.children.reduce(0) { $0 + size(of: $1) }

@@ -67,12 +67,12 @@ package struct CIBChange: Sendable, Equatable {
     /// maintains (see `ProtectedStatus`).
     package var isFromClient: Bool
     /// The user whose ACLs apply if ACLs are enabled, or `nil` for unrestricted access.
-    package var subject: AccessSubject?
+    package var subject: ACLSubject?
     package var origin: CIBOrigin
 
     package init(
         _ operations: [CIBOperation], expectedVersion: CIBVersion? = nil, isFromClient: Bool = false,
-        subject: AccessSubject? = nil, origin: CIBOrigin
+        subject: ACLSubject? = nil, origin: CIBOrigin
     ) {
         self.operations = operations
         self.expectedVersion = expectedVersion

@@ -40,7 +40,7 @@ extension CIBDocument {
                 .notFound, "\(element.title) does not exist in \(scope.title)", line: Int(element.line),
                 elementID: element.id)
         }
-        try create(element.countedFromNothing, in: scope, &trace)
+        try create(element.withIncrementsEvaluated, in: scope, &trace)
     }
 }
 
@@ -76,7 +76,7 @@ extension XMLElement {
             if let place {
                 if try children[place].merge(child, at: path + [place], &trace) { changed = true }
             } else {
-                append(.element(child.countedFromNothing.withoutCommentsBefore))
+                append(.element(child.withIncrementsEvaluated.withoutCommentsBefore))
                 changed = true
             }
         }

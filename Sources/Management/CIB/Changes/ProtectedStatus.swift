@@ -34,11 +34,11 @@ struct ProtectedStatus {
             restoreStates(in: &document, trace.nodeStates.union(gone))
         }
         if trace.changedConfiguration, document.section(.nodes) != before.section(.nodes) {
-            for operation in document.corrections(of: livingNodes) { try document.edit(operation, &trace) }
+            for operation in document.corrections(of: memberNodesBeforeChange) { try document.edit(operation, &trace) }
         }
     }
 
-    private var livingNodes: [NamedNode] {
+    private var memberNodesBeforeChange: [NamedNode] {
         before.status.children("node_state").compactMap { state in
             guard state.isMember, let id = state.id.flatMap({ UInt32($0) }), let name = state["uname"] else {
                 return nil

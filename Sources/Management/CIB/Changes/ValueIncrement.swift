@@ -46,11 +46,11 @@ extension XMLElement {
 
     /// The element with its increments applied to zero, for use when it is newly created. An element without increments
     /// is not copied, because every first operation result passes through here.
-    var countedFromNothing: XMLElement {
+    var withIncrementsEvaluated: XMLElement {
         guard hasIncrement else { return self }
         var result = self
         for index in attributes.indices { result.attributes[index].value = attributes[index].counted(from: nil) }
-        for index in children.indices { result.children[index] = children[index].countedFromNothing }
+        for index in children.indices { result.children[index] = children[index].withIncrementsEvaluated }
         return result
     }
 }

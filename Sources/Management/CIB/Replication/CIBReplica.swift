@@ -95,7 +95,7 @@ package struct CIBReplica: Sendable {
     private var nextLineage: UInt64?
     /// The members that already had the copy that this membership started with, in ascending order.
     package private(set) var holders: [GroupMember] = []
-    private var stability: Stability
+    private var stability: DiskWriteTracker
 
     /// Creates the replica from what this node has on disk.
     ///
@@ -110,7 +110,7 @@ package struct CIBReplica: Sendable {
         self.member = member
         self.document = document
         let isStored = storedVersion?.sameConfiguration(as: document.version) ?? false
-        stability = Stability(isStored: isStored, lineage: storedVersion == nil ? lineage.withoutCopy : lineage)
+        stability = DiskWriteTracker(isStored: isStored, lineage: storedVersion == nil ? lineage.withoutCopy : lineage)
     }
 
     /// Whether all current members are known to have this CIB.
@@ -150,15 +150,15 @@ package struct CIBReplica: Sendable {
                 .send(.change(.init(request: request, change: change, isForCurrentGroup: isForCurrentGroup))))
         case .stored(let store):
             if stability.storeEnded(store, failure: nil) { effects.append(.report(.storedAgain)) }
-            reportStability(&effects)
+            reportDiskProgress(&effects)
         case .storeFailed(let store, let reason):
             if stability.storeEnded(store, failure: reason) { effects.append(.report(.notStored(reason))) }
-            reportStability(&effects)
+            reportDiskProgress(&effects)
         case .storeTimedOut:
             let reason = "the write has not completed after \(Self.storeTimeout.components.seconds) s"
             if stability.markStuck(reason: reason) { effects.append(.report(.notStored(reason))) }
             stability.retry()
-            reportStability(&effects)
+            reportDiskProgress(&effects)
         }
         return effects
     }
@@ -276,24 +276,24 @@ extension CIBReplica {
 
     /// Whether this primary membership's lineage number is on every member's disk, so that no older copy of the CIB can
     /// win a merge against this one.
-    private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageEverywhere }
+    private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageOnAllDisks }
 
     /// Reserves a lineage number in a primary membership, and adopts it once it is on every member's disk. Changes are
     /// applied in the meantime, so a hung disk delays only the guarantee of durability. If another member has already
     /// reserved or adopted the number, this one does the same.
     private mutating func advanceLineage() {
-        guard isSynchronised, nextLineage != nil || stability.hasDrawn, isPrimary || stability.isBehind else { return }
+        guard isSynchronised, nextLineage != nil || stability.hasReservedLineage, isPrimary || stability.isBehind else { return }
         if let next = nextLineage {
             nextLineage = nil
             stability.draw(next)
         }
-        if stability.isDrawnEverywhere { stability.takeDrawn() }
+        if stability.isReservationOnAllDisks { stability.adoptReservedLineage() }
     }
 
     /// Advances the lineage and sends the acknowledgments that the disks and votes now allow.
     private mutating func advance(_ effects: inout [Effect]) {
         advanceLineage()
-        reportStability(&effects)
+        reportDiskProgress(&effects)
         // In a primary membership, the acknowledgment waits for the lineage so that it can guarantee durability.
         guard isSynchronised, stability.isAwaited else { return }
         let disksWork = diskFailures.isEmpty
@@ -358,7 +358,7 @@ extension CIBReplica {
     }
 
     /// Starts any pending disk write, and reports this node's write progress to the members.
-    private mutating func reportStability(_ effects: inout [Effect]) {
+    private mutating func reportDiskProgress(_ effects: inout [Effect]) {
         guard isSynchronised else { return }
         if let (store, needsDocument) = stability.nextStore() {
             effects.append(.store(store, needsDocument ? document.withoutStatus : nil, stability.lineage))

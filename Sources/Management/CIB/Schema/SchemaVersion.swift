@@ -37,7 +37,7 @@ package struct SchemaVersion: Hashable, Sendable, Comparable, CustomStringConver
 
     /// The `validate-with` values of draft and pre-1.0 schemas, which do not identify a definite syntax. A CIB with one
     /// of these is read as the oldest version for which it is valid.
-    package static let vagueNames: Set<String> = [
+    package static let ambiguousSchemaNames: Set<String> = [
         "pacemaker-0.6", "transitional-0.6", "pacemaker-0.7", "pacemaker-1.1", "pacemaker-next",
     ]
 

@@ -51,7 +51,7 @@ struct UnsupportedSetting: Sendable {
                 ["election-timeout", "join-integration-timeout", "join-finalization-timeout"],
                 instead: "Lockstep chooses the DC without an election"),
             option(["cluster-ipc-limit"], instead: "the limit for slow IPC clients is not configurable"),
-        ] + misplaced + unreadDates
+        ] + misplaced + ignoredDateFields
 
     /// The unsupported settings, indexed by element name. Lookups must be fast, because every node checks every element
     /// of each changed section.
@@ -81,7 +81,7 @@ struct UnsupportedSetting: Sendable {
     ]
 
     /// Date fields that the schema allows but Pacemaker has never read.
-    private static let unreadDates: [UnsupportedSetting] = {
+    private static let ignoredDateFields: [UnsupportedSetting] = {
         let units = "a duration can only use years, months, weeks, days, hours, minutes and seconds"
         return [attribute("yearsdays", of: "date_spec", instead: "use yeardays for the day of the year")]
             + ["monthdays", "weekdays", "yearsdays", "weekyears", "moon"].map {

@@ -74,9 +74,9 @@ package struct TransitionDiagram {
     ///
     /// - Parameters:
     ///   - title: The heading, such as the file name.
-    ///   - showsOrderPoints: Whether to draw every action separately, including all pseudo-actions. By default, most
+    ///   - showsPseudoActions: Whether to draw every action separately, including all pseudo-actions. By default, most
     ///     pseudo-actions are omitted and similar actions in large graphs are merged.
-    package init(_ graph: TransitionGraph, title: String, showsOrderPoints: Bool = false) {
+    package init(_ graph: TransitionGraph, title: String, showsPseudoActions: Bool = false) {
         self.title = title
         var positions: [TransitionGraph.ActionID: Int] = [:]
         for (position, action) in graph.actions.enumerated() { positions[action.id] = position }
@@ -88,7 +88,7 @@ package struct TransitionDiagram {
             }
         }
         let points = PseudoActionRemoval(
-            inputs: inputs, isPoint: graph.actions.map { $0.kind == .pseudo && !showsOrderPoints })
+            inputs: inputs, isPoint: graph.actions.map { $0.kind == .pseudo && !showsPseudoActions })
         let actions = points.kept.map { graph.actions[$0] }
         let places = Dictionary(uniqueKeysWithValues: points.kept.enumerated().map { ($1, $0) })
         let layout = LayeredGraph(inputs: points.kept.map { points.inputs[$0].compactMap { places[$0] } })
@@ -97,7 +97,7 @@ package struct TransitionDiagram {
         let lane = Dictionary(uniqueKeysWithValues: lanes.enumerated().map { ($1, $0) })
         let all = actions.map { Self.box($0, lane: $0.node.flatMap { lane[$0] } ?? 0) }
         count = all.count { !$0.isPseudo }
-        let isLarge = all.count > Self.readableCount && !showsOrderPoints
+        let isLarge = all.count > Self.readableCount && !showsPseudoActions
         let merged = MergedBoxes(layout, threshold: isLarge ? Self.mergedCount : .max) { vertex in
             all[vertex].isPseudo ? nil : "\(all[vertex].lane) \(all[vertex].label)"
         }

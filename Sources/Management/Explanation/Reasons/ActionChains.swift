@@ -38,7 +38,7 @@ extension Reasoning {
             }
             let other = Reasoning(cluster, resource)
             let outcome = other.outcome
-            return "\(cluster.name(resource)) \(SubjectText.verb(outcome, other, cluster))."
+            return "\(cluster.name(resource)) \(OutcomeText.verb(outcome, other, cluster))."
         }
     }
 
@@ -70,7 +70,7 @@ extension Reasoning {
                 return "\(name) is \(entry.state.contains(.blocked) ? "blocked" : "unmanaged")."
             }
             if action.task == "start", entry.assigned == nil {
-                return "\(name) cannot run on any node\(homelessness(resource))."
+                return "\(name) cannot run on any node\(noNodeSuffix(resource))."
             }
         }
         if let node = action.node, let state = stateText(node) { return "\(cluster.nodeName(node)) is \(state)." }
@@ -78,7 +78,7 @@ extension Reasoning {
     }
 
     /// Returns a short reason why a resource cannot run on any node, as a sentence suffix.
-    private func homelessness(_ resource: Int) -> String {
+    private func noNodeSuffix(_ resource: Int) -> String {
         let other = Reasoning(cluster, resource)
         if let place = other.placeReasons(other.outcome).first, place != "It cannot run on any node." {
             return ": " + String(place.prefix(1).lowercased() + place.dropFirst().dropLast())

@@ -208,7 +208,7 @@ extension Reasoning {
 }
 
 /// Short verb phrases that describe an outcome.
-enum SubjectText {
+enum OutcomeText {
     static func verb(_ outcome: Outcome, _ reasoning: Reasoning, _ cluster: ExplainedCluster, modal: String = "will")
         -> String
     {

@@ -70,7 +70,7 @@ extension Reasoning {
             let outcome = reasoning.outcome
             let reason = reasoning.stateText(reasoning.current ?? -1).map { " (\($0))" } ?? ""
             return
-                "The currently promoted instance, \(cluster.name(sibling)), \(SubjectText.verb(outcome, reasoning, cluster))\(reason)."
+                "The currently promoted instance, \(cluster.name(sibling)), \(OutcomeText.verb(outcome, reasoning, cluster))\(reason)."
         }
     }
 

@@ -39,7 +39,7 @@ extension ExplainedCluster {
         case .location(let id): configuration[id]?.constraint.id
         case .colocation(let colocation), .dependent(let colocation, _, _): configuration[colocation.id]?.constraint.id
         case .symmetricCluster, .nodeScore, .nodeHealth, .stickiness, .failureThreshold, .failure, .ticket, .targetRole,
-            .unmanaged, .removed, .utilization, .nodeUnavailable, .instanceLimit, .collectiveLimit, .wholeBanned,
+            .unmanaged, .removed, .utilization, .nodeUnavailable, .instanceLimit, .collectiveLimit, .parentBanned,
             .shutdownLock, .leftRunning,
             .exclusiveDiscovery, .remoteNode, .container, .promotionScore, .noPromotionScore, .multiplyActive:
             nil
@@ -67,7 +67,7 @@ extension ExplainedCluster {
         case .nodeUnavailable: return "the node cannot currently run resources"
         case .instanceLimit: return "the node already has its maximum number of instances (clone-node-max)"
         case .collectiveLimit: return "the maximum number of instances has been reached (clone-max)"
-        case .wholeBanned: return wholeText(resource, node)
+        case .parentBanned: return parentBanText(resource, node)
         case .shutdownLock: return "it is locked to a node that was shut down (shutdown-lock)"
         case .leftRunning: return "it was left running on a node in maintenance mode"
         case .exclusiveDiscovery: return "resource-discovery=exclusive restricts it to other nodes"
@@ -283,7 +283,7 @@ extension ExplainedCluster {
     }
 
     /// Explains why an instance's parent clone, group or bundle cannot run on a node.
-    private func wholeText(_ resource: Int, _ node: Int) -> String {
+    private func parentBanText(_ resource: Int, _ node: Int) -> String {
         guard let parent = ledger.resources[resource].parent else { return "it cannot run there" }
         let causes = contributions(to: parent, on: node).filter { $0.amount < .zero && !$0.isForPromotion }
         guard let cause = causes.first(where: { $0.amount.isMinusInfinite }) ?? causes.first else {

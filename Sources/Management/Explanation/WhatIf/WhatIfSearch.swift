@@ -143,7 +143,7 @@ struct WhatIfSearch {
                 continue
             }
             if outcome == .staysStopped, resource.parent != nil, resource.state.isDisjoint(with: .unique) { continue }
-            texts.append("\(resource.id) \(SubjectText.verb(outcome, reasoning, other, modal: "would"))")
+            texts.append("\(resource.id) \(OutcomeText.verb(outcome, reasoning, other, modal: "would"))")
         }
         if texts.isEmpty { return "fewer instances would run" }
         return texts.prefix(3).joined(separator: ", ") + (texts.count > 3 ? " …" : "")

@@ -55,7 +55,7 @@ final class Connection {
     // How to send the response to the current request.
     private var keepsAlive = true
     private var wantsHeadOnly = false
-    private var isOldVersion = false
+    private var isHTTP10 = false
 
     /// The identity of the client if it has subscribed to the event stream and is subject to ACLs, and otherwise `nil`.
     private var follower: ClientIdentity?
@@ -158,10 +158,10 @@ extension Connection {
 extension Connection {
     private func begin(_ head: HTTPHead<RequestLine>) {
         state = .receiving
-        isOldVersion = head.start.isOldVersion
+        isHTTP10 = head.start.isHTTP10
         wantsHeadOnly = head.start.method == "HEAD"
-        keepsAlive = isOldVersion ? head.lists("keep-alive", in: "connection") : !head.lists("close", in: "connection")
-        guard head.values("host").count == 1 || isOldVersion else {
+        keepsAlive = isHTTP10 ? head.lists("keep-alive", in: "connection") : !head.lists("close", in: "connection")
+        guard head.values("host").count == 1 || isHTTP10 else {
             return refuse(RouteFailure(400, "invalid", "an HTTP/1.1 request must have exactly one Host header"))
         }
         guard let identity = identity(head) else {
@@ -172,7 +172,7 @@ extension Connection {
                 ))
         }
         request = Request(head: head, identity: identity)
-        guard let expectation = head.values("expect").first, !isOldVersion else { return }
+        guard let expectation = head.values("expect").first, !isHTTP10 else { return }
         guard expectation.lowercased() == "100-continue" else {
             return refuse(RouteFailure(417, "invalid", "unsupported Expect header \"\(expectation)\""))
         }
@@ -209,7 +209,7 @@ extension Connection {
         let client = Self.clientName(head)
         // Only an unrestricted user may act on behalf of another user.
         if peerUser.subject == nil, let other = head.values("lockstep-user").first, !other.isEmpty {
-            return ClientIdentity(user: other, client: client, subject: AccessSubject(restricted: other, groups: []))
+            return ClientIdentity(user: other, client: client, subject: ACLSubject(restricted: other, groups: []))
         }
         return ClientIdentity(user: peerUser.name, client: client, subject: peerUser.subject)
     }
@@ -233,7 +233,7 @@ extension Connection {
             case .events:
                 guard request.identity.subject != nil else { return beginStream() }
                 follower = request.identity
-                askWhetherToFollow()
+                checkEventStreamAccess()
             }
         } catch { send(EncodedResponse(error)) }
     }
@@ -252,7 +252,7 @@ extension Connection {
     private func send(_ answer: EncodedResponse) {
         state = .sending
         armDeadline()
-        let head = ResponseHead(answer, keepsAlive: keepsAlive, isOldVersion: isOldVersion).bytes
+        let head = ResponseHead(answer, keepsAlive: keepsAlive, isHTTP10: isHTTP10).bytes
         let body = wantsHeadOnly ? [] : answer.body
         // A small body is sent together with the head. A large one is queued separately, to avoid copying it.
         if body.count <= 65536 {
@@ -276,15 +276,15 @@ extension Connection {
     }
 
     private func beginStream() {
-        keepsAlive = keepsAlive && !isOldVersion
-        outgoing.append(ResponseHead(streamTo: isOldVersion).bytes)
+        keepsAlive = keepsAlive && !isHTTP10
+        outgoing.append(ResponseHead(streamTo: isHTTP10).bytes)
         state = wantsHeadOnly ? .sending : .streaming
         if !wantsHeadOnly { table.addReader(self) }
         flush()
     }
 
     /// Checks whether the ACLs let the client read the event stream. This is repeated after each configuration change.
-    func askWhetherToFollow() {
+    func checkEventStreamAccess() {
         guard let follower, question == nil else { return }
         question = table.ask(.followEvents, by: follower, for: self)
     }
@@ -310,7 +310,7 @@ extension Connection {
         guard state == .streaming else { return }
         guard outgoing.count < table.settings.eventBacklogLimit else { return close() }
         let size = String(line.count, radix: 16)
-        outgoing.append(isOldVersion ? line : Array("\(size)\r\n".utf8) + line + Array("\r\n".utf8))
+        outgoing.append(isHTTP10 ? line : Array("\(size)\r\n".utf8) + line + Array("\r\n".utf8))
         flush()
         watch()
     }

@@ -122,7 +122,7 @@ final class ConnectionTable {
         for reader in readers.values { reader.sendEvent(line) }
         if event.kind.concernsConfiguration {
             rights.configurationChanged()
-            for reader in readers.values { reader.askWhetherToFollow() }
+            for reader in readers.values { reader.checkEventStreamAccess() }
         }
     }
 }

@@ -7,23 +7,23 @@ struct ResponseHead {
 
     /// Creates the status line and headers for a response.
     ///
-    /// - Parameter isOldVersion: Whether the client uses HTTP/1.0, where keep-alive must be confirmed explicitly.
-    init(_ answer: EncodedResponse, keepsAlive: Bool, isOldVersion: Bool) {
+    /// - Parameter isHTTP10: Whether the client uses HTTP/1.0, where keep-alive must be confirmed explicitly.
+    init(_ answer: EncodedResponse, keepsAlive: Bool, isHTTP10: Bool) {
         status = answer.status
         fields = [("Content-Type", answer.contentType), ("Content-Length", String(answer.body.count))]
         if !keepsAlive {
             fields.append(("Connection", "close"))
-        } else if isOldVersion {
+        } else if isHTTP10 {
             fields.append(("Connection", "keep-alive"))
         }
     }
 
     /// Creates the status line and headers for the event stream. Its length is unknown, so the body is chunked or, for
     /// HTTP/1.0, ends when the connection closes.
-    init(streamTo isOldVersion: Bool) {
+    init(streamTo isHTTP10: Bool) {
         status = 200
         fields = [("Content-Type", "application/x-ndjson")]
-        fields.append(isOldVersion ? ("Connection", "close") : ("Transfer-Encoding", "chunked"))
+        fields.append(isHTTP10 ? ("Connection", "close") : ("Transfer-Encoding", "chunked"))
     }
 
     var bytes: [UInt8] {

@@ -73,9 +73,9 @@ struct ClientExecutor: Sendable {
             }
             effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_register", resource: name), to: nil))
             return ExecutorMessage.reply(.ok)
-        case .unregister(let name, let isOfCluster):
+        case .unregister(let name, let isClusterResource):
             // The cluster may have added a resource with the same name after the client registered its own.
-            if isOfCluster, resources[name] == nil { return ExecutorMessage.reply(.busy) }
+            if isClusterResource, resources[name] == nil { return ExecutorMessage.reply(.busy) }
             forget(name)
             effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_unregister", resource: name), to: nil))
             return ExecutorMessage.reply(numbers(of: name).isEmpty ? .ok : .inProgress)

@@ -8,8 +8,8 @@ enum ExecutorCommand: Sendable {
     /// Registers a resource with its name and agent. If `dropsRecurring` is true, its recurring operations are
     /// cancelled when the client that requested them disconnects.
     case register(String, AgentReference, dropsRecurring: Bool)
-    /// Unregisters the resource with this name. `isOfCluster` is true if the cluster has a resource with the same name.
-    case unregister(String, isOfCluster: Bool = false)
+    /// Unregisters the resource with this name. `isClusterResource` is true if the cluster has a resource with the same name.
+    case unregister(String, isClusterResource: Bool = false)
     case describe(String)
     case execute(Order)
     case cancel(Order)

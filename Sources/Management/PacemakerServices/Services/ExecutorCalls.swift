@@ -28,20 +28,20 @@ enum ExecutorCalls {
         case "lrmd_get_recurring": return .execute(.listRecurring(subject?["lrmd_rsc_id"]))
         case "lrmd_rsc_exec":
             guard let order = ExecutorCommand.Order(subject, options: options) else { return refuse(.invalid) }
-            return unlessOfCluster(order.resource, .execute(order))
+            return unlessClusterResource(order.resource, .execute(order))
         case "lrmd_rsc_cancel":
             return ExecutorCommand.Order(subject, options: options).map { .execute(.cancel($0)) } ?? refuse(.invalid)
         case "lrmd_rsc_register":
             guard let name = subject?["lrmd_rsc_id"], let agent = subject.flatMap(agent) else {
                 return refuse(.invalid)
             }
-            return unlessOfCluster(name, .register(name, agent, dropsRecurring: options & 3 == 3))
+            return unlessClusterResource(name, .register(name, agent, dropsRecurring: options & 3 == 3))
         case "lrmd_rsc_unregister":
             guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
-            return unlessOfCluster(name, .unregister(name)) { _ in .execute(.unregister(name, isOfCluster: true)) }
+            return unlessClusterResource(name, .unregister(name)) { _ in .execute(.unregister(name, isClusterResource: true)) }
         case "lrmd_rsc_info":
             guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
-            return unlessOfCluster(name, .describe(name)) {
+            return unlessClusterResource(name, .describe(name)) {
                 .answer(
                     ExecutorMessage.description(
                         of: name, standard: $0["class"], provider: $0["provider"], type: $0["type"]))
@@ -64,7 +64,7 @@ enum ExecutorCalls {
     ///
     /// - Parameter instead: Called with the element that names the agent if the cluster has a resource or instance with
     ///   that name.
-    private static func unlessOfCluster(
+    private static func unlessClusterResource(
         _ name: String, _ command: ExecutorCommand,
         instead: @escaping @Sendable (XMLElement) -> Step = { _ in refuse(.busy) }
     ) -> Step {

@@ -102,7 +102,7 @@ struct Alerts: Sendable {
         } else if previous == nil || !nodes.isEmpty {
             attributes = Self.attributes(in: cluster.document)
         }
-        guard let previous, let current = attributes, cluster.isSettledController else { return [] }
+        guard let previous, let current = attributes, cluster.isSettledDC else { return [] }
         var effects: [ComponentEffect] = []
         for node in nodes {
             // The attributes of a node that has left do not count as deleted.

@@ -93,10 +93,10 @@ struct AttributeStore: Sendable {
                 keeping: recorded.isKnown
                     ? DampeningPolicy(set: change.set)
                     : DampeningPolicy(delay: change.delay ?? .zero, isPrivate: change.isPrivate, set: change.set))
-        var hasOtherDelay = false
+        var isDelayChanged = false
         if change.part != .value, let delay = change.delay, delay != attribute.keeping.delay {
             attribute.keeping.delay = delay
-            hasOtherDelay = true
+            isDelayChanged = true
         }
         var isChanged = false
         if change.part != .delay {
@@ -108,7 +108,7 @@ struct AttributeStore: Sendable {
         attributes[change.name] = attribute
         if attribute.keeping.isPrivate { return .never }
         // Otherwise a client that keeps changing the delay could keep the value out of the CIB forever.
-        let isOverdue = hasOtherDelay && waiting.contains(change.name)
+        let isOverdue = isDelayChanged && waiting.contains(change.name)
         if !isChanged && !isOverdue { return .never }
         if isOverdue || attribute.keeping.delay == .zero {
             waiting.remove(change.name)

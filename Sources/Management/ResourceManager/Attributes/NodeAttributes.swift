@@ -80,7 +80,7 @@ struct NodeAttributes: Sendable {
     /// - Parameter renewed: The nodes whose transient attributes are about to be erased from the CIB, so that all their
     ///   values must be written again.
     func write(renewed: [NodeID] = [], in cluster: ClusterView) -> [ComponentEffect] {
-        guard cluster.isSettledController, cluster.isControllerActive || !renewed.isEmpty else { return [] }
+        guard cluster.isSettledDC, cluster.isControllerActive || !renewed.isEmpty else { return [] }
         let edits = NodeAttributeEdits(document: cluster.document)
         var operations: [CIBOperation] = []
         for node in cluster.members.map(\.node) {

@@ -11,17 +11,17 @@ struct ClientAccess {
     let client: ClientIdentity
     let cluster: ClusterView
     /// The client's ACLs, or `nil` if it is unrestricted.
-    let rules: AccessRules?
+    let rules: ACLPermissions?
     /// The user whose ACLs the members check a CIB change against, or `nil` if no check is needed. While this node is
     /// joining, it is set even if the local CIB has no ACLs, because the cluster's CIB may have some.
-    private let subject: AccessSubject?
+    private let subject: ACLSubject?
     /// Whether a change submitted now would be applied to this node's current CIB.
     private let isCIBCurrent: Bool
 
     init(client: ClientIdentity, cluster: ClusterView, isSynchronised: Bool, hasPendingChanges: Bool) {
         self.client = client
         self.cluster = cluster
-        rules = client.subject.flatMap { AccessRules(in: cluster.document, for: $0) }
+        rules = client.subject.flatMap { ACLPermissions(in: cluster.document, for: $0) }
         subject = client.subject.flatMap { cluster.document.restrictsAccess || !isSynchronised ? $0 : nil }
         isCIBCurrent = isSynchronised && !hasPendingChanges
     }
@@ -94,7 +94,7 @@ struct ClientAccess {
         return try states(rules)
     }
 
-    private func states(_ rules: AccessRules) throws(ClientFailure) -> NodeStateAccess {
+    private func states(_ rules: ACLPermissions) throws(ClientFailure) -> NodeStateAccess {
         do { return try rules.accessToStates(in: cluster.document) } catch { throw ClientFailure(error) }
     }
 
@@ -111,7 +111,7 @@ struct ClientAccess {
         do throws(CIBFailure) {
             let budget = rules == nil ? .unlimited : WorkBudget(forRequestOn: root, isRestricted: true)
             let matches = try root.query(xpath: xpath, budget: budget)
-            if rules != nil { try CIBLimits.checkAnswer(matches, from: root) }
+            if rules != nil { try CIBLimits.checkQueryResultSize(matches, from: root) }
             return matches
         } catch { throw ClientFailure(error) }
     }

@@ -128,7 +128,7 @@ struct ClientRequests: Sendable {
                 number: awaitMessage(for: id))
             return [.send(.deviceCheckRequested(check))]
         case .fencingHistory:
-            return [.respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.isForegone })))]
+            return [.respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.wasAlreadyDown })))]
         case .forgetFencing(let node):
             try cluster.requireMembership()
             return [.send(.fencingForgotten(target: node)), done]
@@ -181,7 +181,7 @@ struct ClientRequests: Sendable {
         try access.cluster.requireMembership()
         let cleanup = ResourceCleanup(
             document: access.cluster.document, onlyFailed: onlyFailed,
-            isProbedAgain: access.cluster.options.probesAtStartup)
+            willReprobe: access.cluster.options.probesAtStartup)
         let places = try cleanup.places(resource: resource, node: node)
         guard !places.isEmpty else { return [.respond(id, .done)] }
         let change = access.change(places.flatMap { cleanup.changes(for: $0) })

@@ -57,7 +57,7 @@ struct ClusterFileChanges: Sendable {
         }
         added = (node.id, cluster.now)
         // A new node cannot be running resources, so it must not be fenced for never having been seen.
-        return [.change(cluster.isSettledController ? NodeStates.departed(node) : []), .emit(.changeFiles(order))]
+        return [.change(cluster.isSettledDC ? NodeStates.departed(node) : []), .emit(.changeFiles(order))]
     }
 
     mutating func answered(_ order: ClusterFileRequest, refusal: String?, by node: NamedNode) -> [ComponentEffect] {
@@ -66,7 +66,7 @@ struct ClusterFileChanges: Sendable {
         return advance(to: next)
     }
 
-    mutating func membershipEstablished(_ change: Roster.Establishment) -> [ComponentEffect] {
+    mutating func membershipEstablished(_ change: DCElection.Establishment) -> [ComponentEffect] {
         if let node = added?.node, change.joined.contains(node) { added = nil }
         return change.lost.flatMap { node in
             let next = vote?.lost(node)

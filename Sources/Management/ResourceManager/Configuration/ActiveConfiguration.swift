@@ -6,7 +6,7 @@ import XMLTree
 /// The configuration that is in effect on this node, from corosync.conf and from the CIB.
 struct ActiveConfiguration: Sendable {
     private(set) var settings: ManagerSettings
-    private(set) var running = RunningConfiguration(CIBDocument())
+    private(set) var running = NormalizedConfiguration(CIBDocument())
     private(set) var options = ClusterOptions()
     private(set) var dependencies = ResourceDependencies()
     /// Whether the cluster options, alerts or constraints contain any `rule`, and must therefore be evaluated
@@ -24,7 +24,7 @@ struct ActiveConfiguration: Sendable {
     mutating func load(_ document: CIBDocument) -> [ComponentEffect] {
         let effects = recallNames(from: document)
         let previous = running.document.configuration
-        running = RunningConfiguration(document, after: running)
+        running = NormalizedConfiguration(document, after: running)
         let current = running.document.configuration
         if ResourceDependencies.sections.contains(where: { current.child($0) != previous.child($0) }) {
             dependencies = ResourceDependencies(configuration: current)

@@ -37,7 +37,7 @@ struct ActionDispatcher: Sendable {
         of run: inout TransitionRun, in surroundings: Surroundings, into effects: inout [Effect]
     ) -> Bool {
         var hasStarted = false
-        while case let actions = run.takeOwed(), !actions.isEmpty {
+        while case let actions = run.takeDueNotifications(), !actions.isEmpty {
             for action in actions { start(action, of: &run, in: surroundings, into: &effects) }
             hasStarted = true
         }
@@ -51,7 +51,7 @@ struct ActionDispatcher: Sendable {
         if withholds(action, in: surroundings, into: &effects) { return run.fail(action.id) }
         switch action.kind {
         case .pseudo:
-            if action.operation == "stonith" { effects.append(.guestsEnded(action.downedNodes)) }
+            if action.operation == "stonith" { effects.append(.markGuestsDown(action.downedNodes)) }
             run.confirm(action.id)
         // Deleting a resource's history changes only the CIB; no agent is involved.
         case .resource where action.operation == "delete", .cluster:
@@ -150,7 +150,7 @@ struct ActionDispatcher: Sendable {
         let name = action.resource?.recordedName { surroundings.document.history(of: $0, on: owner) != nil }
         switch (action.operation, name) {
         case ("stonith", _): return startFencing(action, of: &run, in: surroundings, into: &effects)
-        case ("do_shutdown", _): effects.append(.letGo(node: node))
+        case ("do_shutdown", _): effects.append(.permitShutdown(node: node))
         case ("clear_failcount", _?):
             if let resource = action.resource { effects.append(.clearFailCount(resource: resource, node: node)) }
         case ("delete", let resource?), ("lrm_delete", let resource?):

@@ -227,7 +227,7 @@ struct ActiveController: Sendable {
                 let guests = planned.downedNodes.filter {
                     $0 != outcome.target && surroundings.document.knowsRemoteNode($0)
                 }
-                if !guests.isEmpty { effects.append(.guestsEnded(guests)) }
+                if !guests.isEmpty { effects.append(.markGuestsDown(guests)) }
                 transition?.end(action, isAsExpected: true)
             }
             // The transition did not expect fencing that an administrator or another DC requested. A scheduler run in

@@ -16,7 +16,7 @@ struct ActiveTransition: Sendable {
     init(_ run: TransitionRun, staleComponents: Set<Int>, replacing previous: ActiveTransition?) {
         self.run = run
         self.staleComponents = staleComponents
-        replacedRuns = previous.map { $0.replacedRuns + ($0.run.mayOwe ? [$0.run] : []) } ?? []
+        replacedRuns = previous.map { $0.replacedRuns + ($0.run.mayNeedNotifications ? [$0.run] : []) } ?? []
     }
 
     /// Aborts the transition, unless it has already finished or been aborted.
@@ -48,7 +48,7 @@ struct ActiveTransition: Sendable {
         into effects: inout [Controller.Effect]
     ) {
         if !isAborted, run.hasReadyActions { startReadyActions(with: &dispatcher, in: surroundings, into: &effects) }
-        if isAborted || run.owesForFailure {
+        if isAborted || run.hasFailureNotifications {
             _ = dispatcher.startNotifications(of: &run, in: surroundings, into: &effects)
         }
         replacedRuns = replacedRuns.compactMap { run in
@@ -57,7 +57,7 @@ struct ActiveTransition: Sendable {
             // An action that was running on a lost node is never reported.
             let isAlive =
                 hasStarted || surroundings.inFlight.contains(transition: run.id, from: surroundings.settings.node)
-            return run.mayOwe && isAlive ? run : nil
+            return run.mayNeedNotifications && isAlive ? run : nil
         }
     }
 
@@ -66,7 +66,7 @@ struct ActiveTransition: Sendable {
         with dispatcher: inout ActionDispatcher, in surroundings: Controller.Surroundings,
         into effects: inout [Controller.Effect]
     ) {
-        let held = heldComponents(dispatcher.takenOver, in: surroundings)
+        let held = blockedComponents(dispatcher.takenOver, in: surroundings)
         run.release(except: held)
         // After a result that this transition did not expect, no node may shut down before the next scheduler run.
         let isStale = !staleComponents.isEmpty
@@ -85,7 +85,7 @@ struct ActiveTransition: Sendable {
     /// Returns the sets of related resources (components) whose actions must wait: those whose state has changed since
     /// the scheduler ran, and those with an action of another transition in flight. Recurring monitors do not count,
     /// because any operation that changes the resource cancels them.
-    private func heldComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int> {
+    private func blockedComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int> {
         var held = staleComponents
         for entry in surroundings.inFlight.entries(exceptOf: run.id, from: surroundings.settings.node)
         where !entry.recurs && takenOver.action(entry.transitionKey) == nil {

@@ -36,11 +36,11 @@ struct Controller: Sendable {
         case compute(ScheduleID)
         case execute(ActionRequest)
         case fence(FencingRequest)
-        case letGo(node: String)
+        case permitShutdown(node: String)
         case clearFailCount(resource: TransitionGraph.ResourceReference, node: String)
         case deleteHistory(resource: String, node: String)
         /// Marks guest nodes as down, because their container or host is down.
-        case guestsEnded([String])
+        case markGuestsDown([String])
         /// Sets transient node attributes.
         case setAttributes([(name: String, value: String)], node: String)
         case arm(ResourceManagerNode.Timer, after: Duration)

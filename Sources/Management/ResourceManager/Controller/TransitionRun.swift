@@ -62,7 +62,7 @@ struct TransitionRun: Sendable {
             }
         }
         self.dependents = dependents
-        owed = Set(graph.synapses.lazy.filter { $0.priority >= Self.owedPriority }.flatMap(\.actions))
+        owed = Set(graph.synapses.lazy.filter { $0.priority >= Self.postNotifyPriority }.flatMap(\.actions))
         synapseActions = graph.synapses.map { $0.actions.compactMap { indices[$0] } }
         for synapse in graph.synapses.indices where openInputs[synapse] == 0 { open(synapse) }
     }
@@ -78,7 +78,7 @@ struct TransitionRun: Sendable {
         }
     }
 
-    private static let owedPriority = 1_000_000
+    private static let postNotifyPriority = 1_000_000
 
     /// Returns a numeric attribute of the graph, such as `batch-limit`.
     func setting(_ name: String) -> Int? {
@@ -113,11 +113,11 @@ struct TransitionRun: Sendable {
     var isFinished: Bool { runningCount == 0 && readyCount == 0 }
 
     /// Whether an action that is still running may lead to further clone post-notifications.
-    var mayOwe: Bool { !owed.isEmpty && runningCount > 0 }
+    var mayNeedNotifications: Bool { !owed.isEmpty && runningCount > 0 }
 
     /// Whether a failed operation has clone post-notifications, which must be sent although the failure blocks the
     /// resource's other actions.
-    var owesForFailure: Bool { !afterFailure.isEmpty }
+    var hasFailureNotifications: Bool { !afterFailure.isEmpty }
 }
 
 // MARK: - Starting actions
@@ -135,7 +135,7 @@ extension TransitionRun {
         obstacle: (TransitionGraph.Action) -> Int? = { _ in nil }
     ) -> TransitionGraph.Action? {
         while let queue = ready.next(where: { isOpen($0, limits, mayLeave) }), let index = ready.first(of: queue) {
-            // An owed action may already have been started by `takeOwed`.
+            // An owed action may already have been started by `takeDueNotifications`.
             guard states[index] == .ready else {
                 ready.removeFirst(of: queue)
                 continue
@@ -176,7 +176,7 @@ extension TransitionRun {
     }
 
     /// Starts and returns the clone post-notifications that are ready.
-    mutating func takeOwed() -> [TransitionGraph.Action] {
+    mutating func takeDueNotifications() -> [TransitionGraph.Action] {
         let due = dueActions
         dueActions = []
         return due.filter { states[$0] == .ready }.map { begin($0) }
@@ -206,18 +206,18 @@ extension TransitionRun {
     mutating func confirm(_ action: TransitionGraph.ActionID) {
         guard let index = end(action, as: .done) else { return }
         doneCount += 1
-        if afterFailure.contains(index) { return openOwed(after: index) }
+        if afterFailure.contains(index) { return openNotifications(after: index) }
         for synapse in dependents[index] { countInput(of: synapse) }
     }
 
     /// Records an unexpected result. The post-notifications of a failed resource operation still become due.
     mutating func fail(_ action: TransitionGraph.ActionID) {
         guard let index = end(action, as: .failed), graph.actions[index].kind == .resource else { return }
-        openOwed(after: index)
+        openNotifications(after: index)
     }
 
-    private mutating func openOwed(after index: Int) {
-        for synapse in dependents[index] where graph.synapses[synapse].priority >= Self.owedPriority {
+    private mutating func openNotifications(after index: Int) {
+        for synapse in dependents[index] where graph.synapses[synapse].priority >= Self.postNotifyPriority {
             afterFailure.formUnion(synapseActions[synapse])
             countInput(of: synapse)
         }

@@ -51,7 +51,7 @@ struct ClusterFencing: Sendable {
     func configuration(in cluster: ClusterView) -> FencingConfiguration {
         let section = registered.added(to: cluster.configuration.plain.configuration)
         var configuration = FencingConfiguration(configuration: section) { Self.bannedNodes(of: $0, in: cluster) }
-        configuration.resetWait = WatchdogFencingTimeout(cluster.settings, cluster.options)?.wait
+        configuration.watchdogResetWait = WatchdogFencingTimeout(cluster.settings, cluster.options)?.wait
         return configuration
     }
 
@@ -178,7 +178,7 @@ struct ClusterFencing: Sendable {
     /// Publishes and logs a fencing result. If this node itself was fenced, the daemon exits; otherwise alerts are
     /// sent.
     func announce(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
-        let effects = outcome.isForegone ? [] : publish(outcome, in: cluster)
+        let effects = outcome.wasAlreadyDown ? [] : publish(outcome, in: cluster)
         // A fenced node is still running if the device only cuts it off from storage or the network. A result for an
         // earlier incarnation does not apply to this one.
         if outcome.target == cluster.settings.nodeName, outcome.result == .succeeded, outcome.action != .on,
@@ -187,7 +187,7 @@ struct ClusterFencing: Sendable {
             let peer = outcome.executor ?? outcome.origin
             return effects + [.exit(.fenced(by: peer, resetsMachine: cluster.options.panicsWhenFenced))]
         }
-        return outcome.isForegone || outcome.result == .spared ? effects : effects + [.alert(.fencing(outcome))]
+        return outcome.wasAlreadyDown || outcome.result == .spared ? effects : effects + [.alert(.fencing(outcome))]
     }
 
     private func publish(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
@@ -204,7 +204,7 @@ struct ClusterFencing: Sendable {
         if outcome.result == .spared { return [failed, .log(.info, "\(target) was not fenced: \(outcome.result)")] }
         let wait = fencer.pace.wait(
             for: target, outcome.action, limit: cluster.options.fencingMaxAttempts, at: cluster.now)
-        let retry = outcome.isSingleOrder ? "" : "; retrying in \(wait)"
+        let retry = outcome.isSingleManualRequest ? "" : "; retrying in \(wait)"
         return [failed, .log(.error, "fencing of \(target) failed: \(outcome.result)\(retry)")]
     }
 

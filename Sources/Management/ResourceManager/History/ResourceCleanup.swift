@@ -17,7 +17,7 @@ struct ResourceCleanup {
     /// Whether to clear only resources that failed on the node (cleanup) or all resources (refresh).
     var onlyFailed: Bool
     /// Whether the next transition probes the cleared resources (`enable-startup-probes`).
-    var isProbedAgain = true
+    var willReprobe = true
 
     /// Returns the pairs of resource and node to clear, ordered by node and then by resource as in the CIB. A `nil`
     /// argument selects all resources or all nodes. A resource locked by `shutdown-lock` is skipped unless its node is
@@ -33,7 +33,7 @@ struct ResourceCleanup {
             guard let id = state.id else { continue }
             for name in resources(of: state) where wanted?.contains(name) ?? true {
                 if onlyFailed && !hasFailed(name, on: state) { continue }
-                if node == nil, isReserved(name, on: state) { continue }
+                if node == nil, isShutdownLocked(name, on: state) { continue }
                 places.append(Place(resource: name, node: NodeStateID(id)))
             }
         }
@@ -48,7 +48,7 @@ struct ResourceCleanup {
             return failCounts
         }
         // Without probes, deleting the record of a running resource would make the cluster start it a second time.
-        if !isProbedAgain, let state = document.nodeState(of: place.node), isAssumedRunning(place.resource, on: state) {
+        if !willReprobe, let state = document.nodeState(of: place.node), isAssumedRunning(place.resource, on: state) {
             return HistoryChanges.forgetFailures(of: place.resource, node: place.node, in: state) + failCounts
         }
         return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
@@ -96,7 +96,7 @@ struct ResourceCleanup {
         return names + recorded.filter { entry in names.contains { entry.hasPrefix($0 + ":") } }
     }
 
-    private func isReserved(_ resource: String, on state: XMLElement) -> Bool {
+    private func isShutdownLocked(_ resource: String, on state: XMLElement) -> Bool {
         guard state["crmd"] != "online" else { return false }
         let entry = state.child("lrm")?.child("lrm_resources")?.children.first { $0.id == resource }
         return entry?["shutdown-lock"] ?? "0" != "0"

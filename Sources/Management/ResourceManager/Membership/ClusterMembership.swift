@@ -12,8 +12,8 @@ struct ClusterMembership: Sendable {
     /// The DC's wait for absent configured nodes after a cold start (`dc-deadtime`).
     private enum StartWait { case pending, armed, over }
 
-    private var roster: Roster
-    private var nodesKnownOff = NodesKnownDown()
+    private var roster: DCElection
+    private var nodesKnownDown = NodesKnownDown()
     private var startWait = StartWait.pending
     /// The nodes that have left the CPG group since all members last exchanged their `Hello` messages, even if they
     /// have rejoined.
@@ -25,24 +25,24 @@ struct ClusterMembership: Sendable {
     /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
     private var unwritten = MembershipChanges()
 
-    init(own: GroupMember) { roster = Roster(own: own, incarnation: 0) }
+    init(own: GroupMember) { roster = DCElection(own: own, incarnation: 0) }
 
-    var members: [Roster.Member] { roster.members }
+    var members: [DCElection.Member] { roster.members }
     var controller: NodeID? { roster.controller }
     var isEstablished: Bool { roster.isEstablished }
     var isStartWaitOver: Bool { startWait == .over }
-    var fencingAccounts: [(name: String, said: DeferredFencing.Account)] { roster.fencingAccounts }
+    var reportedFencingStates: [(name: String, said: DeferredFencing.Account)] { roster.reportedFencingStates }
 
     /// Whether all configured nodes outside the group are known to be down, so that none can act for the cluster.
     func othersAreOff(in cluster: ClusterView) -> Bool {
-        nodesKnownOff.areAll(of: cluster.settings.nodes, except: cluster.groupMembers)
+        nodesKnownDown.areAll(of: cluster.settings.nodes, except: cluster.groupMembers)
     }
 
     mutating func start(as own: GroupMember, incarnation: UInt64) {
-        roster = Roster(own: own, incarnation: incarnation)
+        roster = DCElection(own: own, incarnation: incarnation)
     }
 
-    mutating func nodeWasFenced(_ node: NodeID) { nodesKnownOff.fenced(node) }
+    mutating func nodeWasFenced(_ node: NodeID) { nodesKnownDown.fenced(node) }
 
     mutating func cibWasReplaced() { unwritten.documentWasReplaced = true }
 
@@ -52,7 +52,7 @@ struct ClusterMembership: Sendable {
     /// components must still add their state, or `nil` if this node is not in the group.
     mutating func viewChanged(_ view: GroupView?, settings: ManagerSettings) -> Hello? {
         if let view {
-            nodesKnownOff.viewChanged(view)
+            nodesKnownDown.viewChanged(view)
             parted += view.left.map(\.member.node)
         }
         guard case .say(var hello)? = roster.receive(.viewChanged(view)).first else { return nil }
@@ -69,7 +69,7 @@ struct ClusterMembership: Sendable {
 
     /// Records a member's `Hello`. If it was the last one missing, returns the new membership, which the caller must
     /// pass to `record`; otherwise returns `nil`.
-    mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> Roster.Establishment? {
+    mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> DCElection.Establishment? {
         startStates[sender.node] = hello.startsInStandby
         guard case .established(let change)? = roster.receive(.helloDelivered(sender, hello)).first else { return nil }
         return change
@@ -79,7 +79,7 @@ struct ClusterMembership: Sendable {
     ///
     /// - Parameter busy: The nodes that have actions in flight.
     /// - Returns: The nodes whose actions in flight will never be reported.
-    mutating func record(_ change: Roster.Establishment, busy: Set<NodeID>, own: NodeID) -> [NodeID] {
+    mutating func record(_ change: DCElection.Establishment, busy: Set<NodeID>, own: NodeID) -> [NodeID] {
         unpublished.add(change)
         unwritten.add(change)
         unwritten.interrupted += change.lost.filter { busy.contains($0) && !change.joined.contains($0) }
@@ -95,14 +95,14 @@ struct ClusterMembership: Sendable {
     /// Chooses the DC and returns its node ID.
     ///
     /// - Parameter holders: The members whose copy of the CIB the cluster continues with. The DC is chosen from them.
-    mutating func chooseController(among holders: [GroupMember]) -> NodeID { roster.chooseController(among: holders) }
+    mutating func chooseDC(among holders: [GroupMember]) -> NodeID { roster.chooseDC(among: holders) }
 
     /// Returns the events, log lines and alerts for the nodes that have joined or left, and for a change of DC, since
     /// the last call.
     mutating func publishChanges(controller: NodeID, in cluster: ClusterView) -> [ComponentEffect] {
         let changes = unpublished
         let names = members.map { cluster.name(of: $0.node) }
-        unpublished = MembershipChanges(formerController: controller, formerMembers: names)
+        unpublished = MembershipChanges(previousDC: controller, formerMembers: names)
         var effects: [ComponentEffect] = []
         for node in changes.lost.map(cluster.named) {
             let isClean = cluster.document.nodeState(of: node.id)?["expected"] == "down"
@@ -118,7 +118,7 @@ struct ClusterMembership: Sendable {
             if !changes.formerMembers.isEmpty { effects.append(.alert(.membership(node, isMember: true))) }
         }
         if names != changes.formerMembers { effects.append(.publish(.membershipChanged(members: names))) }
-        if changes.formerController != controller {
+        if changes.previousDC != controller {
             let name = cluster.name(of: controller)
             effects += [.publish(.controllerChanged(node: name)), .log(.info, "\(name) is the designated controller")]
         }
@@ -132,7 +132,7 @@ struct ClusterMembership: Sendable {
         // The joined nodes are kept because the DC may fail before it has recorded them. A restarted node would then
         // keep the operation history of its previous incarnation.
         unwritten = MembershipChanges(
-            joined: unwritten.joined, interrupted: unwritten.interrupted, formerController: controller)
+            joined: unwritten.joined, interrupted: unwritten.interrupted, previousDC: controller)
         guard startWait == .armed else { return [.controller(.deactivated)] }
         startWait = .pending
         return [.controller(.deactivated), .emit(.cancel(.startWait))]
@@ -166,12 +166,12 @@ struct ClusterMembership: Sendable {
     ) -> (effects: [ComponentEffect], renewed: [NodeID]) {
         let (changes, document) = (unwritten, cluster.document)
         // The interrupted nodes are kept because their state may have to be written again.
-        unwritten = MembershipChanges(interrupted: changes.interrupted, formerController: cluster.settings.node)
-        let isNewController = changes.formerController != cluster.settings.node
+        unwritten = MembershipChanges(interrupted: changes.interrupted, previousDC: cluster.settings.node)
+        let isNewDC = changes.previousDC != cluster.settings.node
         var operations: [CIBOperation] = []
         for node in members.map({ cluster.named($0.node) }) {
             // The previous DC may have failed before it recorded the node.
-            let isUnknown = isNewController && document.nodeState(of: node.id)?["crmd"] != "online"
+            let isUnknown = isNewDC && document.nodeState(of: node.id)?["crmd"] != "online"
             guard changes.joined.contains(node.id) || changes.documentWasReplaced || isUnknown else { continue }
             operations += NodeStates.member(
                 node, told: roster.history(of: node.id), reserved: cluster.lockedResources(of: node.id),
@@ -191,7 +191,7 @@ struct ClusterMembership: Sendable {
     /// On the DC, records as absent any node that the CIB still shows as a member. This happens when the update for a
     /// node's join is applied only after the node has left again.
     func recordLateDepartures(fenced: Set<String>, in cluster: ClusterView) -> [ComponentEffect] {
-        guard cluster.isControllerActive, cluster.isSettledController, !Self.staleMembers(in: cluster).isEmpty else {
+        guard cluster.isControllerActive, cluster.isSettledDC, !Self.staleMembers(in: cluster).isEmpty else {
             return []
         }
         return [recordAbsentNodes(fenced: fenced, in: cluster), .abortTransition("the membership changed")]

@@ -9,11 +9,11 @@ struct MembershipChanges: Sendable {
     /// Whether the local CIB was replaced by another node's, whose operation history for the members may be outdated.
     var documentWasReplaced = false
     /// The DC before these changes, or `nil` if there was none.
-    var formerController: NodeID?
+    var previousDC: NodeID?
     /// The names of the members before these changes.
     var formerMembers: [String] = []
 
-    mutating func add(_ establishment: Roster.Establishment) {
+    mutating func add(_ establishment: DCElection.Establishment) {
         for node in establishment.joined where !joined.contains(node) { joined.append(node) }
         for node in establishment.lost where !lost.contains(node) { lost.append(node) }
         for node in establishment.joined { interrupted.removeAll { $0 == node } }

@@ -47,8 +47,8 @@ struct QuorumTracker: Sendable {
             .publish(.quorumChanged(isQuorate: view.isQuorate)),
             .log(view.isQuorate ? .info : .warning, "quorum was \(view.isQuorate ? "acquired" : "lost")"),
         ]
-        guard cluster.isSettledController, cluster.isControllerActive else { return effects }
-        effects += ControllerOwnedFields.corrections(in: cluster)
+        guard cluster.isSettledDC, cluster.isControllerActive else { return effects }
+        effects += DCOwnedFields.corrections(in: cluster)
         if view.isQuorate, !view.members.allSatisfy(cluster.isMember) {
             // The node that brought quorum is not a member yet, so a transition computed now would fence it. The next
             // transition replaces this timer.

@@ -46,7 +46,7 @@ struct RemoteNodes: Sendable {
     private mutating func addIfNew(_ name: String) {
         guard !contains(name) else { return }
         nodes[name] = RemoteNode(
-            connection: RemoteConnection(node: name, usualPort: defaultPort), executor: Self.executor(of: name))
+            connection: RemoteConnection(node: name, defaultRemotePort: defaultPort), executor: Self.executor(of: name))
     }
 
     /// Creates the executor for the operations of a remote node.

@@ -5,7 +5,7 @@ import ClusterTypes
 ///
 /// Other influences on placement, such as failures, are ignored.
 package func avoidedNodes(of names: [String], _ input: SchedulerInput) -> [String: [String]] {
-    var notes = Notes(input)
+    var notes = SharedPhaseState(input)
     let state = readCluster(input, &notes)
     var reader = ConstraintReader(state: state, placement: state.present, notes: notes)
     reader.readConstraints()

@@ -133,13 +133,13 @@ extension ConstraintReader {
                 id: id, nodeAttribute: attribute ?? "#uname", score: score, dependent: dependent, primary: primary,
                 dependentRole: dependentRole, primaryRole: primaryRole, flags: flags))
         if score.isMinusInfinite {
-            orderApart(dependent, dependentRole, primary, primaryRole)
-            orderApart(primary, primaryRole, dependent, dependentRole)
+            orderAntiColocated(dependent, dependentRole, primary, primaryRole)
+            orderAntiColocated(primary, primaryRole, dependent, dependentRole)
         }
     }
 
     /// Orders anti-colocated resources, so that one leaves a node before the other arrives.
-    private mutating func orderApart(
+    private mutating func orderAntiColocated(
         _ first: ResourceIndex, _ firstRole: Role, _ then: ResourceIndex, _ thenRole: Role
     ) {
         let leaving: [Task] =

@@ -2,7 +2,7 @@ import ClusterTypes
 
 /// The scheduler's second phase: reads the configured constraints, adds the implicit ones of groups, clones and
 /// bundles, and computes the initial scores.
-func readConstraints(_ state: ClusterState, _ notes: inout Notes) -> ConstraintSet {
+func readConstraints(_ state: ClusterState, _ notes: inout SharedPhaseState) -> ConstraintSet {
     var reader = ConstraintReader(state: state, placement: state.present, notes: notes)
     reader.readConstraints()
     reader.applyNodeCriteria()
@@ -15,7 +15,7 @@ func readConstraints(_ state: ClusterState, _ notes: inout Notes) -> ConstraintS
 struct ConstraintReader: OrderingPhase {
     let state: ClusterState
     var placement: Placement
-    var notes: Notes
+    var notes: SharedPhaseState
     var constraints = ConstraintSet()
 
     var orderings: [Ordering] {

@@ -97,7 +97,7 @@ extension ConstraintReader {
     }
 
     private mutating func relief(of node: NodeIndex) -> OrderingEnd {
-        point(RequiredAction.reliefName(of: state.nodes[node].name), .relieve(node))
+        point(RequiredAction.loadStoppedName(of: state.nodes[node].name), .relieve(node))
     }
 
     // MARK: - Groups

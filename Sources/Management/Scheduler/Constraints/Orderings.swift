@@ -146,7 +146,7 @@ extension ConstraintReader {
         let relation = relation(kind, firstTask, direction)
         let minimum = minimumInstances(of: first, element)
         if minimum > 0 {
-            orderAfterSome(id, first, firstTask, then, thenTask, relation, minimum)
+            orderAfterMinimumInstances(id, first, firstTask, then, thenTask, relation, minimum)
         } else {
             order(first, firstTask, then, thenTask, relation)
         }
@@ -164,7 +164,7 @@ extension ConstraintReader {
         return TextValue.boolean(element["require-all"]) == false ? 1 : 0
     }
 
-    private mutating func orderAfterSome(
+    private mutating func orderAfterMinimumInstances(
         _ id: String, _ first: ResourceIndex, _ firstTask: Task, _ then: ResourceIndex, _ thenTask: Task,
         _ relation: Relation, _ minimum: Int
     ) {

@@ -5,19 +5,19 @@ import ClusterTypes
 
 extension SchedulerContext {
     /// Returns a node's value for a colocation's node attribute.
-    func placeValue(_ node: NodeIndex, _ attribute: String, _ resource: ResourceIndex?) -> String? {
+    func colocationAttributeValue(_ node: NodeIndex, _ attribute: String, _ resource: ResourceIndex?) -> String? {
         if attribute == "#uname", !state.nodes[node].isRemoteKind { return state.nodes[node].name }
         return attribute.isEmpty
-            ? nil : self.attribute(attribute, of: node, target: placeTarget(node, resource), assigned: true)
+            ? nil : self.attribute(attribute, of: node, target: attributeTargetForColocation(node, resource), assigned: true)
     }
 
-    func samePlace(_ left: String?, _ right: String?) -> Bool {
+    func isSameLocation(_ left: String?, _ right: String?) -> Bool {
         left == right || left?.lowercased() == right?.lowercased()
     }
 
     /// Returns the resource's effective `container-attribute-target`, which determines whether a colocation uses the
     /// attributes of a guest node or those of its host.
-    func placeTarget(_ node: NodeIndex, _ resource: ResourceIndex?) -> String? {
+    func attributeTargetForColocation(_ node: NodeIndex, _ resource: ResourceIndex?) -> String? {
         guard let resource else { return nil }
         if state.isBundleNode(node), state.isBundled(resource) {
             let bundle = state.outermost(of: resource)

@@ -5,25 +5,25 @@ import ClusterTypes
 extension DecidingPhase {
     mutating func add(_ colocation: Colocation) {
         let position = placement.colocations.append(colocation)
-        var ofThis = placement.colocations.ofThis[colocation.dependent]
-        insertByPrimary(position, into: &ofThis)
-        placement.colocations.ofThis[colocation.dependent] = ofThis
-        var withThis = placement.colocations.withThis[colocation.primary]
-        insertByDependent(position, into: &withThis)
-        placement.colocations.withThis[colocation.primary] = withThis
+        var asDependent = placement.colocations.asDependent[colocation.dependent]
+        insertByPrimary(position, into: &asDependent)
+        placement.colocations.asDependent[colocation.dependent] = asDependent
+        var asPrimary = placement.colocations.asPrimary[colocation.primary]
+        insertByDependent(position, into: &asPrimary)
+        placement.colocations.asPrimary[colocation.primary] = asPrimary
     }
 }
 
 extension SchedulerContext {
-    func colocationsOfThis(_ index: ResourceIndex) -> [Int] {
+    func colocationsAsDependent(_ index: ResourceIndex) -> [Int] {
         var list: [Int] = []
-        collectOfThis(index, for: index, into: &list)
+        collectAsDependent(index, for: index, into: &list)
         return list
     }
 
-    func colocationsWithThis(_ index: ResourceIndex) -> [Int] {
+    func colocationsAsPrimary(_ index: ResourceIndex) -> [Int] {
         var list: [Int] = []
-        collectWithThis(index, for: index, into: &list)
+        collectAsPrimary(index, for: index, into: &list)
         return list
     }
 
@@ -49,27 +49,27 @@ extension SchedulerContext {
             && (index != original || state.resources[index].parent == nil)
     }
 
-    private func collectOfThis(_ index: ResourceIndex, for original: ResourceIndex, into list: inout [Int]) {
-        if hasNoColocations(index, original, placement.colocations.ofThis[index]) { return }
+    private func collectAsDependent(_ index: ResourceIndex, for original: ResourceIndex, into list: inout [Int]) {
+        if hasNoColocations(index, original, placement.colocations.asDependent[index]) { return }
         let resource = state.resources[index]
         switch resource.variant {
         case .bundle:
-            if bundleTakesPart(index, for: original) {
-                addAll(placement.colocations.ofThis[index], into: &list, byPrimary: true)
+            if bundleColocationsApply(index, for: original) {
+                addAll(placement.colocations.asDependent[index], into: &list, byPrimary: true)
             }
         case .primitive:
             if index == original {
-                addAll(placement.colocations.ofThis[index], into: &list, byPrimary: true)
-                if let parent = resource.parent { collectOfThis(parent, for: original, into: &list) }
+                addAll(placement.colocations.asDependent[index], into: &list, byPrimary: true)
+                if let parent = resource.parent { collectAsDependent(parent, for: original, into: &list) }
             } else {
-                for position in placement.colocations.ofThis[index]
+                for position in placement.colocations.asDependent[index]
                 where placement.colocations[position].flags.contains(.explicit) {
                     insertByPrimary(position, into: &list)
                 }
             }
         case .clone:
-            addAll(placement.colocations.ofThis[index], into: &list, byPrimary: true)
-            if let parent = resource.parent { collectOfThis(parent, for: original, into: &list) }
+            addAll(placement.colocations.asDependent[index], into: &list, byPrimary: true)
+            if let parent = resource.parent { collectAsDependent(parent, for: original, into: &list) }
         case .group(let traits): collectOfGroup(index, traits, for: original, into: &list)
         }
     }
@@ -80,11 +80,11 @@ extension SchedulerContext {
         let resource = state.resources[group]
         guard let first = children(of: group).first else { return }
         if original == group || original == first {
-            addAll(placement.colocations.ofThis[group], into: &list, byPrimary: true)
-            if let parent = resource.parent { collectOfThis(parent, for: original, into: &list) }
+            addAll(placement.colocations.asDependent[group], into: &list, byPrimary: true)
+            if let parent = resource.parent { collectAsDependent(parent, for: original, into: &list) }
             guard traits.isColocated else { return }
             for member in children(of: group) where member != original {
-                collectOfThis(member, for: original, into: &list)
+                collectAsDependent(member, for: original, into: &list)
             }
             return
         }
@@ -93,41 +93,41 @@ extension SchedulerContext {
         for member in children(of: group) {
             if member == original { return }
             guard !placement[member].isManaged else { continue }
-            for position in placement.colocations.ofThis[group] where placement.colocations[position].score.isInfinite {
+            for position in placement.colocations.asDependent[group] where placement.colocations[position].score.isInfinite {
                 insertByPrimary(position, into: &list)
             }
             return
         }
     }
 
-    private func collectWithThis(_ index: ResourceIndex, for original: ResourceIndex, into list: inout [Int]) {
-        if hasNoColocations(index, original, placement.colocations.withThis[index]) { return }
+    private func collectAsPrimary(_ index: ResourceIndex, for original: ResourceIndex, into list: inout [Int]) {
+        if hasNoColocations(index, original, placement.colocations.asPrimary[index]) { return }
         let resource = state.resources[index]
         switch resource.variant {
         case .bundle:
-            if bundleTakesPart(index, for: original) {
-                addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
+            if bundleColocationsApply(index, for: original) {
+                addAll(placement.colocations.asPrimary[index], into: &list, byPrimary: false)
             }
         case .primitive:
             if index == original {
-                addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
-                if let parent = resource.parent { collectWithThis(parent, for: original, into: &list) }
+                addAll(placement.colocations.asPrimary[index], into: &list, byPrimary: false)
+                if let parent = resource.parent { collectAsPrimary(parent, for: original, into: &list) }
             } else {
-                for position in placement.colocations.withThis[index]
+                for position in placement.colocations.asPrimary[index]
                 where placement.colocations[position].flags.contains(.explicit) {
                     insertByDependent(position, into: &list)
                 }
             }
         case .clone:
-            addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
-            if let parent = resource.parent { collectWithThis(parent, for: original, into: &list) }
+            addAll(placement.colocations.asPrimary[index], into: &list, byPrimary: false)
+            if let parent = resource.parent { collectAsPrimary(parent, for: original, into: &list) }
         case .group(let traits):
             guard original == index || original == children(of: index).last else { return }
-            addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
-            if let parent = resource.parent { collectWithThis(parent, for: original, into: &list) }
+            addAll(placement.colocations.asPrimary[index], into: &list, byPrimary: false)
+            if let parent = resource.parent { collectAsPrimary(parent, for: original, into: &list) }
             guard traits.isColocated else { return }
             for member in children(of: index) where member != original {
-                collectWithThis(member, for: original, into: &list)
+                collectAsPrimary(member, for: original, into: &list)
             }
         }
     }
@@ -147,7 +147,7 @@ extension SchedulerContext {
 
     /// Returns whether a bundle's colocations apply to its part `original`. They apply to containers, and to the
     /// promotion of the bundled resource.
-    func bundleTakesPart(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
+    func bundleColocationsApply(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
         if original == bundle || state.resources[original].flags.contains(.replicaContainer) { return true }
         guard let child = state.bundleTraits(bundle).child, state.resources[child].flags.contains(.promotable),
             state.resources[original].top == child

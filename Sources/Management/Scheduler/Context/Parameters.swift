@@ -50,8 +50,8 @@ extension SchedulerContext {
 
     /// Returns a resource's agent parameters on a node. Its own parameters take precedence over its ancestors'.
     mutating func parameters(of index: ResourceIndex, on node: NodeIndex?) -> [String: String] {
-        let key = Notes.ParameterKey(
-            resource: index, node: state.resources[index].flags.contains(.ruledParameters) ? node : nil)
+        let key = SharedPhaseState.ParameterKey(
+            resource: index, node: state.resources[index].flags.contains(.ruleBasedParameters) ? node : nil)
         if let known = notes.parameters[key] { return known }
         var context = RuleContext()
         if let node { context.nodeAttributes = state.nodes[node].attributes }

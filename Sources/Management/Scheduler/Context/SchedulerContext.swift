@@ -2,7 +2,7 @@
 protocol SchedulerContext {
     var state: ClusterState { get }
     var placement: Placement { get }
-    var notes: Notes { get set }
+    var notes: SharedPhaseState { get set }
 }
 
 /// A scheduler phase that can modify the placement.

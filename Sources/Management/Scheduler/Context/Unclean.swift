@@ -29,14 +29,14 @@ extension DecidingPhase {
     }
 
     /// Returns whether actions cannot be executed on a node.
-    func isOutOfReach(_ node: NodeIndex) -> Bool {
+    func isNodeUnreachable(_ node: NodeIndex) -> Bool {
         let flags = placement[node].flags
         return !flags.contains(.online) && (!state.isGuest(node) || flags.contains(.remoteReset))
     }
 
     /// Returns whether a managed resource would have to stop on an unreachable node that is not yet marked for fencing.
     func cannotStop(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
-        isOutOfReach(node) && placement[index].isManaged && !placement[node].flags.contains(.unclean)
+        isNodeUnreachable(node) && placement[index].isManaged && !placement[node].flags.contains(.unclean)
     }
 }
 

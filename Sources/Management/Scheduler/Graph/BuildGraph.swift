@@ -12,7 +12,7 @@ extension PlanReader {
             graph.synapses.append(synapse(action, number: graph.synapses.count))
             graph.actions.append(graphAction(action))
         }
-        settleStalled(&graph)
+        handleStalledActions(&graph)
         return graph
     }
 

@@ -108,7 +108,7 @@ extension PlanReader {
     private func isTemplated(_ index: ActionIndex, _ resource: ResourceIndex, _ node: NodeIndex) -> Bool {
         guard !plan.actions[index].flags.contains(.pseudo), !state.nodes[node].isRemoteKind,
             state.resources[resource].isPrimitive, placement[resource].lockNode == nil,
-            state.resources[resource].flags.isDisjoint(with: [.ruledParameters, .remoteConnection])
+            state.resources[resource].flags.isDisjoint(with: [.ruleBasedParameters, .remoteConnection])
         else { return false }
         switch plan.actions[index].task {
         case .fence, .shutdown, .clearFailCount, .clearHistory, .maintenanceNodes: return false

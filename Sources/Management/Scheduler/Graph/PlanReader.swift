@@ -2,7 +2,7 @@ import ClusterTypes
 import TransitionGraph
 
 /// The scheduler's fifth phase: turns the required, runnable actions into the transition graph.
-func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout Notes) -> TransitionGraph {
+func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout SharedPhaseState) -> TransitionGraph {
     var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
     let graph = reader.buildGraph()
     notes = reader.notes
@@ -11,7 +11,7 @@ func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout Notes)
 
 /// Assembles the scheduler's output.
 func report(
-    _ state: ClusterState, _ plan: ActionPlan, _ graph: TransitionGraph, _ notes: Notes
+    _ state: ClusterState, _ plan: ActionPlan, _ graph: TransitionGraph, _ notes: SharedPhaseState
 ) -> SchedulerOutput {
     var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
     return reader.output(graph)
@@ -21,7 +21,7 @@ func report(
 struct PlanReader: SchedulerContext {
     let state: ClusterState
     let placement: Placement
-    var notes: Notes
+    var notes: SharedPhaseState
     var plan: ActionPlan
     var templates = GraphTemplates()
 }

@@ -7,8 +7,8 @@ import TransitionGraph
 extension PlanReader {
     /// Removes the actions that can never run from the graph, with a warning. If `matchesPacemaker` is set, keeps them
     /// and lists the inputs that they lack in `absentActions`.
-    mutating func settleStalled(_ graph: inout TransitionGraph) {
-        let unreachable = state.input.options.matchesPacemaker ? [] : graph.synapses(routedThrough: deadRouters)
+    mutating func handleStalledActions(_ graph: inout TransitionGraph) {
+        let unreachable = state.input.options.matchesPacemaker ? [] : graph.synapses(routedThrough: offlineRouterNodes)
         let stalled = graph.stalledSynapses(unreachable: unreachable)
         if stalled.isEmpty { return }
         notes.stalledCount = stalled.count
@@ -22,11 +22,11 @@ extension PlanReader {
         for obstacle in graph.obstacles(of: stalled, unreachable: unreachable).prefix(Self.reportedObstacles) {
             notes.warn(sentence(for: obstacle))
         }
-        graph.leaveOut(stalled)
+        graph.removeSynapses(stalled)
     }
 
     /// The offline cluster nodes, if the cluster has guest or remote nodes whose actions might be routed through them.
-    private var deadRouters: Set<String> {
+    private var offlineRouterNodes: Set<String> {
         guard state.hasRemoteNodes else { return [] }
         return Set(
             state.nodeOrder.filter { !placement[$0].flags.contains(.online) && !state.nodes[$0].isRemoteKind }

@@ -8,7 +8,7 @@ struct ActionGroup: Sendable {
     var newest: ActionIndex
     var count = 0
     /// The number of actions that have no node yet.
-    var placelessCount = 0
+    var nodelessCount = 0
     /// The oldest action on each node, by node index. It is built only for larger groups, and may be shorter than the
     /// node list.
     private(set) var byNode: [ActionIndex?] = []
@@ -61,7 +61,7 @@ extension ActionPlan {
             firstGroupOfResource[resource.int] = group
         }
         groups[group].count += 1
-        if actions[action].node == nil { groups[group].placelessCount += 1 }
+        if actions[action].node == nil { groups[group].nodelessCount += 1 }
         if groups[group].count == ActionGroup.indexedCount {
             fillIndex(group)
         } else if groups[group].count > ActionGroup.indexedCount, let node = actions[action].node {
@@ -79,7 +79,7 @@ extension ActionPlan {
 
     /// Assigns a node to the group's actions that have none.
     private mutating func settle(_ group: Index<ActionGroup>, on node: NodeIndex) {
-        guard groups[group].placelessCount > 0 else { return }
+        guard groups[group].nodelessCount > 0 else { return }
         var next: ActionIndex? = groups[group].oldest
         while let index = next {
             if actions[index].node == nil {
@@ -88,7 +88,7 @@ extension ActionPlan {
             }
             next = actions[index].nextOfGroup
         }
-        groups[group].placelessCount = 0
+        groups[group].nodelessCount = 0
     }
 
     // MARK: - Finding

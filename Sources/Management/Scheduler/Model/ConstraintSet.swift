@@ -72,9 +72,9 @@ struct Colocation: Sendable {
 struct ColocationTable: Sendable {
     private var colocations: [Colocation] = []
     /// The colocations in which each resource is the dependent.
-    var ofThis = PositionLists()
+    var asDependent = PositionLists()
     /// The colocations in which each resource is the primary.
-    var withThis = PositionLists()
+    var asPrimary = PositionLists()
 
     subscript(position: Int) -> Colocation { _read { yield colocations[position] } }
 

@@ -21,7 +21,7 @@ enum RequiredAction: Sendable {
     case relieve(NodeIndex)
 
     static func fencingName(of node: String, _ operation: String) -> String { "stonith-\(node)-\(operation)" }
-    static func reliefName(of node: String) -> String { "load_stopped_\(node)" }
+    static func loadStoppedName(of node: String) -> String { "load_stopped_\(node)" }
 }
 
 /// The required actions, in the order in which they were found.

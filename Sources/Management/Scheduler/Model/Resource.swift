@@ -65,7 +65,7 @@ struct Resource: Sendable {
         /// status.
         static let internalResource = Flags(rawValue: 1 << 16)
         /// The resource's parameters depend on rules, so they may differ between nodes.
-        static let ruledParameters = Flags(rawValue: 1 << 17)
+        static let ruleBasedParameters = Flags(rawValue: 1 << 17)
     }
 
     /// The resource ID, such as `web`, or `web:1` for an instance.

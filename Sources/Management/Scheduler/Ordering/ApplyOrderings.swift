@@ -80,7 +80,7 @@ extension Planner {
             else { return }
         }
         let isStart = blocked.task == .start
-        for position in colocationsWithThis(index) {
+        for position in colocationsAsPrimary(index) {
             let colocation = placement.colocations[position]
             guard colocation.score.isInfinite, isStart || colocation.primaryRole == .promoted else { continue }
             let task: Task = colocation.dependentRole == .promoted ? .promote : .start

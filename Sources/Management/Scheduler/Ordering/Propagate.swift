@@ -43,7 +43,7 @@ extension Planner {
             changed.formUnion(applyEdge(edge, then))
             if changed.contains(.first) {
                 let first = edgeFirst
-                propagateBeyond(first)
+                propagateToSuccessors(first)
                 propagate(to: first)
             }
             nextEdge = plan.edges[edge].nextBefore
@@ -56,11 +56,11 @@ extension Planner {
             blockColocationDependents(then)
         }
         propagate(to: then)
-        propagateBeyond(then)
+        propagateToSuccessors(then)
     }
 
     /// Updates the flags of all actions that are ordered directly after `action`.
-    mutating func propagateBeyond(_ action: ActionIndex) {
+    mutating func propagateToSuccessors(_ action: ActionIndex) {
         var next = plan.firstEdge(after: action)
         while let edge = next {
             propagate(to: plan.edges[edge].then)

@@ -4,7 +4,7 @@ import ClusterTypes
 
 extension Planner {
     mutating func selectActions() {
-        takeActiveForStarted()
+        markActiveAsStarted()
         for resource in placement.topLevel { selectActions(of: resource) }
         addMaintenanceUpdate()
         for action in plan.actions.indices.reversed() { select(action) }
@@ -12,7 +12,7 @@ extension Planner {
 
     /// Treats active resources as started for notifications and the summary. After a failed migration, a resource whose
     /// history says stopped may be active elsewhere.
-    private mutating func takeActiveForStarted() {
+    private mutating func markActiveAsStarted() {
         for index in state.resources.indices
         where placement[index].currentRole == .stopped && state.resources[index].isPrimitive
             && !state.resources[index].activeNodes.isEmpty

@@ -53,13 +53,13 @@ extension Placer {
     /// Applies the mandatory colocations and then the optional ones. In each pass, the resource's primaries come before
     /// its dependents.
     private mutating func applyColocations(_ index: ResourceIndex) {
-        let ofThis = colocationsOfThis(index)
-        let withThis = colocationsWithThis(index)
+        let asDependent = colocationsAsDependent(index)
+        let asPrimary = colocationsAsPrimary(index)
         for mandatory in [true, false] {
-            for position in ofThis where placement.colocations[position].isMandatory == mandatory {
+            for position in asDependent where placement.colocations[position].isMandatory == mandatory {
                 applyDependence(placement.colocations[position], index)
             }
-            for position in withThis where placement.colocations[position].isMandatory == mandatory {
+            for position in asPrimary where placement.colocations[position].isMandatory == mandatory {
                 addDependentScores(position, index)
             }
         }

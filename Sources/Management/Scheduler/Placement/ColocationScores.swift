@@ -116,12 +116,12 @@ extension Placer {
     {
         let primaryNode = placement[primary].assignedNode
         if primaryNode == nil, colocation.score < .zero { return }
-        let value = primaryNode.flatMap { placeValue($0, colocation.nodeAttribute, primary) }
+        let value = primaryNode.flatMap { colocationAttributeValue($0, colocation.nodeAttribute, primary) }
         var work = placement[row: dependent]
         for node in state.nodeOrder where work[node.int].isPresent {
             if primaryNode == nil {
                 work[node.int].score += -colocation.score
-            } else if samePlace(placeValue(node, colocation.nodeAttribute, dependent), value) {
+            } else if isSameLocation(colocationAttributeValue(node, colocation.nodeAttribute, dependent), value) {
                 if !colocation.score.isInfinite { work[node.int].score += colocation.score }
             } else if colocation.score.isInfinite {
                 work[node.int].score = .minusInfinity
@@ -140,7 +140,7 @@ extension Placer {
         for node in state.nodeOrder where placement[dependent, node].isPresent {
             if !isPlaced {
                 notes.ledger?.recordColocated(dependent, node, -colocation.score)
-            } else if samePlace(placeValue(node, colocation.nodeAttribute, dependent), place) {
+            } else if isSameLocation(colocationAttributeValue(node, colocation.nodeAttribute, dependent), place) {
                 if !colocation.score.isInfinite { notes.ledger?.recordColocated(dependent, node, colocation.score) }
             } else if colocation.score.isInfinite {
                 notes.ledger?.recordColocated(dependent, node, .minusInfinity)
@@ -159,8 +159,8 @@ extension Placer {
             return .zero
         }
         var isNegated = false
-        let primaryValue = primaryNode.flatMap { placeValue($0, colocation.nodeAttribute, primary) }
-        if !samePlace(placeValue(dependentNode, colocation.nodeAttribute, dependent), primaryValue) {
+        let primaryValue = primaryNode.flatMap { colocationAttributeValue($0, colocation.nodeAttribute, primary) }
+        if !isSameLocation(colocationAttributeValue(dependentNode, colocation.nodeAttribute, dependent), primaryValue) {
             guard colocation.score.isInfinite, colocation.dependentRole == .promoted else { return .zero }
             isNegated = true
         } else if colocation.dependentRole == .unpromoted {

@@ -114,12 +114,12 @@ struct DependentScoreSums: Sendable {
 extension Placer {
     /// Adds the cached preferences of a colocation's dependents to the node scores in `row`. Returns `false` if the
     /// cache cannot be used, so that the caller must traverse the colocation chain.
-    mutating func addSpreadSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
+    mutating func addCachedScoreSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
         if notes.ledger != nil { return false }  // An explanation needs each contribution separately.
-        spreadSums.forget(placement.takeChanges())
-        guard let sum = spreadSum(position) else { return false }
+        scoreSums.forget(placement.takeChanges())
+        guard let sum = cachedScoreSum(position) else { return false }
         if state.nodeOrder.allSatisfy({ sum.cells[$0.int].isZero || !row[$0.int].canChange }) { return true }
-        guard factor == 1, sum.isUndiminished, keepsNode(row, sum) else { return false }
+        guard factor == 1, sum.isUndiminished, leavesUsableNode(row, sum) else { return false }
         var result = row
         for node in state.nodeOrder where row[node.int].isPresent {
             guard let score = sum.cells[node.int].added(to: row[node.int].score) else { return false }
@@ -131,22 +131,22 @@ extension Placer {
 
     /// Returns whether at least one node keeps a non-negative score no matter in which order `sum` is added to `row`.
     /// If none does, traversing the colocation chain could stop partway and give a different result.
-    private func keepsNode(_ row: ScoreRow, _ sum: DependentScoreSum) -> Bool {
+    private func leavesUsableNode(_ row: ScoreRow, _ sum: DependentScoreSum) -> Bool {
         state.nodeOrder.contains {
             row[$0.int].isPresent && placement.isAvailable($0) && sum.cells[$0.int].keepsAllowed(row[$0.int].score)
         }
     }
 
-    private mutating func spreadSum(_ position: Int) -> DependentScoreSum? {
-        if !spreadSums.isKnown(position) {
-            spreadSums.begin(position)
-            let sum = makeSpreadSum(position)
-            spreadSums.keep(sum, for: position)
+    private mutating func cachedScoreSum(_ position: Int) -> DependentScoreSum? {
+        if !scoreSums.isKnown(position) {
+            scoreSums.begin(position)
+            let sum = makeScoreSum(position)
+            scoreSums.keep(sum, for: position)
         }
-        return spreadSums[position]
+        return scoreSums[position]
     }
 
-    private mutating func makeSpreadSum(_ position: Int) -> DependentScoreSum? {
+    private mutating func makeScoreSum(_ position: Int) -> DependentScoreSum? {
         let colocation = placement.colocations[position]
         // In other cases, a node's score depends on other nodes and on the target resource.
         guard colocation.nodeAttribute == "#uname", !state.hasRemoteNodes else { return nil }
@@ -155,18 +155,18 @@ extension Placer {
         if state.resources[source].isGroup {
             guard let first = children(of: source).first else { return sum }
             source = first
-        } else if groupSpokenFor(by: source, colocation) != nil {
+        } else if groupWithInheritedLocations(by: source, colocation) != nil {
             return nil
         }
         placement.watch(source)
-        spreadSums.note(source, isPartOf: position)
+        scoreSums.note(source, isPartOf: position)
         for node in state.nodeOrder {
             let isUsable = placement[source, node].isPresent && placement.isAvailable(node)
             sum.add(isUsable ? placement[source, node].score : .minusInfinity, on: node)
         }
-        for inner in colocationsWithThis(source) where hasInfluence(placement.colocations[inner]) {
-            guard let behind = spreadSum(inner) else { return nil }
-            spreadSums.note(inner, isPartOf: position)
+        for inner in colocationsAsPrimary(source) where hasInfluence(placement.colocations[inner]) {
+            guard let behind = cachedScoreSum(inner) else { return nil }
+            scoreSums.note(inner, isPartOf: position)
             sum.add(behind, through: placement.colocations[inner])
         }
         return sum

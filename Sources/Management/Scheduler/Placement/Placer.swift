@@ -1,7 +1,7 @@
 import ClusterTypes
 
 /// The scheduler's third phase: assigns every resource a role and, if it can run, a node.
-func place(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> Placement {
+func place(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState) -> Placement {
     var placer = Placer(state: state, constraints: constraints, placement: constraints.outset, notes: notes)
     placer.place()
     notes = placer.notes
@@ -12,8 +12,8 @@ struct Placer: DecidingPhase {
     let state: ClusterState
     let constraints: ConstraintSet
     var placement: Placement
-    var notes: Notes
-    var spreadSums = DependentScoreSums()
+    var notes: SharedPhaseState
+    var scoreSums = DependentScoreSums()
     /// The nesting depth of bundle assignments in progress.
     var bundleDepth = 0
 }

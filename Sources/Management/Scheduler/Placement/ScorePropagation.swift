@@ -13,7 +13,7 @@ extension Placer {
         var work = placement[row: primary]
         if state.resources[primary].isClone {
             spread.insert(.nonNegative)
-        } else if addSpreadSum(position, factor: colocation.factor, to: &work) {
+        } else if addCachedScoreSum(position, factor: colocation.factor, to: &work) {
             placement[row: primary] = work
             return
         }
@@ -54,7 +54,7 @@ extension Placer {
             target = source
         }
         if anyAvailable(work) {
-            let positions = spread.contains(.thisWith) ? colocationsOfThis(source) : colocationsWithThis(source)
+            let positions = spread.contains(.thisWith) ? colocationsAsDependent(source) : colocationsAsPrimary(source)
             let inner = spread.union(.active)
             for position in positions {
                 let next = placement.colocations[position]
@@ -66,7 +66,7 @@ extension Placer {
                     other = next.dependent
                 }
                 let factor = factor * Float(next.score.value) / 1_000_000
-                if inner == .active, addSpreadSum(position, factor: factor, to: &work) { continue }
+                if inner == .active, addCachedScoreSum(position, factor: factor, to: &work) { continue }
                 var optional: ScoreRow? = work
                 addColocatedScores(other, target: target, &optional, next, factor: factor, inner)
                 if let result = optional { work = result }
@@ -91,12 +91,12 @@ extension Placer {
         _ factor: Float,
         onlyPositive: Bool
     ) {
-        let sourceRow = scoresForSpreading(colocation, source)
+        let sourceRow = scoresToPropagate(colocation, source)
         let byName = colocation.nodeAttribute == "#uname"
         for node in state.nodeOrder where row[node.int].isPresent {
             // A cluster node's name is unique, so no other node can match.
             let isOwn = byName && !state.nodes[node].isRemoteKind
-            let value = isOwn ? nil : placeValue(node, colocation.nodeAttribute, target)
+            let value = isOwn ? nil : colocationAttributeValue(node, colocation.nodeAttribute, target)
             var best = Score.minusInfinity
             if isOwn || (byName && value == state.nodes[node].name) {
                 if sourceRow[node.int].isPresent, placement.isAvailable(node) { best = sourceRow[node.int].score }
@@ -104,7 +104,7 @@ extension Placer {
                 for other in state.nodeOrder
                 where sourceRow[other.int].isPresent && sourceRow[other.int].score > best
                     && placement.isAvailable(other)
-                    && samePlace(value, placeValue(other, colocation.nodeAttribute, source))
+                    && isSameLocation(value, colocationAttributeValue(other, colocation.nodeAttribute, source))
                 {
                     best = sourceRow[other.int].score
                 }
@@ -120,7 +120,7 @@ extension Placer {
             var delta = Int64(product < 0 ? product - 0.5 : product + 0.5)
             if delta == 0, best != .zero { delta = factor > 0 ? 1 : factor < 0 ? -1 : 0 }
             let sum = Score(delta) + row[node.int].score
-            notes.ledger?.recordSpread(source, node, Score(delta), colocation, factor)
+            notes.ledger?.recordDependentScore(source, node, Score(delta), colocation, factor)
             if onlyPositive, sum < .zero, row[node.int].score > .zero {
                 row[node.int].isHeld = true
                 row[node.int].score = .minusInfinity
@@ -134,9 +134,9 @@ extension Placer {
 
     /// Returns the node scores that `source` passes on through a colocation. For a group member other than the first,
     /// they include the group's location constraints.
-    private func scoresForSpreading(_ colocation: Colocation, _ source: ResourceIndex) -> ScoreRow {
+    private func scoresToPropagate(_ colocation: Colocation, _ source: ResourceIndex) -> ScoreRow {
         var row = placement[row: source]
-        guard let group = groupSpokenFor(by: source, colocation) else { return row }
+        guard let group = groupWithInheritedLocations(by: source, colocation) else { return row }
         for position in constraints.locations.indices.reversed() {
             let location = constraints.locations[position]
             guard location.resource == group, !isFilteredByRole(location, source) else { continue }
@@ -153,7 +153,7 @@ extension Placer {
 
     /// Returns the group of `source` if the group's location constraints must be added to the scores that `source`
     /// passes on through a colocation; otherwise `nil`.
-    func groupSpokenFor(by source: ResourceIndex, _ colocation: Colocation) -> ResourceIndex? {
+    func groupWithInheritedLocations(by source: ResourceIndex, _ colocation: Colocation) -> ResourceIndex? {
         guard source == colocation.dependent, colocation.flags.contains(.explicit),
             let parent = state.resources[source].parent, state.resources[parent].isGroup,
             children(of: parent).first != source

@@ -69,7 +69,7 @@ extension Placer {
         }
         if list.contains(index) { return }
         list.insert(index, at: 0)
-        for position in colocationsOfThis(index) {
+        for position in colocationsAsDependent(index) {
             let colocation = placement.colocations[position]
             if colocation.primary != original, colocation.score.isInfinite,
                 affectsLocation(index, colocation.primary, colocation)
@@ -77,7 +77,7 @@ extension Placer {
                 collectColocated(colocation.primary, original: original, into: &list)
             }
         }
-        for position in colocationsWithThis(index) {
+        for position in colocationsAsPrimary(index) {
             let colocation = placement.colocations[position]
             if colocation.dependent == original { continue }
             if resource.isClone, !state.resources[colocation.dependent].isClone { continue }

@@ -97,7 +97,7 @@ extension Planner {
         if interval > 0, inMaintenance {
             planCancel(index, element, notes.task(named: operation), interval, on: node, because: .maintenance)
         } else if interval > 0 || ["monitor", "start", "promote", "migrate_from"].contains(operation.lowercased()) {
-            if needsRemoteName(index) {
+            if usesHostNameAsAddress(index) {
                 plan.delayedChecks.append(
                     DelayedCheck(element: element, resource: index, node: node, isLastFailure: false))
             } else if definitionChanged(index, element, on: node), failCount(of: index, on: node).count != .zero {

@@ -98,7 +98,7 @@ extension Planner {
         }
         let nodeFlags = placement[node].flags
         let onController = plan.actions[index].flags.contains(.onController)
-        if !onController, isOutOfReach(node) {
+        if !onController, isNodeUnreachable(node) {
             plan.actions[index].flags.remove(.runnable)
             if plan.actions[index].task == .stop, cannotStop(resource, on: node) {
                 planFencing(of: node, because: "stop is unrunnable")

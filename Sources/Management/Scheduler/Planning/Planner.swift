@@ -1,7 +1,7 @@
 import ClusterTypes
 
 /// Starts the plan with the actions that the current state requires regardless of placement.
-func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> ActionPlan {
+func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState) -> ActionPlan {
     var plan = ActionPlan()
     plan.orderings = constraints.orderings
     plan.delayedChecks = state.delayedChecks
@@ -17,7 +17,7 @@ func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ 
 ///
 /// - Parameter requiredPlan: The part of the plan that does not depend on placement.
 func planActions(
-    _ state: ClusterState, _ placement: Placement, _ requiredPlan: ActionPlan, _ notes: inout Notes
+    _ state: ClusterState, _ placement: Placement, _ requiredPlan: ActionPlan, _ notes: inout SharedPhaseState
 ) -> ActionPlan {
     var planner = Planner(state: state, placement: placement, notes: notes, plan: requiredPlan)
     planner.planActions()
@@ -33,7 +33,7 @@ struct Planner: OrderingPhase {
     /// The assigned nodes and roles. Planning can still change them, because it finalizes each resource's role and may
     /// find that a resource cannot run after all.
     var placement: Placement
-    var notes: Notes
+    var notes: SharedPhaseState
     var plan: ActionPlan
     /// The current recursion depth while action flags are propagated through the orderings.
     var propagationDepth = 0

@@ -81,7 +81,7 @@ extension Planner {
         let nextRole = placement[index].nextRole
         let fits = operation.role == .unknown ? nextRole != .promoted : nextRole == operation.role
         guard fits else {
-            if isOptional, let node { cancelUnfitting(index, operation, on: node) }
+            if isOptional, let node { cancelForOtherRole(index, operation, on: node) }
             return
         }
         // The executor cancels recurring operations on a role change, so an instance that is demoted and promoted again
@@ -106,7 +106,7 @@ extension Planner {
         }
     }
 
-    private mutating func cancelUnfitting(_ index: ResourceIndex, _ operation: RecurringOperation, on node: NodeIndex) {
+    private mutating func cancelForOtherRole(_ index: ResourceIndex, _ operation: RecurringOperation, on node: NodeIndex) {
         let cancel = cancelAction(index, operation.task, operation.key.interval, on: node, because: .otherRole)
         let after: Task?
         switch (placement[index].currentRole, placement[index].nextRole) {

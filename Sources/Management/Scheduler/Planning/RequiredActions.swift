@@ -25,7 +25,7 @@ extension Planner {
             plan.actions[pseudoAction(named: notes.name(of: name))].requiredRunnable = Int32(clamping: minimum)
         case .unfence(let node): _ = fencingAction(on: node, "on", optional: true, because: nil)
         case .relieve(let node):
-            let point = pseudoAction(named: RequiredAction.reliefName(of: state.nodes[node].name))
+            let point = pseudoAction(named: RequiredAction.loadStoppedName(of: state.nodes[node].name))
             plan.actions[point].node = node
             plan.actions[point].flags.remove(.optional)
         }

@@ -31,7 +31,7 @@ extension PlanReader {
             positions[index] = result.actions.count
             result.actions.append(
                 DrawableGraph.Action(
-                    name: pictureName(index), isInGraph: action.flags.contains(.inGraph),
+                    name: drawableName(index), isInGraph: action.flags.contains(.inGraph),
                     isPseudo: action.flags.contains(.pseudo), isOptional: action.flags.contains(.optional),
                     isManaged: action.resource.map { placement[$0].isManaged } ?? true))
         }
@@ -66,7 +66,7 @@ extension PlanReader {
         return result
     }
 
-    private func pictureName(_ index: ActionIndex) -> String {
+    private func drawableName(_ index: ActionIndex) -> String {
         let action = plan.actions[index]
         let host = action.node.map { state.nodes[$0].name } ?? (action.flags.contains(.pseudo) ? nil : "<none>")
         let suffix = host.map { " " + $0 } ?? ""

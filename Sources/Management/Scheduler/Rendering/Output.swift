@@ -4,17 +4,17 @@ import TransitionGraph
 extension PlanReader {
     mutating func output(_ graph: TransitionGraph) -> SchedulerOutput {
         let summary = buildSummary()  // Also sets the node of actions that lack one, which the DOT graph shows.
-        let pictured = state.input.options.drawsGraph ? picture(of: graph) : DrawableGraph()
+        let drawableGraph = state.input.options.drawsGraph ? picture(of: graph) : DrawableGraph()
         var output = SchedulerOutput(
             placement: placedResources(), graph: graph, summary: summary, scores: notes.scoreLines,
             recheckAt: notes.recheckAt.map { WallTime(seconds: $0) }, notices: notes.notices,
             status: state.input.options.reportsStatus ? clusterStatus(of: state, notes) : nil,
             recordedNames: Set(state.resources.elements.flatMap { [$0.id, $0.historyID].compactMap { $0 } }),
-            pictured: pictured, ledger: buildLedger())
+            drawableGraph: drawableGraph, ledger: buildLedger())
         output.stalledCount = notes.stalledCount
         // An unclean node also puts this input in the warning series.
-        let isWorrying = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }
-        if isWorrying || !notes.notices.isEmpty { output.series = .warning }
+        let hasUncleanNode = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }
+        if hasUncleanNode || !notes.notices.isEmpty { output.series = .warning }
         if notes.notices.contains(where: { $0.severity == .error }) { output.series = .error }
         output.seriesLimit = state.options.seriesLimits[output.series]
         output.unfenceable = plan.unfenceable.map { state.nodes[$0].name }

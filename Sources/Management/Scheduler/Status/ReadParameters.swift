@@ -5,7 +5,7 @@
 ///   - node: The name of the node for which to evaluate rules, or `nil` for the resource's current node.
 /// - Returns: `nil` if the resource does not exist.
 package func readParameters(_ input: SchedulerInput, of resource: String, on node: String? = nil) -> [String: String]? {
-    var notes = Notes(input)
+    var notes = SharedPhaseState(input)
     let state = readCluster(input, &notes)
     var reader = StatusReader(state, notes)
     guard let index = state.resources.indices.first(where: { state.resources[$0].configurationID == resource }) else {

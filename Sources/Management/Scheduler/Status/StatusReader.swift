@@ -3,18 +3,18 @@ import ClusterTypes
 import XMLTree
 
 /// Builds the cluster status from the unpacked CIB.
-func clusterStatus(of state: ClusterState, _ notes: Notes) -> ClusterStatus { StatusReader(state, notes).read() }
+func clusterStatus(of state: ClusterState, _ notes: SharedPhaseState) -> ClusterStatus { StatusReader(state, notes).read() }
 
 struct StatusReader: DecidingPhase {
     let state: ClusterState
     var placement: Placement
-    var notes: Notes
+    var notes: SharedPhaseState
     /// The probes that could not run the agent, by operation key.
     private var probeFailures: [String: [ResourceCondition.ProbeFailure]] = [:]
     /// A cache of the names of all parts of a clone or bundle, keyed by the outermost resource.
     var familyNames: [ResourceIndex: Set<String>] = [:]
 
-    init(_ state: ClusterState, _ notes: Notes) {
+    init(_ state: ClusterState, _ notes: SharedPhaseState) {
         self.state = state
         self.notes = notes
         placement = state.present

@@ -1,7 +1,7 @@
 import ClusterTypes
 
 /// The scheduler's first phase: unpacks the CIB into tables of nodes and resources.
-func readCluster(_ input: SchedulerInput, _ notes: inout Notes) -> ClusterState {
+func readCluster(_ input: SchedulerInput, _ notes: inout SharedPhaseState) -> ClusterState {
     var reader = ClusterReader(state: ClusterState(input), notes: notes)
     reader.readCluster()
     notes = reader.notes
@@ -13,5 +13,5 @@ func readCluster(_ input: SchedulerInput, _ notes: inout Notes) -> ClusterState 
 struct ClusterReader: DecidingPhase {
     var state: ClusterState
     var placement = Placement()
-    var notes: Notes
+    var notes: SharedPhaseState
 }

@@ -60,7 +60,7 @@ extension ClusterReader {
 
     private mutating func parametersChanged(since entry: HistoryEntry, _ reading: HistoryUnpackState) -> Bool {
         guard entry.operation == "start" || entry.operation == "monitor" else { return false }
-        if needsRemoteName(reading.resource) {
+        if usesHostNameAsAddress(reading.resource) {
             state.delayedChecks.append(
                 DelayedCheck(
                     element: entry.element, resource: reading.resource, node: reading.node, isLastFailure: true))
@@ -74,7 +74,7 @@ extension ClusterReader {
 
     /// Handles a history entry that is older than `failure-timeout`. Returns `true` if the caller should skip the
     /// entry, or `false` if it must be applied as usual.
-    mutating func settleExpired(_ entry: HistoryEntry, _ reading: HistoryUnpackState, _ recorded: ResultCode) -> Bool {
+    mutating func handleExpiredEntry(_ entry: HistoryEntry, _ reading: HistoryUnpackState, _ recorded: ResultCode) -> Bool {
         let index = reading.resource
         if !state.isBundled(index), entry.isMaskedProbeFailure,
             recorded != entry.expected

@@ -24,7 +24,7 @@ extension ClusterReader {
         let recorded = entry.result
         let expired = hasExpired(&entry, reading)
         remap(&entry, &reading, expired: expired)
-        if expired, settleExpired(entry, reading, recorded) { return }
+        if expired, handleExpiredEntry(entry, reading, recorded) { return }
         if !isBundled, entry.isMaskedProbeFailure {
             maskProbeFailure(entry, &reading)
             return

@@ -58,8 +58,8 @@ extension ClusterReader {
             flags.insert(.unique)
         }
         let parent = state.resources[index].parent.map { state.resources[$0].flags } ?? []
-        if parent.contains(.ruledParameters) || usesRules(state.resources[index].element, in: "instance_attributes") {
-            flags.insert(.ruledParameters)
+        if parent.contains(.ruleBasedParameters) || usesRules(state.resources[index].element, in: "instance_attributes") {
+            flags.insert(.ruleBasedParameters)
         }
         if agent?.isFencing == true {
             state.options.hasFencing = true

@@ -8,7 +8,7 @@ extension SchedulerContext {
 
     /// Returns whether a connection uses its host's name as its address, because the container has no address of its
     /// own.
-    func needsRemoteName(_ index: ResourceIndex) -> Bool {
+    func usesHostNameAsAddress(_ index: ResourceIndex) -> Bool {
         guard state.resources[index].flags.contains(.remoteConnection) else { return false }
         return state.resources[index].element.child("instance_attributes")?.children.contains {
             $0["name"] == "addr" && $0["value"]?.lowercased() == "#uname"
@@ -16,7 +16,7 @@ extension SchedulerContext {
     }
 
     func remoteAddress(of index: ResourceIndex) -> String? {
-        guard needsRemoteName(index) else { return nil }
+        guard usesHostNameAsAddress(index) else { return nil }
         let bundle = state.outermost(of: index)
         guard let replica = state.bundleTraits(bundle).replicas.first(where: { $0.remote == index }),
             let node = placement[replica.container].assignedNode ?? currentNode(of: replica.container)

@@ -77,9 +77,9 @@ extension Placer {
                 role(of: instance, current: false) == colocation.primaryRole
             else { continue }
             if !colocation.score.isInfinite {
-                let value = placeValue(node, colocation.nodeAttribute, clone)
+                let value = colocationAttributeValue(node, colocation.nodeAttribute, clone)
                 for other in state.nodeOrder where placement[dependent, other].isPresent {
-                    if samePlace(value, placeValue(other, colocation.nodeAttribute, dependent)) {
+                    if isSameLocation(value, colocationAttributeValue(other, colocation.nodeAttribute, dependent)) {
                         placement[dependent, other].score += colocation.score
                         notes.ledger?.recordColocated(dependent, other, colocation.score)
                     }

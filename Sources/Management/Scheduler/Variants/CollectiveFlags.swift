@@ -21,13 +21,13 @@ struct CollectiveFlags: Sendable {
 
 extension Planner {
     /// The minimum number of instances at which the flags of a clone or bundle action are cached.
-    private static let rememberedCount = 8
+    private static let cachingThreshold = 8
 
     /// Returns the flags of a clone or bundle action, derived from its instances' actions.
     mutating func collectiveFlags(_ action: ActionIndex, _ instances: [ResourceIndex], _ node: NodeIndex?)
         -> Action.Flags
     {
-        guard instances.count >= Self.rememberedCount else { return readCollectiveFlags(action, instances, node) }
+        guard instances.count >= Self.cachingThreshold else { return readCollectiveFlags(action, instances, node) }
         if let known = collectiveFlags.flags(of: action, on: node, at: plan.actions.changeCount) { return known }
         let flags = readCollectiveFlags(action, instances, node)
         collectiveFlags.keep(flags, of: action, on: node, at: plan.actions.changeCount)

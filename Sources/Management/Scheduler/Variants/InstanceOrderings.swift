@@ -44,7 +44,7 @@ extension Planner {
             actionFlags(action, node).contains(.runnable)
         else { return [] }
         let changed = updateOrdered(instance, first, action, node, flags, filter, kind)
-        if changed.contains(.then) { propagateBeyond(action) }
+        if changed.contains(.then) { propagateToSuccessors(action) }
         return changed
     }
 

@@ -275,13 +275,13 @@ extension Planner {
         default: break
         }
         if data.task == .stop || data.task == .demote {
-            notifyBeforeLeaving(index, data)
+            notifyStopOrDemote(index, data)
         } else if data.task == .start || data.task == .promote {
-            notifyAroundComing(index, data)
+            notifyStartOrPromote(index, data)
         }
     }
 
-    private mutating func notifyBeforeLeaving(_ index: ResourceIndex, _ data: NotificationData) {
+    private mutating func notifyStopOrDemote(_ index: ResourceIndex, _ data: NotificationData) {
         guard placement[index].currentRole != .stopped else { return }
         let stop = plan.newest(index, .stop)
         for node in state.resources[index].activeNodes {
@@ -296,7 +296,7 @@ extension Planner {
         }
     }
 
-    private mutating func notifyAroundComing(_ index: ResourceIndex, _ data: NotificationData) {
+    private mutating func notifyStartOrPromote(_ index: ResourceIndex, _ data: NotificationData) {
         guard placement[index].nextRole != .stopped else { return }
         let start = plan.newest(index, .start)
         if let start, let node = plan.actions[start].node, let connection = state.nodes[node].connection,

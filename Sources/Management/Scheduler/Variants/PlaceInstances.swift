@@ -11,10 +11,10 @@ extension Placer {
         placement[index].flags.insert(.assigning)
         let isPromotable = state.resources[index].flags.contains(.promotable)
         if isPromotable { addPromotionScores(index) }
-        for position in colocationsOfThis(index) {
+        for position in colocationsAsDependent(index) {
             _ = assign(placement.colocations[position].primary, prefer: prefer, stopIfFailed: stopIfFailed)
         }
-        for position in colocationsWithThis(index) { addDependentScores(position, index) }
+        for position in colocationsAsPrimary(index) { addDependentScores(position, index) }
         showScores(index, "pcmk__clone_assign")
         placement.sort(index, as: sortInstances(children(of: index)))
         let traits = state.cloneTraits(index)
@@ -97,7 +97,7 @@ extension Placer {
         let isFull = cell.isPresent && cell.score >= .zero && Int(cell.count) >= perNode
         let cause: ScoreCause =
             state.resources[instance].flags.contains(.removed)
-            ? .removed : !placement.isAvailable(node) ? .nodeUnavailable : isFull ? .instanceLimit : .wholeBanned
+            ? .removed : !placement.isAvailable(node) ? .nodeUnavailable : isFull ? .instanceLimit : .parentBanned
         for part in [instance] + children(of: instance) {
             notes.ledger?.record(part, node, .minusInfinity, cause)
         }
@@ -190,12 +190,12 @@ extension Placer {
         var row = ScoreRow(repeating: NodeScore(), count: placement[row: instance].count)
         row[node.int] = NodeScore(score: state.nodes[node].score, isPresent: true)
         var optional: ScoreRow? = row
-        for position in colocationsOfThis(instance) {
+        for position in colocationsAsDependent(instance) {
             let colocation = placement.colocations[position]
             addColocatedScores(
                 colocation.primary, target: instance, &optional, colocation, factor: colocation.factor, [])
         }
-        for position in colocationsWithThis(instance) {
+        for position in colocationsAsPrimary(instance) {
             let colocation = placement.colocations[position]
             guard hasInfluence(colocation, instance) else { continue }
             addColocatedScores(

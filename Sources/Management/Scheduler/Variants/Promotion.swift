@@ -139,7 +139,7 @@ extension Placer {
                 notes.ledger?.recordPromotion(instance, chosen, match.score, .location(location.id))
             }
         }
-        for position in colocationsOfThis(instance) {
+        for position in colocationsAsDependent(instance) {
             let colocation = placement.colocations[position]
             let added = applyColocationScore(
                 dependent: instance, primary: colocation.primary, colocation, forDependent: true)
@@ -164,7 +164,7 @@ extension Placer {
             guard priority >= .zero, let node = location(of: child, .assigned) else { continue }
             placement[clone, node].score += priority
         }
-        for position in colocationsWithThis(clone) {
+        for position in colocationsAsPrimary(clone) {
             let colocation = placement.colocations[position]
             guard colocation.primaryRole == .promoted, hasInfluence(colocation) else { continue }
             var row: ScoreRow? = placement[row: clone]

@@ -5,7 +5,7 @@ extension ConfigurationMap {
     package static let configuredPrefixes =
         [
             "lockstep.", "logging.", "nodelist.", "nozzle.", "quorum.", "runtime.config.", "totem.", "uidgid.config.",
-            ResourceSettings.deviceKey, ResourceSettings.timeoutKey,
+            SelfMonitoringSettings.deviceKey, SelfMonitoringSettings.timeoutKey,
         ] + SystemResource.allCases.flatMap { ["max", "poll_period", "recovery"].map($0.key) }
 
     /// Returns a node's map at startup, before it has contacted any other node.
@@ -53,7 +53,7 @@ extension ConfigurationMap {
                 map.put("totem.interface.\(address.link).bindnetaddr", .string(address.address))
             }
         }
-        map.putResourceDefaults()
+        map.putSelfMonitoringDefaults()
         for user in users { map.put("uidgid.config.uid.\(user)", .uint8(1)) }
         for group in groups { map.put("uidgid.config.gid.\(group)", .uint8(1)) }
         for (key, value) in effectiveTotem(settings) { map.put("runtime.config.totem.\(key)", value) }

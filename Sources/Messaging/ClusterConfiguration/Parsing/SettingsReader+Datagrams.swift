@@ -42,7 +42,7 @@ extension SettingsReader {
 
     /// Switches to knet if the file selects `udpu` or `udp` but also uses features that only knet has. Corosync rejects
     /// such a file.
-    mutating func settleTransport(_ settings: inout ClusterSettings, line: Int) {
+    mutating func switchToKnetIfRequired(_ settings: inout ClusterSettings, line: Int) {
         let transport = settings.totem.transport
         guard transport != .knet else { return }
         var reasons: [String] = []

@@ -37,7 +37,7 @@ struct SettingsReader {
             settings.nodes = readNodes(nodelist, settings.totem)
         }
         if let totem, !isCorosyncs {
-            settleTransport(&settings, line: SectionReader(totem, file: file).line(of: "transport"))
+            switchToKnetIfRequired(&settings, line: SectionReader(totem, file: file).line(of: "transport"))
         }
         let problemsWithoutQuorum = problems
         if let quorum = single("quorum", in: document) { settings.quorum = readQuorum(quorum) }
@@ -45,7 +45,7 @@ struct SettingsReader {
         // not.
         if isCorosyncs { problems = problemsWithoutQuorum }
         if let logging = single("logging", in: document) { settings.logging = readLogging(logging) }
-        for section in document.sections(named: "uidgid") { readAllowed(section, into: &settings.lockstep) }
+        for section in document.sections(named: "uidgid") { readUIDGID(section, into: &settings.lockstep) }
         if !isCorosyncs { readIgnored(document) }
         if let system = single("system", in: document) {
             let problemsWithoutSystem = problems
@@ -111,13 +111,13 @@ struct SettingsReader {
     }
 
     /// Adds the `uidgid` sections of a `uidgid.d` file to the settings. Such a file may contain nothing else.
-    mutating func readAllowed(_ document: ConfigurationSection, into settings: inout ClusterSettings) {
+    mutating func readUIDGID(_ document: ConfigurationSection, into settings: inout ClusterSettings) {
         var top = SectionReader(document, file: file)
         problems += top.finish(subsections: ["uidgid"])
-        for section in document.sections(named: "uidgid") { readAllowed(section, into: &settings.lockstep) }
+        for section in document.sections(named: "uidgid") { readUIDGID(section, into: &settings.lockstep) }
     }
 
-    private mutating func readAllowed(_ section: ConfigurationSection, into settings: inout LockstepSettings) {
+    private mutating func readUIDGID(_ section: ConfigurationSection, into settings: inout LockstepSettings) {
         var reader = SectionReader(section, file: file)
         if let user = reader.text("uid") { settings.allowedUsers.append(user) }
         if let group = reader.text("gid") { settings.allowedGroups.append(group) }

@@ -44,7 +44,7 @@ package struct WatchdogTimeouts: Sendable, Equatable {
 
 extension ClusterSettings {
     /// The timeouts for watchdog self-fencing; `nil` if `watchdog_fencing` is off.
-    package var watchdogTimes: WatchdogTimeouts? {
+    package var watchdogFencingTimeouts: WatchdogTimeouts? {
         guard resources.fencesByWatchdog else { return nil }
         return WatchdogTimeouts(
             timeout: resources.timeout, token: effectiveToken,

@@ -7,14 +7,14 @@ struct ShutdownVote: Sendable, Equatable {
     /// The client that requested the shutdown and is waiting for the result.
     let requester: ClientID
     /// Whether vetoes are ignored.
-    let isRegardless: Bool
+    let ignoresVetoes: Bool
     /// The clients that have not answered yet.
     private(set) var undecided: [ClientID]
     private(set) var hasRefusal = false
 
-    init(requester: ClientID, isRegardless: Bool, asked: [ClientID]) {
+    init(requester: ClientID, ignoresVetoes: Bool, asked: [ClientID]) {
         self.requester = requester
-        self.isRegardless = isRegardless
+        self.ignoresVetoes = ignoresVetoes
         undecided = asked
     }
 
@@ -38,6 +38,6 @@ struct ShutdownVote: Sendable, Equatable {
 
     var decision: Decision {
         if !undecided.isEmpty { return .undecided }
-        return hasRefusal && !isRegardless ? .refused : .agreed
+        return hasRefusal && !ignoresVetoes ? .refused : .agreed
     }
 }

@@ -46,7 +46,7 @@ package enum ServiceNotice: Sendable {
     case groupMessages(GroupDelivery, processIDs: [UInt32])
     case groupFragment(GroupMessageFragment, processID: UInt32)
     /// An administrative message from a node, in agreed order.
-    case administration(AdministrationMessage, from: NodeID)
+    case administration(CfgMessage, from: NodeID)
     /// A node announced its `config_version`.
     case configurationVersion(UInt64, of: NodeID)
     /// The link and IPC statistics have been collected, as requested by `DaemonRequest.observeTransport`.

@@ -26,7 +26,7 @@ package enum SharedBufferOutcome: Sendable, Equatable {
     case failed
 }
 
-extension ProcessGroupService {
+extension CPGService {
     mutating func shareBuffer(
         _ path: [UInt8], _ size: UInt64, _ client: LocalClient, _ effects: inout [ServiceEffect]
     ) -> [UInt8] {
@@ -40,7 +40,7 @@ extension ProcessGroupService {
 
     mutating func multicastBuffer(_ ticket: UInt64, _ client: ClientID, _ effects: inout [ServiceEffect]) -> [UInt8] {
         guard handles[client]?.buffers.tickets.contains(ticket) == true else {
-            return ResponseHeader.status(ProcessGroupResponse.bufferSent, .badHandle)
+            return ResponseHeader.status(CPGResponse.bufferSent, .badHandle)
         }
         effects.append(.readBuffer(ticket, of: client))
         return []
@@ -58,7 +58,7 @@ extension ProcessGroupService {
         case .content(let bytes):
             var error = ServiceError.notExist
             if let group = handle.group, handle.state == .joined || handle.state == .joining {
-                if let payload = ProcessGroupRequest.payload(ofMulticast: bytes[...]) {
+                if let payload = CPGRequest.payload(ofMulticast: bytes[...]) {
                     let message = ByteStrings(bytes[payload])
                     effects.append(
                         .messaging(.groupRequested(.multicast(group, processID: handle.processID, message))))
@@ -67,7 +67,7 @@ extension ProcessGroupService {
                     error = .invalidParameter
                 }
             }
-            effects.append(.respond(ResponseHeader.status(ProcessGroupResponse.bufferSent, error), to: client))
+            effects.append(.respond(ResponseHeader.status(CPGResponse.bufferSent, error), to: client))
         }
     }
 }

@@ -9,9 +9,9 @@ package import Messaging
 /// - Source: quorum_overview(3), quorum_model_initialize(3); corosync's vsf_quorum.c; ipc_quorum.h of corosync 3.1.7.
 package struct QuorumService: LocalService {
     /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`, which request the current state immediately.
-    private static let tellsNow: UInt32 = 1 | 2
+    private static let trackCurrentFlags: UInt32 = 1 | 2
     /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`, which request future changes.
-    private static let tellsChanges: UInt32 = 2 | 4
+    private static let trackChangesFlags: UInt32 = 2 | 4
 
     private enum Function {
         static let isQuorate: UInt32 = 0
@@ -73,9 +73,9 @@ package struct QuorumService: LocalService {
         case Function.isQuorate: return Self.number(Response.isQuorate, isQuorate(node) ? 1 : 0)
         case Function.startTracking:
             let flags = try body.uint32()
-            if flags & Self.tellsNow != 0 { tellNow(client, node, &effects) }
+            if flags & Self.trackCurrentFlags != 0 { sendCurrentQuorumState(client, node, &effects) }
             if trackers.contains(client) { return ResponseHeader.status(Response.startTracking, .exist) }
-            if flags & Self.tellsChanges != 0 { trackers.append(client) }
+            if flags & Self.trackChangesFlags != 0 { trackers.append(client) }
             return ResponseHeader.status(Response.startTracking, .ok)
         case Function.stopTracking:
             trackers.removeAll { $0 == client }
@@ -100,7 +100,7 @@ package struct QuorumService: LocalService {
         return writer.bytes
     }
 
-    private func tellNow(_ client: ClientID, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]) {
+    private func sendCurrentQuorumState(_ client: ClientID, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]) {
         let none = RingID(representative: NodeID(0), sequence: 0)
         let membership = NodeMembership(
             ring: node.membership?.ring ?? none, members: node.membership?.members ?? [], joined: [], left: [])

@@ -14,9 +14,9 @@ enum VoteQuorumRequest: Equatable {
     case device(QuorumDeviceRequest)
 
     /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`, which request the current state immediately.
-    static let tellsNow: UInt32 = 1 | 2
+    static let trackCurrentFlags: UInt32 = 1 | 2
     /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`, which request future changes.
-    static let tellsChanges: UInt32 = 2 | 4
+    static let trackChangesFlags: UInt32 = 2 | 4
 
     init(_ request: LocalRequest) throws {
         var body = request.body()

@@ -56,11 +56,11 @@ package struct VoteQuorumService: LocalService {
             effects.append(.messaging(.quorumChangeRequested(change)))
             return VoteQuorumResponse.status(.ok)
         case .startTracking(let context, let flags):
-            if flags & VoteQuorumRequest.tellsNow != 0 {
-                tellNow(Tracker(client: client, context: context), node, &effects)
+            if flags & VoteQuorumRequest.trackCurrentFlags != 0 {
+                sendCurrentQuorumState(Tracker(client: client, context: context), node, &effects)
             }
             if trackers.contains(where: { $0.client == client }) { return VoteQuorumResponse.status(.exist) }
-            if flags & VoteQuorumRequest.tellsChanges != 0 {
+            if flags & VoteQuorumRequest.trackChangesFlags != 0 {
                 trackers.append(Tracker(client: client, context: context))
             }
             return VoteQuorumResponse.status(.ok)
@@ -107,7 +107,7 @@ package struct VoteQuorumService: LocalService {
         }
     }
 
-    private func tellNow(_ tracker: Tracker, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]) {
+    private func sendCurrentQuorumState(_ tracker: Tracker, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]) {
         let status = node.quorumStatus
         let (ring, members) = (status.view.ring, status.view.members)
         effects.append(.sendEvent(VoteQuorumResponse.nodeList(ring, members, tracker.context), to: tracker.client))

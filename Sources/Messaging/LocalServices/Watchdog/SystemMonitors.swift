@@ -24,19 +24,19 @@ struct SystemMonitors: Sendable {
     private var monitors: [SystemResource: Monitor] = [:]
 
     /// Starts the monitors that the map configures.
-    mutating func start(_ map: ConfigurationMap, into effects: inout [ResourceEffect]) {
+    mutating func start(_ map: ConfigurationMap, into effects: inout [SelfMonitoringEffect]) {
         for resource in SystemResource.allCases { configure(resource, map, into: &effects) }
     }
 
-    mutating func changed(_ change: MapChange, _ map: ConfigurationMap, into effects: inout [ResourceEffect]) {
-        guard let key = ResourceKey(change.key), key.property == "max" || key.property == "poll_period",
+    mutating func changed(_ change: MapChange, _ map: ConfigurationMap, into effects: inout [SelfMonitoringEffect]) {
+        guard let key = SelfMonitoringKey(change.key), key.property == "max" || key.property == "poll_period",
             let resource = SystemResource.allCases.first(where: { $0.key(key.property) == change.key })
         else { return }
         configure(resource, map, into: &effects)
     }
 
     private mutating func configure(
-        _ resource: SystemResource, _ map: ConfigurationMap, into effects: inout [ResourceEffect]
+        _ resource: SystemResource, _ map: ConfigurationMap, into effects: inout [SelfMonitoringEffect]
     ) {
         var monitor = monitors[resource] ?? Monitor()
         if let period = map.pollPeriod(resource.key("poll_period")) {
@@ -59,14 +59,14 @@ struct SystemMonitors: Sendable {
         monitors[resource] = monitor
     }
 
-    mutating func timerFired(_ resource: SystemResource, into effects: inout [ResourceEffect]) {
+    mutating func timerFired(_ resource: SystemResource, into effects: inout [SelfMonitoringEffect]) {
         effects.append(.ask(.readSystem(resource)))
     }
 
     /// Publishes a reading, marks the monitor as failed if it exceeds `max`, and schedules the next one. `reading` is
     /// `nil` if the value could not be read.
     mutating func read(
-        _ resource: SystemResource, _ reading: Double?, at now: Instant, into effects: inout [ResourceEffect]
+        _ resource: SystemResource, _ reading: Double?, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {
         guard var monitor = monitors[resource], monitor.state != .stopped else { return }
         if let reading {
@@ -88,7 +88,7 @@ struct SystemMonitors: Sendable {
     }
 
     private func enter(
-        _ state: State, _ resource: SystemResource, _ monitor: inout Monitor, into effects: inout [ResourceEffect]
+        _ state: State, _ resource: SystemResource, _ monitor: inout Monitor, into effects: inout [SelfMonitoringEffect]
     ) {
         guard monitor.state != state else { return }
         monitor.state = state

@@ -48,7 +48,7 @@ struct WatchdogService: Sendable {
 
     private var device = Device.absent
     /// The last valid value of `resources.watchdog_timeout`.
-    private var timeout = ResourceSettings.watchdogTimeout
+    private var timeout = SelfMonitoringSettings.watchdogTimeout
     /// Restricts pings to times when this node has quorum; `nil` if `resources.watchdog_fencing` is off.
     private(set) var lease: WatchdogLease?
     /// Whether pings are suspended because the lease does not allow them. They resume only if it is renewed before the
@@ -60,8 +60,8 @@ struct WatchdogService: Sendable {
     init(lease: WatchdogLease?) { self.lease = lease }
 
     /// Opens the watchdog and starts watching the resources in the map.
-    mutating func start(_ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]) {
-        guard let path = ResourceSettings.device(map[ResourceSettings.deviceKey]?.text) else { return }
+    mutating func start(_ map: ConfigurationMap, at now: Instant, into effects: inout [SelfMonitoringEffect]) {
+        guard let path = SelfMonitoringSettings.device(map[SelfMonitoringSettings.deviceKey]?.text) else { return }
         timeout = map.watchdogTimeout ?? timeout
         if lease?.isRequired == true {
             device = .leftArmed(path: path)
@@ -75,19 +75,19 @@ struct WatchdogService: Sendable {
             open(path, into: &effects)
         }
         for entry in map.entries(withPrefix: "resources.") {
-            guard let key = ResourceKey(entry.key), key.property == "state" else { continue }
+            guard let key = SelfMonitoringKey(entry.key), key.property == "state" else { continue }
             watch(key.prefix, map, at: now, into: &effects)
         }
     }
 
     // MARK: The device
 
-    private mutating func open(_ path: String, into effects: inout [ResourceEffect]) {
+    private mutating func open(_ path: String, into effects: inout [SelfMonitoringEffect]) {
         device = .opening
         effects.append(.ask(.watchdog(.open(path: path, timeout: timeout))))
     }
 
-    mutating func received(_ outcome: WatchdogOutcome, at now: Instant, into effects: inout [ResourceEffect]) {
+    mutating func received(_ outcome: WatchdogOutcome, at now: Instant, into effects: inout [SelfMonitoringEffect]) {
         switch outcome {
         case .armed(let timeout):
             guard device != .abandoned else { return }
@@ -105,7 +105,7 @@ struct WatchdogService: Sendable {
         }
     }
 
-    mutating func pingTimerFired(at now: Instant, into effects: inout [ResourceEffect]) {
+    mutating func pingTimerFired(at now: Instant, into effects: inout [SelfMonitoringEffect]) {
         guard case .armed(let timeout) = device, !isWithheld else { return }
         guard lease?.allowsPing(at: now) ?? true else { return followLease(at: now, into: &effects) }
         effects.append(.ask(.watchdog(.ping)))
@@ -116,13 +116,13 @@ struct WatchdogService: Sendable {
     // MARK: The lease
 
     /// Records whether this node's partition is quorate.
-    mutating func quorumChanged(_ isQuorate: Bool, at now: Instant, into effects: inout [ResourceEffect]) {
+    mutating func quorumChanged(_ isQuorate: Bool, at now: Instant, into effects: inout [SelfMonitoringEffect]) {
         lease?.quorumChanged(isQuorate)
         followLease(at: now, into: &effects)
     }
 
     /// Renews the lease, given that this node was in a quorate ring at `moment`.
-    mutating func quorumConfirmed(at moment: Instant, now: Instant, into effects: inout [ResourceEffect]) {
+    mutating func quorumConfirmed(at moment: Instant, now: Instant, into effects: inout [SelfMonitoringEffect]) {
         lease?.renew(confirmedAt: moment)
         if isWithheld { followLease(at: now, into: &effects) }
     }
@@ -130,7 +130,7 @@ struct WatchdogService: Sendable {
     /// Applies a reloaded grace period. A lease that was already granted keeps its length.
     mutating func changeGrace(_ grace: Duration) { lease?.grace = grace }
 
-    private mutating func followLease(at now: Instant, into effects: inout [ResourceEffect]) {
+    private mutating func followLease(at now: Instant, into effects: inout [SelfMonitoringEffect]) {
         guard let lease, device != .absent, device != .abandoned, isWithheld == lease.allowsPing(at: now) else {
             return
         }
@@ -153,11 +153,11 @@ struct WatchdogService: Sendable {
     // MARK: Resources
 
     mutating func changed(
-        _ change: MapChange, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
+        _ change: MapChange, _ map: ConfigurationMap, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {
         if device == .absent { return }
-        if change.key == ResourceSettings.timeoutKey { return timeoutChanged(change, map, into: &effects) }
-        guard let key = ResourceKey(change.key), key.property != "last_updated", key.property != "current" else {
+        if change.key == SelfMonitoringSettings.timeoutKey { return timeoutChanged(change, map, into: &effects) }
+        guard let key = SelfMonitoringKey(change.key), key.property != "last_updated", key.property != "current" else {
             return
         }
         if change.new == nil {
@@ -172,7 +172,7 @@ struct WatchdogService: Sendable {
     }
 
     private mutating func timeoutChanged(
-        _ change: MapChange, _ map: ConfigurationMap, into effects: inout [ResourceEffect]
+        _ change: MapChange, _ map: ConfigurationMap, into effects: inout [SelfMonitoringEffect]
     ) {
         if lease != nil {
             guard map.watchdogTimeout != timeout else { return }
@@ -184,7 +184,7 @@ struct WatchdogService: Sendable {
                 effects.append(.ask(.watchdog(.setTimeout(timeout))))
             }
         } else {
-            let limits = ResourceSettings.watchdogTimeouts
+            let limits = SelfMonitoringSettings.watchdogTimeouts
             effects.append(
                 .report(
                     .warning,
@@ -196,7 +196,7 @@ struct WatchdogService: Sendable {
 
     /// Starts watching the process or system monitor whose cmap keys have this prefix.
     private mutating func watch(
-        _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
+        _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {
         let key = prefix + "poll_period"
         let period = map.pollPeriod(key) ?? Self.defaultPeriod
@@ -213,7 +213,7 @@ struct WatchdogService: Sendable {
     }
 
     private mutating func check(
-        _ prefix: String, after delay: Duration, at now: Instant, into effects: inout [ResourceEffect]
+        _ prefix: String, after delay: Duration, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {
         watched[prefix]?.checkAt = now + delay
         effects.append(.arm(.watchedResource(prefix), after: delay))
@@ -221,7 +221,7 @@ struct WatchdogService: Sendable {
 
     /// Reevaluates a watched process or system monitor after its cmap keys have changed.
     private mutating func reconsider(
-        _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
+        _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {
         guard var resource = watched[prefix] else { return }
         // Allow the longer of the old and new periods for the next update.
@@ -238,7 +238,7 @@ struct WatchdogService: Sendable {
     }
 
     mutating func checkTimerFired(
-        _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
+        _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {
         guard let resource = watched[prefix], resource.state == .running else { return }
         // If this daemon woke up late, it has not yet read the updates that arrived in the meantime.

@@ -10,7 +10,7 @@ struct ConfigurationVersions: Sendable {
     /// This node's `config_version`; 0 if the file has none, in which case the node is never considered outdated.
     var own: UInt64
     private(set) var highest: UInt64 = 0
-    private var hasMetOthers = false
+    private var hasJoinedOtherNodes = false
     private var isAlone = true
 
     init(own: UInt64) { self.own = own }
@@ -28,8 +28,8 @@ struct ConfigurationVersions: Sendable {
     ///
     /// - Returns: false if this node must leave.
     mutating func activate() -> Bool {
-        if isAlone || hasMetOthers { return true }
-        hasMetOthers = true
+        if isAlone || hasJoinedOtherNodes { return true }
+        hasJoinedOtherNodes = true
         return own == 0 || highest == own
     }
 }

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import Totem
 
 // Fast paths for batches of messages from one process to its group, whose headers differ only in two size fields.
-extension ProcessGroupMessage {
+extension CPGMessage {
     /// The layout of a multicast with its envelope, in bytes; see `head(source:)`.
     private enum Layout {
         /// The size of everything before the payload.
@@ -21,7 +21,7 @@ extension ProcessGroupMessage {
     ///
     /// - Parameter source: this node's ID, which Corosync receivers check.
     static func run(_ group: GroupName, processID: UInt32, _ payloads: ByteStrings, source: NodeID) -> MessageBatch {
-        var head = ProcessGroupMessage.multicast(group, processID: processID, payload: []).head(source: source)
+        var head = CPGMessage.multicast(group, processID: processID, payload: []).head(source: source)
         precondition(head.count == Layout.headSize)
         var heads: [UInt8] = []
         heads.reserveCapacity(payloads.count * Layout.headSize)
@@ -97,7 +97,7 @@ struct DeliveryBatch {
     ///   - asked: the effects that `ProcessGroups` returned for it.
     /// - Returns: `nil` if each message must be handled individually.
     init?(
-        beginningWith first: Range<Int>, in block: ArraySlice<UInt8>, _ message: ProcessGroupMessage,
+        beginningWith first: Range<Int>, in block: ArraySlice<UInt8>, _ message: CPGMessage,
         _ asked: [ProcessGroups.Effect]
     ) {
         guard case .multicast(_, _, let payload) = message else { return nil }
@@ -117,7 +117,7 @@ struct DeliveryBatch {
 
     /// Adds the message at `range` in the frame to the batch. Returns false if it does not belong to the batch.
     mutating func take(_ range: Range<Int>) -> Bool {
-        guard let payload = ProcessGroupMessage.payload(of: range, like: first, in: block) else { return false }
+        guard let payload = CPGMessage.payload(of: range, like: first, in: block) else { return false }
         delivery?.payloads.append(payload)
         count += 1
         return true

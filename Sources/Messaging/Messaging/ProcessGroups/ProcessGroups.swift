@@ -11,7 +11,7 @@ internal import ClusterTypes
 ///   nodes, before the added ones. Messages are delivered only if the sending *process* is a member, not just its node.
 struct ProcessGroups: Sendable {
     enum Effect: Equatable {
-        case multicast(ProcessGroupMessage)
+        case multicast(CPGMessage)
         /// Multicasts a batch of messages from a process to its group.
         case multicastBatch(GroupName, processID: UInt32, ByteStrings)
         case deliver(processID: UInt32, MessagingEvent)
@@ -36,7 +36,7 @@ struct ProcessGroups: Sendable {
     private var groups: [GroupName: [GroupMember]] = [:]
     /// The groups that local processes are in, in the order in which they joined.
     private var clients: [ClientGroup] = []
-    private var lists: [(sender: NodeID, entries: [ProcessGroupMessage.Entry])] = []
+    private var lists: [(sender: NodeID, entries: [CPGMessage.Entry])] = []
     private var synchronisedMembers: [NodeID] = []
     private var members: [NodeID] = []
     private var leftNodes: [NodeID] = []
@@ -134,7 +134,7 @@ extension ProcessGroups {
 
 // Messages delivered by the ring, in agreed order.
 extension ProcessGroups {
-    mutating func delivered(_ message: ProcessGroupMessage, sender: NodeID) -> [Effect] {
+    mutating func delivered(_ message: CPGMessage, sender: NodeID) -> [Effect] {
         switch message {
         case .join(let group, let processID, let reason):
             let member = GroupMember(node: sender, processID: processID)
@@ -156,7 +156,7 @@ extension ProcessGroups {
         }
     }
 
-    private func deliver(_ piece: ProcessGroupMessage.Piece, from sender: GroupMember) -> [Effect] {
+    private func deliver(_ piece: CPGMessage.Piece, from sender: GroupMember) -> [Effect] {
         guard groups[piece.group]?.contains(sender) == true else { return [] }
         let delivered = GroupMessageFragment(
             group: piece.group, sender: sender, place: piece.place, messageSize: piece.messageSize,
@@ -196,7 +196,7 @@ extension ProcessGroups {
     mutating func sendState() -> [Effect] {
         let own = groups.flatMap { group, members in
             members.filter { $0.node == localNode }
-                .map { ProcessGroupMessage.Entry(group: group, processID: $0.processID) }
+                .map { CPGMessage.Entry(group: group, processID: $0.processID) }
         }
         let ordered = own.sorted { ($0.processID, $0.group.description) < ($1.processID, $1.group.description) }
         return [

@@ -67,7 +67,7 @@ struct Gathering: Sendable, Equatable {
 
     /// Records that a packet to a node was refused because its daemon was not running. Any later packet from that node
     /// comes from a new daemon.
-    mutating func missDaemon(of node: NodeID) { returned.insert(node) }
+    mutating func recordDaemonMissing(of node: NodeID) { returned.insert(node) }
 
     /// Merges the lists of a join message into this node's lists.
     ///

@@ -21,7 +21,7 @@ extension RingProtocol {
         for timer in RingTimer.needingRing { timers.clear(timer) }
         timers.set(.consensus, at: now + settings.timeouts.consensus, now: now, into: &effects)
         watchSilence(into: &effects)
-        let earliest = lastJoinAt + joinPace
+        let earliest = lastJoinAt + minimumJoinInterval
         if gathering.candidates.nodes == [settings.node], lastJoinAt > since {
             // A node that continues alone sends no final join message. That message would list all other nodes as
             // failed, and could reach them just as they invite this node to join.
@@ -63,7 +63,7 @@ extension RingProtocol {
 
     /// The minimum time between two join messages, which batches changes. Without it, each node of a large cluster
     /// would broadcast one join message for every join message that it receives.
-    private var joinPace: Duration {
+    private var minimumJoinInterval: Duration {
         settings.peers.count <= Self.smallRing ? .zero : .microseconds(500) * settings.peers.count
     }
 
@@ -187,7 +187,7 @@ extension RingProtocol {
     mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
         guard node != settings.node, ringMembers.contains(node), links.trustsRefusals(at: now) else { return }
         hearing.refused(node, at: now)
-        gathering.missDaemon(of: node)
+        gathering.recordDaemonMissing(of: node)
         switch state {
         case .operational, .committing, .recovering:
             if links.admitRefusalGather(at: now) { enterGather(.daemonGone(node), into: &effects) }

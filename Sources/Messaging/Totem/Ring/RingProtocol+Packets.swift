@@ -108,7 +108,7 @@ extension RingProtocol {
         numbers.note(join.ringSequence)
         switch state {
         case .operational:
-            if isAgainstRing(join) { return }
+            if conflictsWithRing(join) { return }
             if !join.isLeave, shunning.isInBackoff(join.sender, now: now) || defersJoin(join.sender) { return }
             if installed.members.contains(join.sender), join.ringSequence < currentRing.sequence { return }
             merge(join, into: &effects)
@@ -137,7 +137,7 @@ extension RingProtocol {
     ///
     /// A node in merge backoff marks the nodes that ignore it as failed. Accepting its join message at that point would
     /// exclude it again, with a longer backoff.
-    private func isAgainstRing(_ join: JoinMessage) -> Bool {
+    private func conflictsWithRing(_ join: JoinMessage) -> Bool {
         installed.members.contains(join.sender)
             ? join.failed.contains(settings.node) : !join.failed.intersection(installed.members).isEmpty
     }

@@ -32,7 +32,7 @@ final class AgentDriver {
     }
 
     /// Callbacks to other threads.
-    struct Outlets: Sendable {
+    struct Callbacks: Sendable {
         var finished: @Sendable (AgentRun, AgentOutcome) -> Void
         var secretsRead: @Sendable ([Secret]) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
@@ -58,7 +58,7 @@ final class AgentDriver {
     private let secretsDisk: WorkQueue
     private let loop: EventLoop
     private let log: Log
-    private let outlets: Outlets
+    private let outlets: Callbacks
     private lazy var runner = AgentRunner<AgentRun>(loop: loop, startsInBackground: true) { [unowned self] in
         finish($0, $1)
     }
@@ -66,7 +66,7 @@ final class AgentDriver {
     /// Secrets that are in effect but could not be written, keyed by their descriptions.
     private var unwritten: [String: Secret] = [:]
 
-    init(secrets: SecretDirectory, loop: EventLoop, log: Log, outlets: Outlets) throws(SystemCallFailure) {
+    init(secrets: SecretDirectory, loop: EventLoop, log: Log, outlets: Callbacks) throws(SystemCallFailure) {
         self.secrets = SecretCache(secrets)
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.loop = loop

@@ -46,7 +46,7 @@ final class ManagerDriver {
     }
 
     /// The callbacks through which the driver passes work to other threads.
-    struct Outlets: Sendable {
+    struct Callbacks: Sendable {
         /// Sends a batch of requests to the messaging layer, in order.
         var send: @Sendable ([MessagingRequest]) -> Void
         /// Writes the CIB (unless `nil`) and its lineage to disk. The result arrives as `.stored` or `.storeFailed`.
@@ -61,7 +61,7 @@ final class ManagerDriver {
         var publish: @Sendable (ClusterEvent) -> Void
         /// Passes messages from clients on remote nodes to the Pacemaker IPC server. Its replies arrive as
         /// `.remoteClientReply`.
-        var remoteProgram: @Sendable (PacemakerIPCServer.Message) -> Void
+        var forwardToIPCServer: @Sendable (PacemakerIPCServer.Message) -> Void
         /// Changes corosync.conf or the cluster key on this node. The result arrives as `.filesChanged`.
         var changeFiles: @Sendable (ClusterFileRequest) -> Void
         /// Asks the daemon to exit.
@@ -71,7 +71,7 @@ final class ManagerDriver {
     private let nodeName: String
     private let loop: EventLoop
     private let log: Log
-    private let outlets: Outlets
+    private let outlets: Callbacks
     private var manager: ResourceManagerNode
     private let worker: SchedulerWorker.Settings
     private lazy var scheduler = SchedulerWorker(worker, loop: loop, log: log) { [unowned self] id, outcome in
@@ -97,7 +97,7 @@ final class ManagerDriver {
     /// first lookup.
     private var quarter: Int64?
 
-    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Outlets) {
+    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Callbacks) {
         nodeName = settings.nodeName
         self.loop = loop
         self.log = log
@@ -201,15 +201,15 @@ final class ManagerDriver {
         case .terminateAgent(let run): outlets.agents.post(.terminate(run))
         case .remoteLine(let request): outlets.remoteLine(request)
         case .remoteClientMessage(let message, let remote):
-            outlets.remoteProgram(.remoteClientSent(message, of: remote))
-        case .remoteClientsDisconnected(let remote): outlets.remoteProgram(.remoteLeft(remote))
+            outlets.forwardToIPCServer(.remoteClientSent(message, of: remote))
+        case .remoteClientsDisconnected(let remote): outlets.forwardToIPCServer(.remoteLeft(remote))
         case .computeSchedule(let id, let snapshot, let now): scheduler.compute(id, document: snapshot, now: now)
         case .storeSecret(let secret, let isCopy, let request):
             outlets.agents.post(.storeSecret(secret, isCopy: isCopy, request))
         case .readSecrets: outlets.agents.post(.readSecrets)
         case .respond(let id, let response):
             // A client must see the events for a request before it sees the response.
-            publishNews()
+            publishPendingEvents()
             outlets.respond(id, response)
         case .changeFiles(let order): outlets.changeFiles(order)
         case .publish(let event):
@@ -239,11 +239,11 @@ final class ManagerDriver {
     }
 
     private func publish(_ event: ClusterEvent) {
-        if news.isEmpty { loop.schedule(after: .zero) { [unowned self] in publishNews() } }
+        if news.isEmpty { loop.schedule(after: .zero) { [unowned self] in publishPendingEvents() } }
         news.append(event)
     }
 
-    private func publishNews() {
+    private func publishPendingEvents() {
         if news.isEmpty { return }
         log.keep(news)
         for event in news { outlets.publish(event) }
@@ -257,7 +257,7 @@ final class ManagerDriver {
         if reason == .shutDown && !alerts.isEmpty { return }
         pendingExit = nil
         sendAll()
-        publishNews()
+        publishPendingEvents()
         outlets.exit(reason)
     }
 

@@ -20,7 +20,7 @@ struct PacemakerThread {
         let programs = PacemakerIPCServer(
             .init(
                 executor: agents.executor, fencer: agents.fencer, group: settings.cluster.lockstep.group,
-                hasSockets: settings.servicePlaces.contains(.machine)), loop: station.loop,
+                hasSockets: settings.socketLocations.contains(.machine)), loop: station.loop,
             outlets: .init(
                 submit: { manager.post(.client($0, $1, by: $2)) },
                 tellRemote: { manager.post(.remoteClientReply($0, of: $1)) }, work: { workshop.perform($0) }),

@@ -13,7 +13,7 @@ final class CorosyncDriver {
         case stop
     }
 
-    struct Outlets: Sendable {
+    struct Callbacks: Sendable {
         /// Delivers membership changes and messages to the resource manager, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
         /// Called with the reason when Corosync is unreachable or has exited.
@@ -27,9 +27,9 @@ final class CorosyncDriver {
     private let messaging: CorosyncMessaging
     private let reloads: CorosyncReloadMonitor
     private let loop: EventLoop
-    private let outlets: Outlets
+    private let outlets: Callbacks
 
-    init(_ settings: NodeSettings, loop: EventLoop, log: Log, outlets: Outlets) {
+    init(_ settings: NodeSettings, loop: EventLoop, log: Log, outlets: Callbacks) {
         let cluster = settings.cluster
         let votes = Dictionary(cluster.nodes.map { ($0.id, $0.votes) }) { first, _ in first }
         let table = VoteTable(votes: votes, expected: cluster.expectedVotes, isTwoNode: cluster.quorum.isTwoNode)

@@ -15,7 +15,7 @@ final class CorosyncReloadMonitor {
     private let loop: EventLoop
     private let log: Log
     private let reloaded: () -> Void
-    private var map: MapClient?
+    private var map: CmapClient?
     private var retryTimer: TimerID?
     private var hasComplained = false
 
@@ -32,7 +32,7 @@ final class CorosyncReloadMonitor {
     func start() {
         retryTimer = nil
         do {
-            let map = try MapClient()
+            let map = try CmapClient()
             try map.track(Self.key, isPrefix: false)
             try loop.watch(map.descriptor, for: .readable) { [unowned self] _ in take() }
             self.map = map

@@ -128,7 +128,7 @@ extension MessagingDriver {
         var rest = MessagingDaemon.Reloaded(
             map: changed.map, keptKeys: changed.keptKeys, ring: ring,
             quorum: QuorumRules(changed.cluster, localNode: localNode), version: changed.cluster.totem.configVersion)
-        rest.watchdogGrace = changed.cluster.watchdogTimes?.grace
+        rest.watchdogGrace = changed.cluster.watchdogFencingTimeouts?.grace
         return (rest, complaints.first)
     }
 

@@ -25,7 +25,7 @@ final class MessagingDriver {
         case quorumRulesChanged(QuorumRules)
         case ringSequenceStored(UInt64)
         /// A cluster-wide administrative request, such as a reload.
-        case administer(AdministrationMessage)
+        case administer(CfgMessage)
         /// The result of a reload. `requester` identifies the waiting client, or is 0 if there is none.
         case reloaded(Result<Reloaded, DaemonFailure>, requester: UInt64)
         /// The settings after a client's run-time change, or `nil` if the change was rejected.
@@ -49,7 +49,7 @@ final class MessagingDriver {
     }
 
     /// Callbacks to other threads.
-    struct Outlets: Sendable {
+    struct Callbacks: Sendable {
         /// Delivers membership changes and messages to the resource manager, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
         /// Called for each new ring. The first argument describes its members and why others left; the second is how
@@ -73,7 +73,7 @@ final class MessagingDriver {
 
     private let loop: EventLoop
     let log: Log
-    let outlets: Outlets
+    let outlets: Callbacks
     var settings: ClusterSettings
     let localNode: NodeID
     /// This node's progress through a key change.
@@ -109,7 +109,7 @@ final class MessagingDriver {
         var processID: UInt32
         var hasResourceManager: Bool
         /// The locations of the sockets that Corosync clients connect to.
-        var servicePlaces: [ServiceSocketLocation]
+        var socketLocations: [ServiceSocketLocation]
         /// The user ID of `hacluster`, or `nil` if there is no such user. It is looked up before the messaging thread
         /// starts, because the account database may be slow.
         let clusterUser = Account.clusterUser
@@ -118,7 +118,7 @@ final class MessagingDriver {
     init(
         _ settings: ClusterSettings, map: ConfigurationMap, localNode: NodeID, stored: RingStateStore.Stored,
         roles: Roles,
-        loop: EventLoop, log: Log, outlets: Outlets
+        loop: EventLoop, log: Log, outlets: Callbacks
     ) {
         self.loop = loop
         self.log = log
@@ -127,7 +127,7 @@ final class MessagingDriver {
         addressWatch = LinkAddressMonitor(loop: loop, log: log)
         self.settings = settings
         self.localNode = localNode
-        watchdogTimeout = map.watchdogTimeout ?? ResourceSettings.watchdogTimeout
+        watchdogTimeout = map.watchdogTimeout ?? SelfMonitoringSettings.watchdogTimeout
         let node = MessagingNode(
             ring: RingSettings(
                 settings, localNode: localNode, storedRingSequence: stored.ringSequence,
@@ -136,7 +136,7 @@ final class MessagingDriver {
             configurationVersion: settings.totem.configVersion)
         daemon = MessagingDaemon(
             node, localNode: localNode, daemonProcessID: roles.processID, map: map,
-            lease: settings.watchdogTimes.map { WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed) })
+            lease: settings.watchdogFencingTimeouts.map { WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed) })
     }
 
     func receive(_ message: Message) {
@@ -168,10 +168,10 @@ final class MessagingDriver {
             // Memory is locked only now, after the transport has released what it does not need.
             if !Scheduling.lockMemory() { log.info("cannot lock the daemon's memory: mlockall is not permitted") }
             if roles.hasResourceManager { process(.clientConnected(processID: roles.processID)) }
-            if !roles.servicePlaces.isEmpty { admitPrograms() }
+            if !roles.socketLocations.isEmpty { openClientSockets() }
             // Two clusters on one host would manage the same services. This does not apply to a node started with
             // `--root`.
-            if roles.servicePlaces == [.machine], let rival = programs?.rival {
+            if roles.socketLocations == [.machine], let rival = programs?.rival {
                 throw TransportFailure(
                     "corosync is already running on this host (\(rival)). "
                         + "To stop it, run: systemctl disable --now pacemaker corosync"
@@ -338,16 +338,16 @@ final class MessagingDriver {
     }
 
     /// Opens the sockets for Corosync clients.
-    private func admitPrograms() {
+    private func openClientSockets() {
         programs = CorosyncClientServer(
-            at: roles.servicePlaces, clusterUser: roles.clusterUser, loop: loop, log: log,
+            at: roles.socketLocations, clusterUser: roles.clusterUser, loop: loop, log: log,
             access: { [unowned self] user, group in daemon.configurationMap.permits(user: user, group: group) },
             inbox: { [unowned self] event in process(event) },
             requestsPaused: { [unowned self] in finishRequests() })
     }
 
     /// The time allowed for the last packets to leave the transport's send queue.
-    private static let farewellTime: Duration = .milliseconds(50)
+    private static let flushTime: Duration = .milliseconds(50)
 
     private func stop() {
         process(.leaveRequested)
@@ -355,7 +355,7 @@ final class MessagingDriver {
             close()
         } else {
             // The other nodes are being notified first, but they may no longer be running.
-            loop.schedule(after: Self.farewellTime) { [unowned self] in
+            loop.schedule(after: Self.flushTime) { [unowned self] in
                 if !daemon.node.hasLeft { process(.leaveRequested) }
                 close()
             }
@@ -373,7 +373,7 @@ final class MessagingDriver {
 
     private func closeLinks() {
         isClosing = false
-        loop.schedule(after: Self.farewellTime) { [unowned self] in
+        loop.schedule(after: Self.flushTime) { [unowned self] in
             transport?.abandon()
             outlets.stopped()
             loop.stop()

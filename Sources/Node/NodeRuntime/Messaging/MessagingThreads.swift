@@ -56,7 +56,7 @@ final class MessagingThreads {
         let ringDisk = try startRingDisk(ringDiskFiles, messaging)
         try startMessaging(
             station, stored: stored,
-            MessagingDriver.Outlets(
+            MessagingDriver.Callbacks(
                 deliver: deliver, ringFormed: ringFormed, storeRingSequence: { ringDisk.post(.ringSequence($0)) },
                 storeExpectedVotes: { ringDisk.post(.expectedVotes($0)) },
                 failed: { own.post(.messagingFailed($0.description)) }, asked: { own.post(.asked($0)) },
@@ -90,7 +90,7 @@ final class MessagingThreads {
 
     private func startMessaging(
         _ station: sending LoopWorker<MessagingDriver.Message>, stored: RingStateStore.Stored,
-        _ outlets: MessagingDriver.Outlets
+        _ outlets: MessagingDriver.Callbacks
     ) throws {
         let log = log
         let system = settings.cluster.system
@@ -98,7 +98,7 @@ final class MessagingThreads {
             settings.cluster, map: Node.map(settings, isInitial: true), localNode: settings.local.id, stored: stored,
             roles: MessagingDriver.Roles(
                 processID: UInt32(getpid()), hasResourceManager: settings.cluster.lockstep.runsResourceManager,
-                servicePlaces: settings.servicePlaces), loop: station.loop, log: log, outlets: outlets)
+                socketLocations: settings.socketLocations), loop: station.loop, log: log, outlets: outlets)
         station.settle { driver.receive($0) }
         let thread = try LoopWorker.start(station, name: "messaging") {
             switch Scheduling.raiseCallingThread(system) {

@@ -33,7 +33,7 @@ extension ByteWriter {
         var shell = element
         shell.children = []
         write(shell)
-        var places = EarlierPlaces(earlier.children)
+        var places = ChildMatcher(earlier.children)
         writeList(element.children) { writer, child in
             let place = places.find(child)
             writer.write(place.map { UInt32(clamping: $0) } ?? nowhere)
@@ -81,7 +81,7 @@ extension Array {
 }
 
 /// Finds the most likely earlier version of each child in turn. A wrong guess only makes the diff larger.
-private struct EarlierPlaces {
+private struct ChildMatcher {
     private let children: [XMLElement]
     private var next = 0
     /// The index of each earlier child, by ID or else by name. It is built only once a child is found out of order.

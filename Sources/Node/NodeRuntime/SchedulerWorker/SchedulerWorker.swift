@@ -37,7 +37,7 @@ final class SchedulerWorker {
     private var current: Job?
     private var next: Job?
     private var limitTimer: TimerID?
-    private lazy var evidenceDisk = try? WorkQueue(name: "evidence disk", limit: 1)
+    private lazy var failedInputWriter = try? WorkQueue(name: "evidence disk", limit: 1)
 
     /// Creates the supervisor without starting the worker process.
     ///
@@ -68,7 +68,7 @@ final class SchedulerWorker {
         do {
             let process = try process ?? startProcess()
             process.send(copy.request(job.id.rawValue, for: job.document, now: job.now))
-            limitTimer = loop.schedule(after: settings.timeLimit) { [weak self] in self?.takeTooLong() }
+            limitTimer = loop.schedule(after: settings.timeLimit) { [weak self] in self?.abortAfterTimeout() }
         } catch {
             // Deferred, because the caller is still performing its effects.
             loop.schedule(after: .zero) { [weak self] in self?.fail("cannot start the scheduler: \(error)") }
@@ -100,7 +100,7 @@ final class SchedulerWorker {
         }
     }
 
-    private func takeTooLong() {
+    private func abortAfterTimeout() {
         process?.close()
         process = nil
         fail("the scheduler took longer than \(settings.timeLimit.milliseconds / 1000) s")
@@ -118,7 +118,7 @@ final class SchedulerWorker {
     }
 
     private func fail(_ reason: String) {
-        if let job = current { keepEvidence(job) }
+        if let job = current { saveFailedInput(job) }
         finish(.failed(reason))
     }
 
@@ -131,11 +131,11 @@ final class SchedulerWorker {
         answer(job.id, outcome)
     }
 
-    private func keepEvidence(_ job: Job) {
+    private func saveFailedInput(_ job: Job) {
         guard let directory = settings.failedInputDirectory else { return }
         // Always the same file, because a failed calculation is retried and must not fill the disk.
         let path = "\(directory)/failed.xml"
-        evidenceDisk?.submit { [log, document = job.document] in
+        failedInputWriter?.submit { [log, document = job.document] in
             do {
                 try File.replace(path, with: Array(document.compact().utf8))
                 log.warning("saved the CIB that the scheduler failed on to \(path)")
@@ -151,7 +151,7 @@ extension SchedulerWorker.Settings {
     init(inputDirectory: String?) {
         self.init(
             program: "/proc/self/exe",
-            arguments: ["lockstepd", DaemonOptions.schedulerWorkerWord] + (inputDirectory.map { [$0] } ?? []),
+            arguments: ["lockstepd", DaemonOptions.schedulerWorkerArgument] + (inputDirectory.map { [$0] } ?? []),
             failedInputDirectory: inputDirectory)
     }
 }

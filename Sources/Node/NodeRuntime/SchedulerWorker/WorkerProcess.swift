@@ -9,7 +9,7 @@ final class WorkerProcess {
     private let loop: EventLoop
     private let requests: Int32
     private let answers: Int32
-    private let deathNotice: Int32
+    private let exitDescriptor: Int32
     private let received: (WorkerFrame) -> Void
     private let ended: (String) -> Void
     private var unsent: [UInt8] = []
@@ -51,11 +51,11 @@ final class WorkerProcess {
         self.loop = loop
         requests = request[0]
         answers = answer[0]
-        deathNotice = notice
+        exitDescriptor = notice
         self.received = received
         self.ended = ended
         try loop.watch(answers, for: .readable) { [weak self] _ in self?.receive() }
-        try loop.watch(deathNotice, for: .readable) { [weak self] _ in self?.reap() }
+        try loop.watch(exitDescriptor, for: .readable) { [weak self] _ in self?.reap() }
     }
 
     deinit { close() }
@@ -119,7 +119,7 @@ final class WorkerProcess {
     func close() {
         if isClosed { return }
         isClosed = true
-        for descriptor in [requests, answers, deathNotice] {
+        for descriptor in [requests, answers, exitDescriptor] {
             loop.unwatch(descriptor)
             Glibc.close(descriptor)
         }

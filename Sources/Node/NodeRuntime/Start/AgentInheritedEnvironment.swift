@@ -12,7 +12,7 @@ extension PacemakerEnvironment {
             try? File.read($0, limit: 1 << 20)
         }
         // The values come from the environment, because the service manager has already applied its quoting rules.
-        let variables = files.flatMap { Self.foreignNames(in: String(decoding: $0, as: UTF8.self)) }.compactMap {
+        let variables = files.flatMap { Self.nonPacemakerNames(in: String(decoding: $0, as: UTF8.self)) }.compactMap {
             name in
             getenv(name).map { AgentInvocation.Variable(name, String(cString: $0)) }
         }
@@ -21,7 +21,7 @@ extension PacemakerEnvironment {
 
     /// Returns the names of the variables that the text of an environment file sets, except those that start with
     /// `PCMK_`.
-    static func foreignNames(in text: String) -> [String] {
+    static func nonPacemakerNames(in text: String) -> [String] {
         text.split(separator: "\n").compactMap { line in
             let rest = line.drop(while: \.isWhitespace)
             let name = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" }

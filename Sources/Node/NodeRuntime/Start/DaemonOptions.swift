@@ -19,7 +19,7 @@ package struct DaemonOptions: Sendable, Equatable {
     package var configuration: String?
     /// Whether to serve Corosync and Pacemaker clients (`--corosync-ipc`, `--no-corosync-ipc`). With `nil`, they are
     /// served unless `--root` is given.
-    package var servesPrograms: Bool?
+    package var servesClients: Bool?
     /// The directory in which the scheduler worker saves its inputs, or `nil` to save none.
     package var inputDirectory: String?
 
@@ -27,7 +27,7 @@ package struct DaemonOptions: Sendable, Equatable {
 
     /// Parses the arguments, which exclude the program name.
     package init(_ arguments: [String]) throws(DaemonFailure) {
-        if arguments.first == Self.schedulerWorkerWord, arguments.dropFirst().allSatisfy({ $0.hasPrefix("/") }),
+        if arguments.first == Self.schedulerWorkerArgument, arguments.dropFirst().allSatisfy({ $0.hasPrefix("/") }),
             arguments.count <= 2
         {
             mode = .schedulerWorker
@@ -49,8 +49,8 @@ package struct DaemonOptions: Sendable, Equatable {
             case "--root", "--root=", "-r": root = try value()
             case "--node", "--node=", "-n": node = try value()
             case "--config", "--config=", "-c": configuration = try value()
-            case "--corosync-ipc": servesPrograms = true
-            case "--no-corosync-ipc": servesPrograms = false
+            case "--corosync-ipc": servesClients = true
+            case "--no-corosync-ipc": servesClients = false
             case "--foreground", "-f": break
             case "--check", "-t": mode = .check
             case "--version", "-v": mode = .version
@@ -61,7 +61,7 @@ package struct DaemonOptions: Sendable, Equatable {
     }
 
     /// The argument that makes the program a scheduler worker.
-    package static let schedulerWorkerWord = "scheduler-worker"
+    package static let schedulerWorkerArgument = "scheduler-worker"
 
     package static let helpText = """
         Usage: lockstepd [--root DIR] [--node NAME] [--config FILE] [--corosync-ipc]

@@ -15,7 +15,7 @@ package struct NodeSettings: Sendable {
     /// The settings of the built-in transport, or `nil` if Corosync is the messaging layer.
     package private(set) var transport: TransportSettings?
     /// The locations of the sockets that Corosync clients connect to.
-    package let servicePlaces: [ServiceSocketLocation]
+    package let socketLocations: [ServiceSocketLocation]
     /// Warnings to log once the log is open.
     package private(set) var warnings: [String]
     /// The changes in a reloaded corosync.conf that take effect only after a restart.
@@ -30,9 +30,9 @@ package struct NodeSettings: Sendable {
     package init(_ options: DaemonOptions, running: NodeSettings? = nil) throws(DaemonFailure) {
         directory = NodeDirectory(root: options.root)
         var places: [ServiceSocketLocation] = []
-        if options.servesPrograms ?? (options.root == nil) { places.append(.machine) }
-        if options.root != nil, options.servesPrograms != false { places.append(.directory(directory.run)) }
-        servicePlaces = places
+        if options.servesClients ?? (options.root == nil) { places.append(.machine) }
+        if options.root != nil, options.servesClients != false { places.append(.directory(directory.run)) }
+        socketLocations = places
         let file = options.configuration ?? directory.configuration
         var warnings: [String] = []
         let text = try Self.read(file, limit: Self.configurationLimit, purpose: "cluster configuration")
@@ -156,12 +156,12 @@ package struct NodeSettings: Sendable {
     }
 
     /// Returns the path of the key file, which is used unless the configuration contains the key itself.
-    private static func keyPlace(of cluster: ClusterSettings, directory: NodeDirectory) -> String {
+    private static func keyFilePath(of cluster: ClusterSettings, directory: NodeDirectory) -> String {
         cluster.totem.crypto.keyFile ?? directory.authKey
     }
 
     /// Returns the file that a new key must be written to.
-    func placeForNewKey() throws(ClusterFileFailure) -> String {
+    func pathForNewKey() throws(ClusterFileFailure) -> String {
         guard cluster.totem.crypto.key == nil else {
             throw ClusterFileFailure(
                 "\(cluster.file): the key is set by totem.key in this file, so change it there")
@@ -169,7 +169,7 @@ package struct NodeSettings: Sendable {
         guard transport?.protection != nil else {
             throw ClusterFileFailure("the cluster has no key: packets are neither encrypted nor authenticated")
         }
-        return Self.keyPlace(of: cluster, directory: directory)
+        return Self.keyFilePath(of: cluster, directory: directory)
     }
 
     /// Returns the cluster key from `totem.key`, the configured key file or the default key file, in that order.
@@ -179,7 +179,7 @@ package struct NodeSettings: Sendable {
     ) throws(DaemonFailure) -> [UInt8]? {
         let crypto = cluster.totem.crypto
         if let key = crypto.key { return Array(key.utf8) }
-        let path = keyPlace(of: cluster, directory: directory)
+        let path = keyFilePath(of: cluster, directory: directory)
         if crypto.keyFile == nil, access(path, F_OK) != 0, errno == ENOENT { return nil }
         var information = stat()
         if stat(path, &information) == 0, information.st_mode & 0o077 != 0 {

@@ -10,7 +10,7 @@ struct ServiceManager {
     /// The service manager's watchdog timeout, or `nil` if it has none.
     let patience: Duration?
     /// Whether the node has joined its first ring.
-    var knowsRing = false
+    var hasJoinedRing = false
     /// The number of threads that have not yet answered the last liveness check.
     var awaitedAnswers = 0
 

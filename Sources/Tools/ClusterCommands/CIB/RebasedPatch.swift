@@ -40,7 +40,7 @@ extension CIBPatch {
 }
 
 extension CIBPatch.Change {
-    fileprivate enum Meeting {
+    fileprivate enum ChangeOverlap {
         /// The changes are independent.
         case nothing
         /// The other patch already made this change.
@@ -58,7 +58,7 @@ extension CIBPatch.Change {
         }
     }
 
-    fileprivate func meeting(_ other: CIBPatch.Change) -> Meeting {
+    fileprivate func meeting(_ other: CIBPatch.Change) -> ChangeOverlap {
         switch (self, other) {
         case (.move(let path, _), .delete(let gone, _)):
             return CIBPatch.isAt(path, orBelow: gone) ? .same : .nothing

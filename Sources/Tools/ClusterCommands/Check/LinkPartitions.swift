@@ -6,7 +6,7 @@ internal import CorosyncClient
 extension Session {
     /// Returns one failure scenario for each link in corosync.conf, or none if the file is unreadable or there is only
     /// one member.
-    func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [Survival.Loss] {
+    func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [FailoverPrediction.Loss] {
         guard let settings, members.count > 1 else { return [] }
         return settings.links.map { .link($0.number, parts: parts(without: $0.number, among: members, settings)) }
     }
@@ -15,7 +15,7 @@ extension Session {
     ///
     /// Each node that this node could no longer reach is assumed to be in a partition of its own.
     private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
-        let client = try? AdministrationClient(at: servicePlace)
+        let client = try? CfgClient(at: servicePlace)
         let ownID = (try? client?.localNode()).map { NodeID($0) }
         let own = ownID.flatMap { settings.node($0)?.name } ?? members.first ?? ""
         var together = [own]

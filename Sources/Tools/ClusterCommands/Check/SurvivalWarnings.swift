@@ -38,7 +38,7 @@ extension Session {
     }
 }
 
-extension Survival.Service {
+extension FailoverPrediction.Service {
     /// The resource's name in a warning: `the promoted instance of NAME` if it is promoted, because other instances may
     /// survive.
     fileprivate var title: String { isPromoted ? "the promoted instance of \(name)" : name }

@@ -26,7 +26,7 @@ package let explainCommand = Command(
     options: [
         CommandOption("on", value: "NODE", "Only instances that run or will run on NODE"),
         CommandOption("why-not", value: "NODE", "Explain why it is not on NODE, and how to change that"),
-    ] + documentOptions + [
+    ] + schedulerInputOptions + [
         CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json"),
         CommandOption("no-search", "Do not look for changes that would alter the placement"),
     ],
@@ -38,7 +38,7 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
     // The scheduler does not know why nodes are missing, so get that from the daemon.
     var obstacles: [String] = []
     var isQuorumExplained = false
-    if isOfRunningCluster(session, arguments), let activity = try session.connection().activity() {
+    if selectsLiveCluster(session, arguments), let activity = try session.connection().activity() {
         obstacles = StatusWarnings(session).obstacles(among: readClusterStatus(input).nodes, activity)
         isQuorumExplained = activity.isWaitingForAll || !activity.unreadableNodes.isEmpty
     }

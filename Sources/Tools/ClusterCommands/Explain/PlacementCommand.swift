@@ -15,7 +15,7 @@ package let placementCommand = Command(
           lockstep placement
           lockstep placement -x cib.xml --output-as=html >placement.html
         """,
-    options: documentOptions + [
+    options: schedulerInputOptions + [
         CommandOption(
             "output-as", value: "FORMAT", choices: ["text", "json", "svg", "html"],
             "Output format: text, json, svg or html")
@@ -33,7 +33,7 @@ private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure(
             .noSuchObject, error.description, advice: suggestion(for: arguments.word(0) ?? "", among: error.known))
     }
-    let title = "Placement" + (documentName(arguments).map { ", " + $0 } ?? "")
+    let title = "Placement" + (schedulerInputName(arguments).map { ", " + $0 } ?? "")
     switch format {
     case "json": session.console.print(table.json.text)
     case "svg": session.console.write(PlacementDiagram(table, title: title).svg)
@@ -55,7 +55,7 @@ package let pictureCommand = Command(
           picture next.svg
           picture - -x cib.xml >plan.svg
         """,
-    options: documentOptions + [
+    options: schedulerInputOptions + [
         CommandOption("all", "a", "Draw every action separately, including pseudo-actions")
     ],
     words: [.file], run: drawTransition)
@@ -69,17 +69,17 @@ private func drawTransition(_ session: Session, _ arguments: Arguments) throws {
     var input = try schedulerInput(session, arguments)
     if path.hasSuffix(".dot") || path.hasSuffix(".gv") {
         input.options.drawsGraph = true
-        let dot = schedule(input).pictured.dot(allActions: arguments.has("all"))
+        let dot = schedule(input).drawableGraph.dot(allActions: arguments.has("all"))
         return try writeFile(path, Array(dot.utf8), mode: 0o644)
     }
     let output = schedule(input)
-    let title = "Transition" + (documentName(arguments).map { " of " + $0 } ?? "")
-    let picture = TransitionDiagram(output.graph, title: title, showsOrderPoints: arguments.has("all"))
+    let title = "Transition" + (schedulerInputName(arguments).map { " of " + $0 } ?? "")
+    let picture = TransitionDiagram(output.graph, title: title, showsPseudoActions: arguments.has("all"))
     try writeFile(path, Array(picture.svg.utf8), mode: 0o644)
 }
 
 /// Returns the name of the input for the picture's title, or `nil` for the live CIB.
-private func documentName(_ arguments: Arguments) -> String? {
+private func schedulerInputName(_ arguments: Arguments) -> String? {
     if let number = arguments.value("transition") { return "transition \(number)" }
     return arguments.value("xml-file")?.split(separator: "/").last.map(String.init)
 }

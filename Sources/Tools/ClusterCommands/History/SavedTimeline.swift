@@ -46,11 +46,11 @@ struct Period {
 
     init(_ arguments: Arguments, _ clock: CivilClock = clock) throws(CommandFailure) {
         begin =
-            try arguments.value("since").map { text throws(CommandFailure) in try Self.pastMoment(text, clock) } ?? 0
+            try arguments.value("since").map { text throws(CommandFailure) in try Self.parsePastTime(text, clock) } ?? 0
         end = .infinity
         guard let text = arguments.value("until") else { return }
         // Prefer a past time (such as last night), unless that is before the start of the period.
-        if let past = try? Self.pastMoment(text, clock), past >= begin {
+        if let past = try? Self.parsePastTime(text, clock), past >= begin {
             end = past
         } else {
             end = try Self.moment(text, clock)
@@ -59,7 +59,7 @@ struct Period {
     }
 
     /// Parses a past time. A time of day that is later than now refers to yesterday.
-    static func pastMoment(_ text: String, _ clock: CivilClock = clock) throws(CommandFailure) -> Double {
+    static func parsePastTime(_ text: String, _ clock: CivilClock = clock) throws(CommandFailure) -> Double {
         let moment = try moment(text, clock)
         // An `@` timestamp may come from another node whose clock is ahead.
         if moment <= Double(clock.now.seconds) || text.hasPrefix("@") { return moment }

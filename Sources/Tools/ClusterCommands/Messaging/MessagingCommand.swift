@@ -61,9 +61,9 @@ package func observeMessaging(root: String?) throws(CommandFailure) -> Messaging
 }
 
 /// Cancels `wait_for_all`, so that the node can gain quorum without having seen all nodes since it started.
-package func endWaitingForAll(root: String?) throws(CommandFailure) {
+package func cancelWaitForAllVotes(root: String?) throws(CommandFailure) {
     let place = root.map { ServiceSocketLocation.directory(NodeDirectory(root: $0).run) } ?? .machine
-    do { try MapClient(at: place).set("quorum.cancel_wait_for_all", .uint8(1)) } catch {
+    do { try CmapClient(at: place).set("quorum.cancel_wait_for_all", .uint8(1)) } catch {
         throw CommandFailure(messaging: error, root: root)
     }
 }

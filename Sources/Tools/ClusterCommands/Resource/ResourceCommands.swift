@@ -178,12 +178,12 @@ private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids:
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.currentDraft().resolveTargets(ids)
     // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
-    let consequences: ImpactNotice = name == "target-role" ? .toldIfOthersAffected(resources) : .told
+    let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .told
     try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
             try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
             let inner = try draft.requireResource(id)
-            try draft.removeInside(inner, name)
+            try draft.removeMetaFromChildren(inner, name)
         }
     }
 }
@@ -234,13 +234,13 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
     }
     do { try setTargetRole("Stopped", session, Arguments(words: ids)) } catch {
         // Even after a timeout or an interruption, the resources must not be left stopped.
-        throw startAgain(after: error, ids, roles, session)
+        throw restoreAfterFailedRestart(after: error, ids, roles, session)
     }
     do { try start(ids, roles, session) } catch {
         // If `target-role` was restored and only the start is incomplete, report the error unchanged.
         session.invalidateCachedCIB()
         if let draft = try? session.currentDraft(), !draft.isAnyStopped(ids) { throw error }
-        throw startAgain(after: error, ids, roles, session)
+        throw restoreAfterFailedRestart(after: error, ids, roles, session)
     }
     // Another resource may have displaced a member in the meantime.
     try requireRunning(Set(running).subtracting(runningMembers()).sorted(), session)
@@ -287,7 +287,7 @@ extension ConfigurationDraft {
 
 /// Restores `target-role` after a failed restart, and returns the failure to report, with advice if restoring failed
 /// too.
-private func startAgain(
+private func restoreAfterFailedRestart(
     after error: any Error, _ ids: [String], _ roles: [String: String]?, _ session: Session
 ) -> CommandFailure {
     let failure = error as? CommandFailure ?? CommandFailure(.software, String(describing: error))

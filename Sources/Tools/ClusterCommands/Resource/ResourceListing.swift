@@ -178,10 +178,10 @@ extension ConfigurationDraft {
     }
 
     /// Removes the meta attribute `name` from every resource inside `element`.
-    mutating func removeInside(_ element: XMLElement, _ name: String) throws(CommandFailure) {
+    mutating func removeMetaFromChildren(_ element: XMLElement, _ name: String) throws(CommandFailure) {
         for child in element.children where isResource(child) {
             try setValue(name, nil, in: "meta_attributes", ofResource: child.id ?? "")
-            try removeInside(child, name)
+            try removeMetaFromChildren(child, name)
         }
     }
 }

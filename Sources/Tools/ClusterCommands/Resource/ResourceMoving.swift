@@ -93,7 +93,7 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
         try draft.addMove(request, node: node, isBan: true, session)
         // `crm_resource` skips this safety check, as it does in Pacemaker.
         guard !request.forces, session.commandLine.isEmpty, draft.isChanged else { return }
-        guard try !draft.leavesNode(for: request.resource, present, session) else { return }
+        guard try !draft.leavesAllowedNode(for: request.resource, present, session) else { return }
         let resource = "\(session.programName) resource"
         throw CommandFailure(
             .unsafe,
@@ -145,7 +145,7 @@ extension ConfigurationDraft {
     /// Returns whether the resource still has an allowed node and, if it is running, would keep running somewhere.
     ///
     /// - Parameter present: The nodes where it is running now.
-    fileprivate func leavesNode(
+    fileprivate func leavesAllowedNode(
         for id: String, _ present: [String], _ session: Session
     ) throws(CommandFailure) -> Bool {
         let banned = configuration.child("constraints")?.children("rsc_location").filter {

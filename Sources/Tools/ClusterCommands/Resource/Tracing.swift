@@ -120,10 +120,10 @@ extension ConfigurationDraft {
                 }
                 guard hadTrace else { return operation }
                 operation.children.removeAll { $0.name == "instance_attributes" && $0.children.isEmpty }
-                let saysNothing =
+                let hasNoOtherSettings =
                     operation.children.isEmpty && operation.operationInterval == .zero
                     && operation.attributes.allSatisfy { ["id", "name", "interval"].contains($0.name) }
-                return saysNothing ? nil : operation
+                return hasNoOtherSettings ? nil : operation
             }
             if resource.children[list].children.isEmpty { resource.children.remove(at: list) }
         }

@@ -87,7 +87,7 @@ extension ClusterSnapshot {
             withBans ? avoidedNodes(of: $0, input) : [:]
         }
         // Only the daemon needs the real wait time.
-        if status.summary.options.countsOnWatchdogs { fencing.resetWait = .zero }
+        if status.summary.options.countsOnWatchdogs { fencing.watchdogResetWait = .zero }
         return fencing
     }
 }

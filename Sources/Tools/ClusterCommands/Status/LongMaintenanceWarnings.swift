@@ -45,7 +45,7 @@ extension Session {
         for number in store.copies.reversed() where !lasting.isEmpty {
             guard let copy = store.copy(number), let time = store.timeOfCopy(number) else { break }
             var input = present.input
-            input.cib.withChild("configuration") { $0 = RunningConfiguration(copy).document.configuration }
+            input.cib.withChild("configuration") { $0 = NormalizedConfiguration(copy).document.configuration }
             lasting.formIntersection(Maintenance.all(in: readClusterStatus(input)))
             for maintenance in lasting { ages[maintenance] = input.now.seconds - Int64(time) }
         }

@@ -39,8 +39,8 @@ package let statusCommand = Command(
     var view = StatusView(session.console)
     view.wording = .exact
     view.showsInactive = !arguments.has("active")
-    view.sections = format.usualSections.union(.fencingFailed)
-    try view.apply(arguments, usual: format.usualSections, everything: format.allSections)
+    view.sections = format.defaultStatusSections.union(.fencingFailed)
+    try view.apply(arguments, usual: format.defaultStatusSections, everything: format.allSections)
     let request = StatusRequest(view: view, format: format, commandLine: ["crm_mon", "--output-as=\(format)"])
     guard arguments.has("watch") else { return session.console.write(try request.answer(session)) }
     try watchStatus(session, request)

@@ -12,7 +12,7 @@ package enum StatusFormat: String {
     case text, xml, html, json, none
 
     /// The sections shown by default.
-    package var usualSections: StatusSections { self == .xml ? .all : .usual }
+    package var defaultStatusSections: StatusSections { self == .xml ? .all : .usual }
 
     /// The sections that `all` selects. Text output omits the cluster options.
     package var allSections: StatusSections { self == .text ? StatusSections.all.subtracting(.options) : .all }
@@ -32,7 +32,7 @@ package struct StatusRequest {
     package var title = "Cluster Status"
     package var stylesheet: String?
     /// Whether XML output begins with the daemon's status, as in `crm_mon`.
-    package var namesDaemon = false
+    package var includesDaemonStatus = false
 
     package init(view: StatusView, format: StatusFormat, commandLine: [String]) {
         (self.view, self.format, self.commandLine) = (view, format, commandLine)
@@ -64,7 +64,7 @@ package struct StatusRequest {
             case .none: .none
             }
         var output = ToolOutput(form, request: requestText(commandLine), root: root)
-        if namesDaemon, activity != nil { output.add(daemonElement(at: now.seconds)) }
+        if includesDaemonStatus, activity != nil { output.add(daemonElement(at: now.seconds)) }
         var view = resolvingTags(status)
         if showsWarnings, !obstacles.isEmpty {
             output.begin(view.emphasis("Attention", .bad), .init("obstacles"))

@@ -112,7 +112,7 @@ package struct StatusWarnings {
 
     /// Returns a warning if the members' clocks differ.
     package func clockWarning(_ activity: NodeStatus) -> String? {
-        let clocks = activity.wrongClocks
+        let clocks = activity.clockDifferencePhrases
         guard !clocks.isEmpty else { return nil }
         return
             "Clocks differ: \(list(clocks, last: "and")). Log timestamps will not match, "
@@ -199,7 +199,7 @@ package struct StatusWarnings {
 extension NodeStatus {
     /// Describes the clock differences, with one phrase for each node whose clock differs from that of the queried
     /// node. If the queried node differs from all others by the same amount, a single phrase says so.
-    fileprivate var wrongClocks: [String] {
+    fileprivate var clockDifferencePhrases: [String] {
         func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
             "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
         }

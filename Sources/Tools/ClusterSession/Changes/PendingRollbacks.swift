@@ -36,7 +36,7 @@ package struct PendingRollbacks {
     }
 
     /// The time of the next rollback in seconds since the epoch, or `nil` if none is pending.
-    var nextEnd: Int64? {
+    var nextRollbackTime: Int64? {
         directoryEntries(directory).compactMap { name in
             (try? readFile("\(directory)/\(name)")).flatMap { Int64(String(decoding: $0, as: UTF8.self)) }
         }.min()
@@ -84,7 +84,7 @@ extension Session {
 
     /// A reminder that a change on this node is waiting for confirmation, or `nil` if none is.
     package var rollbackReminder: String? {
-        PendingRollbacks(root: root).nextEnd.map { end in
+        PendingRollbacks(root: root).nextRollbackTime.map { end in
             "A configuration change will be rolled back at \(TimeText.local.local(end)) unless you run on this node: "
                 + "\(programName) history confirm"
         }

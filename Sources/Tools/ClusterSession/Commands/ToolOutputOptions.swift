@@ -9,7 +9,7 @@ package let outputFormatOptions = [
 ]
 
 /// The additional options for tools that support HTML output.
-package let pageOptions = [
+package let htmlOutputOptions = [
     CommandOption("html-title", value: "TITLE", "With --output-as=html: the page title"),
     CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the stylesheet URI"),
 ]

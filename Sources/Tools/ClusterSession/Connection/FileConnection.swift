@@ -10,7 +10,7 @@ package import XMLTree
 package final class FileConnection: ClusterConnection {
     private let path: String
     private let origin: CIBOrigin
-    private let subject: AccessSubject?
+    private let subject: ACLSubject?
     /// The CIB read from standard input, cached because it can be read only once.
     private var received: CIBDocument?
 
@@ -19,7 +19,7 @@ package final class FileConnection: ClusterConnection {
     /// - Parameters:
     ///   - origin: The author information that changes record in the root element.
     ///   - subject: The user whose ACLs apply if the CIB enables them, or `nil` for full access.
-    package init(path: String, origin: CIBOrigin, subject: AccessSubject? = nil) {
+    package init(path: String, origin: CIBOrigin, subject: ACLSubject? = nil) {
         self.path = path
         self.origin = origin
         self.subject = subject
@@ -46,7 +46,7 @@ package final class FileConnection: ClusterConnection {
 
     package func root() throws(CommandFailure) -> XMLElement {
         let document = try wholeDocument()
-        guard let subject, let rules = AccessRules(in: document, for: subject) else { return document.root }
+        guard let subject, let rules = ACLPermissions(in: document, for: subject) else { return document.root }
         do { return try rules.visiblePart(of: document.root) } catch { throw CommandFailure(error) }
     }
 

@@ -14,7 +14,7 @@ package enum ImpactNotice: Equatable {
     case told
     /// Report the effects only if they go beyond these resources and their children, which the user targeted
     /// deliberately.
-    case toldIfOthersAffected([String])
+    case reportedIfOthersAffected([String])
     /// Report the effects and, on a terminal, ask for confirmation unless forced.
     case asked
 }
@@ -35,7 +35,7 @@ extension Session {
         guard announcement != .none, foretells, commandLine.isEmpty, try connection().isLive else { return }
         let consequences = try consequences(of: new, insteadOf: old)
         guard !consequences.phrases.isEmpty else { return }
-        if case .toldIfOthersAffected(let ids) = announcement {
+        if case .reportedIfOthersAffected(let ids) = announcement {
             var expected = Set(ids)
             for id in ids {
                 ConfigurationDraft(old).resource(id)?.forEachDescendant {
@@ -65,7 +65,7 @@ extension Session {
                 isBlockedByFencing: true,
                 includesStarts: includesStarts)
             : ChangeImpact(of: schedulerInput(new), insteadOf: schedulerInput(old), includesStarts: includesStarts)
-        try consequences.add(abandoned: runningOnly(in: old, notIn: new))
+        try consequences.add(abandoned: runningResourcesRemoved(in: old, notIn: new))
         return consequences
     }
 
@@ -111,7 +111,7 @@ extension Session {
     }
 
     /// Returns the running resources that the new configuration no longer contains.
-    private func runningOnly(in old: CIBDocument, notIn new: CIBDocument) throws(CommandFailure) -> [String] {
+    private func runningResourcesRemoved(in old: CIBDocument, notIn new: CIBDocument) throws(CommandFailure) -> [String] {
         let kept = Set(ConfigurationDraft(new).resourceIDs)
         let lost = ConfigurationDraft(old).resourceIDs.filter { !kept.contains($0) }
         guard !lost.isEmpty else { return [] }

@@ -15,14 +15,14 @@ package struct MessagingSnapshotReader {
     }
 
     package mutating func snapshot() throws(ServiceError) -> MessagingSnapshot {
-        let administration = try AdministrationClient(at: place)
+        let administration = try CfgClient(at: place)
         let localNode = try administration.localNode()
         let mapEntries = try entries(.configuration)
         let statisticsEntries = try entries(.statistics)
         map = Dictionary(mapEntries, uniquingKeysWith: { first, _ in first })
         statistics = Dictionary(statisticsEntries, uniquingKeysWith: { first, _ in first })
         let quorum = try QuorumClient(at: place)
-        let votes = map["quorum.provider"] == nil ? nil : try? VoteClient(at: place)
+        let votes = map["quorum.provider"] == nil ? nil : try? VoteQuorumClient(at: place)
         let notice = try notice(quorum)
         let cipher = map["totem.crypto_cipher"]?.text ?? "none"
         return MessagingSnapshot(
@@ -35,8 +35,8 @@ package struct MessagingSnapshotReader {
             statistics: statisticsEntries.map { MessagingSnapshot.Entry($0.0, Self.shown($0.1)) })
     }
 
-    private func entries(_ chosen: MapClient.Map) throws(ServiceError) -> [(String, MapValue)] {
-        let client = try MapClient(chosen, at: place)
+    private func entries(_ chosen: CmapClient.Map) throws(ServiceError) -> [(String, MapValue)] {
+        let client = try CmapClient(chosen, at: place)
         var entries: [(String, MapValue)] = []
         // Skip keys that are deleted during the iteration.
         for entry in try client.entries(withPrefix: "") {
@@ -55,7 +55,7 @@ package struct MessagingSnapshotReader {
         return notice
     }
 
-    private func ringID(_ votes: VoteClient?, _ notice: QuorumClient.Notice) -> String {
+    private func ringID(_ votes: VoteQuorumClient?, _ notice: QuorumClient.Notice) -> String {
         let sequence = String(notice.ring, radix: 16)
         guard let votes, (try? votes.startTracking(follows: false)) != nil else { return sequence }
         for _ in 0..<3 {
@@ -67,7 +67,7 @@ package struct MessagingSnapshotReader {
     }
 
     private func quorumState(
-        _ votes: VoteClient?, _ localNode: UInt32, _ notice: QuorumClient.Notice
+        _ votes: VoteQuorumClient?, _ localNode: UInt32, _ notice: QuorumClient.Notice
     ) -> MessagingSnapshot.Quorum {
         let names: [(VoteQuorumFlags, String)] = [
             (.twoNode, "2Node"), (.waitForAll, "WaitForAll"), (.lastManStanding, "LastManStanding"),
@@ -82,7 +82,7 @@ package struct MessagingSnapshotReader {
     }
 
     private func nodes(
-        _ administration: AdministrationClient, _ votes: VoteClient?, _ localNode: UInt32, _ members: [UInt32]
+        _ administration: CfgClient, _ votes: VoteQuorumClient?, _ localNode: UInt32, _ members: [UInt32]
     ) -> [MessagingSnapshot.Node] {
         var names: [UInt32: String] = [:]
         var identifiers = Set(members)
@@ -104,7 +104,7 @@ package struct MessagingSnapshotReader {
     }
 
     private func link(
-        _ node: UInt32, _ number: Int, _ link: AdministrationClient.NodeStatus.Link
+        _ node: UInt32, _ number: Int, _ link: CfgClient.NodeStatus.Link
     ) -> MessagingSnapshot.Link {
         func figure(_ name: String) -> Int64? { statistics["stats.knet.node\(node).link\(number).\(name)"]?.integer }
         let errors = ["tx_data_errors", "tx_ping_errors", "tx_pong_errors", "tx_pmtu_errors"].compactMap(figure)
@@ -117,7 +117,7 @@ package struct MessagingSnapshotReader {
 
     private func groups() throws(ServiceError) -> [MessagingSnapshot.Group] {
         var groups: [MessagingSnapshot.Group] = []
-        for member in try GroupClient(at: place).members() {
+        for member in try CPGClient(at: place).members() {
             let name = String(decoding: member.group, as: UTF8.self)
             if groups.last?.name != name { groups.append(.init(name: name, members: [])) }
             groups[groups.count - 1].members.append(.init(node: member.node, process: member.process))

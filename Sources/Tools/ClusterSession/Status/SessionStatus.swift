@@ -41,7 +41,7 @@ extension Session {
     ) throws(CommandFailure) -> SchedulerInput {
         let root: XMLElement
         if try connection().isLive {
-            root = RunningConfiguration(document).snapshot(of: document)
+            root = NormalizedConfiguration(document).snapshot(of: document)
         } else {
             do { root = try CIBDocument.upgradedForm(of: document.root).root } catch { throw CommandFailure(error) }
         }

@@ -10,7 +10,7 @@ internal import XMLTree
 
 /// `maintenance action RESOURCE ACTION [ssh]`: runs an agent action on this node with the resource's configured
 /// parameters.
-func callAgent(_ session: Session, _ arguments: Arguments) throws {
+func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
     let words = arguments.words
     guard words.count == 2 || (words.count == 3 && words[2] == "ssh") else {
         throw CommandFailure.usage("maintenance action: expected RESOURCE ACTION [ssh]")

@@ -27,9 +27,9 @@ let clusterStopCommand = Command(
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
     // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
-    for node in others { try session.askToLeave(node) }
+    for node in others { try session.requestNodeShutdown(node) }
     if local { try session.connection().perform(.shutDown) }
-    if local { return try waitForEnd(session) }
+    if local { return try waitForDaemonExit(session) }
     for node in others { try session.waitForDeparture(of: node) }
 }
 
@@ -41,7 +41,7 @@ let clusterRestartCommand = Command(
     try confirm(session, "Resources will be moved off this node while its daemon restarts.")
     if hasServiceManager(session) { return try runServiceManager("restart") }
     try session.connection().perform(.shutDown)
-    try waitForEnd(session)
+    try waitForDaemonExit(session)
     try startDaemon(session, enables: false)
 }
 
@@ -52,7 +52,7 @@ private func chosenNodes(_ arguments: Arguments, _ session: Session) throws(Comm
 }
 
 /// Waits until the daemon has released its lock file.
-private func waitForEnd(_ session: Session) throws(CommandFailure) {
+private func waitForDaemonExit(_ session: Session) throws(CommandFailure) {
     let path = NodeDirectory(root: session.root).lock
     while isLocked(path) {
         let progress = (try? session.connection().activity())?.progressText ?? "the daemon is exiting"
@@ -84,7 +84,7 @@ extension Session {
     }
 
     /// Requests a clean shutdown of another node, which moves its resources away first.
-    func askToLeave(_ node: String) throws(CommandFailure) {
+    func requestNodeShutdown(_ node: String) throws(CommandFailure) {
         try connection().setAttribute(
             node: node, name: "shutdown", value: String(facilities.now().seconds), lifetime: .reboot)
     }

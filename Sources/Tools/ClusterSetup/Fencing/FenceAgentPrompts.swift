@@ -49,7 +49,7 @@ struct FenceAgentPrompts: Sendable {
     }
 
     /// The most common fence agents, each with the kind of device that it controls.
-    static let usualAgents = [
+    static let commonFenceAgents = [
         ("fence_ipmilan", "BMC: IPMI, iDRAC, iLO, XClarity"), ("fence_virsh", "KVM host, over SSH"),
         ("fence_vmware_rest", "VMware vCenter"), ("fence_pve", "Proxmox"), ("fence_apc_snmp", "APC PDU"),
         ("fence_aws", "Amazon EC2"), ("fence_gce", "Google Compute Engine"), ("fence_azure_arm", "Microsoft Azure"),

@@ -26,7 +26,7 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     if bare.isEmpty {
         session.console.note("every node already has a fence device")
     } else {
-        try giveDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
+        try configureMissingDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
     }
     try offerFencingTests(session, arguments)
 }
@@ -50,7 +50,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
         return console.note(
             "fencing has not been tested yet. To test it, run: \(session.programName) fencing setup --for-real")
     }
-    let limit = try returnLimit(arguments)
+    let limit = try rejoinTimeoutSeconds(arguments)
     session.options.waits = true
     for node in order {
         // Wait until the devices have started and the resources moved by the previous test have settled.
@@ -59,7 +59,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     }
 }
 
-private func giveDevices(
+private func configureMissingDevices(
     to nodes: [String], beside others: [FencingDevice], isPair: Bool, _ session: Session, _ arguments: Arguments
 ) throws(CommandFailure) {
     var setup = FencingSetup(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
@@ -188,7 +188,7 @@ private struct FencingSetup {
     /// Lists the common fence agents that are installed, for the user to choose from.
     private func showAgents(_ installed: [String]) {
         console.printLines("Could not detect a fence device. Choose a fence agent, for example:")
-        for (agent, device) in FenceAgentPrompts.usualAgents where installed.contains(agent) {
+        for (agent, device) in FenceAgentPrompts.commonFenceAgents where installed.contains(agent) {
             console.printLines("  \(agent.padded(to: 18)) \(device)", hanging: 21)
         }
         console.print("To list all installed agents, run: \(session.programName) ra list stonith")
@@ -210,7 +210,7 @@ private struct FencingSetup {
                     + (question.isForOneNode ? " for \(node)" : "")
                 let answer =
                     question.isSecret || said == "-"
-                    ? try askSecretly(text, isAsked: said == "-") : try ask(text, usual: guess)
+                    ? try promptForSecret(text, isAsked: said == "-") : try ask(text, usual: guess)
                 if let answer = answer ?? guess {
                     answers[place] = answer
                 } else if !question.isOptional {
@@ -245,7 +245,7 @@ private struct FencingSetup {
         return answer.isEmpty ? usual : answer
     }
 
-    private func askSecretly(_ text: String, isAsked: Bool) throws(CommandFailure) -> String? {
+    private func promptForSecret(_ text: String, isAsked: Bool) throws(CommandFailure) -> String? {
         guard console.isTerminal || isAsked else { return nil }
         let answer = console.readSecret(prompt: text + ": ") ?? ""
         return answer.isEmpty ? nil : answer

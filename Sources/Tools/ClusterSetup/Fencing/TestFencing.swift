@@ -21,7 +21,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
         guard !arguments.words.isEmpty, let node = nodes.first, nodes.count == 1 else {
             throw CommandFailure.usage("fencing test --for-real: specify exactly one node")
         }
-        let limit = try returnLimit(arguments)
+        let limit = try rejoinTimeoutSeconds(arguments)
         try FencingTest(session, of: node)?.run(limit) { (warning) throws(CommandFailure) in
             try session.requireConsent(warning, isGiven: arguments.has("yes"))
         }
@@ -45,7 +45,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
 }
 
 /// Returns how long a fenced node may take to rejoin, in seconds.
-func returnLimit(_ arguments: Arguments) throws(CommandFailure) -> Int {
+func rejoinTimeoutSeconds(_ arguments: Arguments) throws(CommandFailure) -> Int {
     let text = arguments.value("return") ?? "600"
     guard let limit = Int(text), limit > 0 else {
         throw CommandFailure.usage("invalid value \"\(text)\" for --return, expected a number of seconds")
@@ -114,7 +114,7 @@ struct FencingTest {
     ///   - limit: How long the node may take to rejoin, in seconds.
     ///   - agree: Called with a warning before fencing. It throws to cancel the test.
     func run(_ limit: Int, agree: (String) throws(CommandFailure) -> Void = { _ in }) throws(CommandFailure) {
-        try requireSense()
+        try requireTestableNode()
         try requireSafety()
         try agree(
             "\(node)\(isHere ? " (this node)" : "") will now be power-cycled without a clean shutdown."
@@ -126,7 +126,7 @@ struct FencingTest {
         let event = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }
         let wasGone = event?.wasGone == true
         if wasGone { session.console.note("\(node) was down when its fence device reported success: fencing works") }
-        let isBack = try waitForReturn(limit, wasGone: wasGone)
+        let isBack = try waitForRejoin(limit, wasGone: wasGone)
         guard wasGone || isBack else { throw wrongHostFailure("stopped only when it learned that it had been fenced") }
         if !wasGone { try remember(as: FencingTestRecord.attribute) }
         guard isBack else {
@@ -164,7 +164,7 @@ struct FencingTest {
             advice: "The device may have powered off a different host. Check its address and plug parameters.")
     }
 
-    private func requireSense() throws(CommandFailure) {
+    private func requireTestableNode() throws(CommandFailure) {
         let program = session.programName
         guard activity.members.contains(where: { $0 != node }) else {
             throw CommandFailure(.unavailable, "cannot test fencing of \(node): no other node is online to fence it")
@@ -222,7 +222,7 @@ struct FencingTest {
     }
 
     /// Waits until the node has rejoined. Interrupting only stops the wait.
-    private func waitForReturn(_ limit: Int, wasGone: Bool) throws(CommandFailure) -> Bool {
+    private func waitForRejoin(_ limit: Int, wasGone: Bool) throws(CommandFailure) -> Bool {
         var isAway = wasGone
         for step in 0..<limit * 5 {
             // The local node may not respond while it is handling the loss of the other node.

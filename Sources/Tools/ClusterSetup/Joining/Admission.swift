@@ -74,7 +74,7 @@ enum Admission: Sendable, Equatable {
             return addresses
         }
         return try links.map { (link) throws(JoinRefusal) in
-            guard let address = request.addresses.first(where: { $0.isNeighbour(of: link.address) }) else {
+            guard let address = request.addresses.first(where: { $0.isInSameSubnet(of: link.address) }) else {
                 throw JoinRefusal(
                     "\(request.name) has no address in the subnet of \(link.address) (link \(link.link)). "
                         + "Specify an interface for each of the \(links.count) links, for example: -i eth0 -i eth1")

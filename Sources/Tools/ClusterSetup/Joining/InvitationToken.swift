@@ -35,7 +35,7 @@ struct InvitationToken: Sendable, Equatable {
 
     /// The token as it is passed to `crm cluster join`.
     var text: String {
-        let letters = Array(secret + (Self.checkLetter(of: secret).map(String.init) ?? ""))
+        let letters = Array(secret + (Self.checkCharacter(of: secret).map(String.init) ?? ""))
         let groups = stride(from: 0, to: letters.count, by: Self.groupLength).map {
             String(letters[$0..<min($0 + Self.groupLength, letters.count)])
         }
@@ -58,7 +58,7 @@ struct InvitationToken: Sendable, Equatable {
             throw wrong("the secret has \(typed.count) characters instead of \(Self.secretLength + 1)")
         }
         secret = String(typed.dropLast())
-        guard let letter = Self.checkLetter(of: secret), letter == typed.last else {
+        guard let letter = Self.checkCharacter(of: secret), letter == typed.last else {
             throw wrong("it contains a mistyped character")
         }
         let place = text[text.index(after: at)...]
@@ -87,7 +87,7 @@ struct InvitationToken: Sendable, Equatable {
     ///
     /// The secret and its check character are the coefficients of a polynomial over GF(32) that evaluates to 0 at x =
     /// 2.
-    private static func checkLetter(of secret: String) -> Character? {
+    private static func checkCharacter(of secret: String) -> Character? {
         var sum = 0
         for letter in secret {
             guard let value = letters.firstIndex(of: letter) else { return nil }

@@ -66,7 +66,7 @@ func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     }
     session.console.print("\(session.programName) cluster join \(token.text)")
     guard session.options.waits, let before = try session.connection().activity()?.members else { return }
-    let patience = Patience(time)
+    let patience = WaitDeadline(time)
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
     while !patience.isOver {
@@ -175,7 +175,7 @@ private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session
         invitations.withdraw(name)
         session.logSecurityEvent("\(subject) succeeded")
     } catch {
-        invitations.giveBack(name)
+        invitations.releaseInvitation(name)
         let advice = ". That host has the cluster key; if you do not trust it, run: crm cluster key --new"
         session.logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true)
         if !(error is JoinConnectionError) { try? line.send(JoinAnswer.refusal("\(error)").json) }
@@ -189,7 +189,7 @@ private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session
 private func receive(_ line: JoinConnection, _ session: Session, authorize: (String) throws -> Void) throws {
     let request = try JoinRequest(try line.receive(within: .seconds(30)))
     // Retry, because another host may join or leave before this one is ready.
-    let patience = Patience(.seconds(45))
+    let patience = WaitDeadline(.seconds(45))
     while !patience.isOver {
         let present = try LocalCorosyncConfiguration(session)
         let online = try session.connection().activity()?.members ?? []

@@ -47,7 +47,7 @@ final class JoinConnection {
 
     /// Returns the next message.
     func receive(within limit: Duration) throws(JoinConnectionError) -> JSON {
-        let patience = Patience(limit)
+        let patience = WaitDeadline(limit)
         while true {
             if let end = received.firstIndex(of: UInt8(ascii: "\n")) {
                 let line = Array(received[..<end])
@@ -65,7 +65,7 @@ final class JoinConnection {
 }
 
 /// A deadline on the monotonic clock.
-package struct Patience {
+package struct WaitDeadline {
     private let end: ContinuousClock.Instant
 
     package init(_ limit: Duration) { end = ContinuousClock.now + limit }

@@ -61,7 +61,7 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
         // Stop the node only if the change was rejected because it is still running, never for a change that would fail
         // anyway.
         guard error.code == .dataError, activity.members.contains(node.name) else { throw error }
-        try session.askToLeave(node.name)
+        try session.requestNodeShutdown(node.name)
         try session.waitForDeparture(of: node.name)
         try session.connection().perform(.changeFiles(change))
     }

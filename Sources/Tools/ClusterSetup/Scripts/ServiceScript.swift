@@ -6,7 +6,7 @@ internal import ConfigurationLanguage
 /// - Source: the configuration that crmsh 4.4.1 generates for the scripts with these names.
 struct ServiceScript: Sendable {
     /// A dependency: another script whose resource starts earlier in the same group.
-    struct Need: Sendable {
+    struct ScriptDependency: Sendable {
         var script: String
         /// The suffix appended to the service's ID, as in `web-vip`.
         var ending: String
@@ -20,7 +20,7 @@ struct ServiceScript: Sendable {
     var agent: String
     /// The clauses that follow the parameters in the `primitive` statement.
     var settings: String
-    var needs: [Need] = []
+    var needs: [ScriptDependency] = []
     /// Example values for the required parameters.
     var example: String
 
@@ -53,8 +53,8 @@ struct ServiceScript: Sendable {
     ]
 
     private static let webNeeds = [
-        Need(script: "filesystem", ending: "fs"), Need(script: "database", ending: "db"),
-        Need(script: "virtual-ip", ending: "vip", isOptional: false),
+        ScriptDependency(script: "filesystem", ending: "fs"), ScriptDependency(script: "database", ending: "db"),
+        ScriptDependency(script: "virtual-ip", ending: "vip", isOptional: false),
     ]
 
     static func named(_ name: String) throws(CommandFailure) -> ServiceScript {

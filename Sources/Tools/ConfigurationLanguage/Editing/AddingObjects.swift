@@ -5,7 +5,7 @@ package import XMLTree
 
 extension ConfigurationDraft {
     /// What to do when a statement defines an object that already exists.
-    package enum Collision: Sendable {
+    package enum ExistingObjectPolicy: Sendable {
         /// Fail with an error.
         case refuse
         /// Replace the object. Unchanged child elements keep their IDs.
@@ -16,7 +16,7 @@ extension ConfigurationDraft {
     ///
     /// - Throws: `.exists` if the ID is in use, `.noSuchObject` if a member does not exist, or `.configuration` if a
     ///   member is not allowed.
-    package mutating func add(_ statement: ConfigurationStatement, _ collision: Collision = .refuse)
+    package mutating func add(_ statement: ConfigurationStatement, _ collision: ExistingObjectPolicy = .refuse)
         throws(CommandFailure)
     {
         switch statement.kind {
@@ -36,7 +36,7 @@ extension ConfigurationDraft {
     }
 
     private mutating func addObject(
-        _ statement: ConfigurationStatement, to section: CIBSection, _ collision: Collision
+        _ statement: ConfigurationStatement, to section: CIBSection, _ collision: ExistingObjectPolicy
     ) throws(CommandFailure) {
         var element = section == .accessRules ? try adapted(statement.element) : statement.element
         let id = try requireID(&element)
@@ -147,7 +147,7 @@ extension ConfigurationDraft {
         var place: Int?
         for id in members {
             let member = try requireResource(id)
-            try requireFit(member, in: element, replacing: old)
+            try requireAllowedMember(member, in: element, replacing: old)
             configuration.withChild("resources") { resources in
                 if let index = resources.children.firstIndex(where: { $0.id == id }) {
                     place = min(place ?? index, index)
@@ -158,7 +158,7 @@ extension ConfigurationDraft {
         return place
     }
 
-    private func requireFit(
+    private func requireAllowedMember(
         _ member: XMLElement, in element: XMLElement, replacing old: XMLElement?
     ) throws(CommandFailure) {
         let id = member.id ?? ""

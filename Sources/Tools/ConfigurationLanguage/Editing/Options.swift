@@ -16,7 +16,7 @@ extension ConfigurationDraft {
             if element.children.isEmpty { return }
         }
         let id = element.id ?? defaultSetID(section, element)
-        updateOtherNames(of: element, inSet: id, of: section)
+        updateOptionAliases(of: element, inSet: id, of: section)
         // Generate IDs separately from the set, so that an existing set keeps its ID.
         var identifiers = IDGenerator(configuration)
         configuration.withChild(section.rawValue) { section in
@@ -33,7 +33,7 @@ extension ConfigurationDraft {
 
     /// Gives each option in `given` the same value under any alias that is already set, because the alias may take
     /// precedence.
-    private mutating func updateOtherNames(of given: XMLElement, inSet id: String, of section: CIBSection) {
+    private mutating func updateOptionAliases(of given: XMLElement, inSet id: String, of section: CIBSection) {
         let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
         guard let place = configuration.child(section.rawValue)?.childIndex(given.name, id: id) else { return }
         let names = given.children.compactMap { $0["name"] }

@@ -28,7 +28,7 @@ struct SynapseQueue {
     /// The priority of synapses that run even after a failure.
     private static let infinity = 1_000_000
 
-    static func isUnstoppable(_ synapse: TransitionGraph.Synapse) -> Bool { synapse.priority >= infinity }
+    static func survivesAbort(_ synapse: TransitionGraph.Synapse) -> Bool { synapse.priority >= infinity }
 
     /// Returns the next synapse to execute, or `nil` if none of the remaining ones can ever run.
     mutating func next() -> TransitionGraph.Synapse? {
@@ -39,7 +39,7 @@ struct SynapseQueue {
 
     /// Marks an action as complete. If it failed, its dependents keep waiting unless they have infinite priority.
     mutating func settle(_ action: TransitionGraph.ActionID, hasFailed: Bool) {
-        for index in waiting[action] ?? [] where !hasFailed || Self.isUnstoppable(synapses[index]) {
+        for index in waiting[action] ?? [] where !hasFailed || Self.survivesAbort(synapses[index]) {
             missing[index] -= 1
             if missing[index] == 0 { push((index > position ? round : round + 1) * synapses.count + index) }
         }

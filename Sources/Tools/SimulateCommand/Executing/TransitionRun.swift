@@ -42,11 +42,11 @@ struct TransitionRun {
         var remaining = graph.synapses.count
         while let synapse = queue.next() {
             let members = synapse.actions.compactMap { actions[$0] }
-            guard !isAborted || SynapseQueue.isUnstoppable(synapse) || members.allSatisfy({ $0.kind == .pseudo }) else {
+            guard !isAborted || SynapseQueue.survivesAbort(synapse) || members.allSatisfy({ $0.kind == .pseudo }) else {
                 continue
             }
             remaining -= 1
-            for action in members where !isHopeless(action) {
+            for action in members where !isImpossibleFencing(action) {
                 try perform(action, &output)
                 if action.kind != .pseudo { executedActionCount += 1 }
                 queue.settle(action.id, hasFailed: failed.contains(action.id))
@@ -55,7 +55,7 @@ struct TransitionRun {
         return remaining == 0 || isAborted
     }
 
-    private func isHopeless(_ action: TransitionGraph.Action) -> Bool {
+    private func isImpossibleFencing(_ action: TransitionGraph.Action) -> Bool {
         action.operation == "stonith" && action.kind == .cluster && unfenceable.contains(action.node ?? "")
     }
 

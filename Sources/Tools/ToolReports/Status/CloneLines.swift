@@ -16,7 +16,7 @@ struct CloneLines {
         var started: [String] = []
         var stopped: [String] = []
         for instance in clone.members {
-            if instance.isPartlyActive, !view.showsPlaces(of: instance) { continue }
+            if instance.isPartlyActive, !view.includesAnyNode(of: instance) { continue }
             guard isNamed || view.resources?.contains(traits.child) == true || view.shows(instance) else { continue }
             switch presentation(of: instance) {
             case .full: lines += inner.lines(instance, depth: depth + 1)

@@ -45,9 +45,9 @@ extension ToolOutput {
     /// Reports maintenance mode and the number of disabled or blocked resources. Returns whether anything was printed.
     package mutating func reportRestrictions(_ status: ClusterStatus) -> Bool {
         let summary = status.summary
-        let isAnySaid = summary.options.isInMaintenance && reportMaintenance(summary.options)
-        guard summary.disabledCount > 0 || summary.blockedCount > 0 else { return isAnySaid }
-        if isAnySaid { spacer() }
+        let printedRestrictions = summary.options.isInMaintenance && reportMaintenance(summary.options)
+        guard summary.disabledCount > 0 || summary.blockedCount > 0 else { return printedRestrictions }
+        if printedRestrictions { spacer() }
         // The result depends only on whether this remark is printed, not on the maintenance banner.
         return remark(
             "\(summary.disabledCount) of \(summary.instanceCount) resource instances DISABLED and "
@@ -89,7 +89,7 @@ extension ToolOutput {
             // Active resources were already listed under their nodes.
             if view.groupsByNode { return !resource.isActive }
             if isCounted, case .primitive = resource.kind { return false }
-            return resource.isPartlyActive ? view.showsPlaces(of: resource) : view.showsInactive
+            return resource.isPartlyActive ? view.includesAnyNode(of: resource) : view.showsInactive
         }
         if form == .xml {
             guard !shown.isEmpty else { return }

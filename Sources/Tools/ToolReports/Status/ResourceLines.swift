@@ -71,7 +71,7 @@ struct ResourceLines {
             + (resource.isUnique ? " (unique)" : "") + (management(resource).map { " (\($0))" } ?? "")
         var lines: [StatusLine] = []
         for replica in bundle.replicas {
-            if replica.container.isPartlyActive, !view.showsPlaces(of: replica.container) { continue }
+            if replica.container.isPartlyActive, !view.includesAnyNode(of: replica.container) { continue }
             guard view.showsDetails || !isNamed else {
                 lines.append(StatusLine(depth: depth + 1, text: text(replica)))
                 continue
@@ -125,9 +125,9 @@ struct ResourceLines {
     /// Returns the line for a primitive: its name, agent, role, node and flags.
     func text(_ resource: ResourceCondition, name: String? = nil, showsNode: Bool = true) -> String {
         guard case .primitive(let agent) = resource.kind else { return resource.name }
-        let isSpread = resource.places.count > 1
-        let namesPlace = showsNode && view.namesPlaces
-        let place = namesPlace && !isSpread ? resource.place ?? resource.lock : nil
+        let isOnSeveralNodes = resource.places.count > 1
+        let showsResourceNode = showsNode && view.showsResourceNodes
+        let place = showsResourceNode && !isOnSeveralNodes ? resource.place ?? resource.lock : nil
         var text = "\(name ?? resource.name)\t(\(agent.shortName)):\t" + stateText(resource)
         if let place { text += " \(place.node)" }
         if resource.role == .stopped,
@@ -138,10 +138,10 @@ struct ResourceLines {
             text += " (\(view.words(failure.code))) "
         }
         text += bracketed(remarks(resource, place))
-        if isSpread || !showsNode, let description = resource.description {
+        if isOnSeveralNodes || !showsNode, let description = resource.description {
             text += view.wording == .newest ? " (\(description))" : " \(description)"
         }
-        if isSpread, namesPlace { text += " [ \(resource.places.map(\.node).joined(separator: " ")) ]" }
+        if isOnSeveralNodes, showsResourceNode { text += " [ \(resource.places.map(\.node).joined(separator: " ")) ]" }
         return text
     }
 
@@ -151,7 +151,7 @@ struct ResourceLines {
             return orphaned + " " + view.emphasis("FAILED", .bad)
                 + (resource.role > .unpromoted ? " \(resource.role)" : "")
         }
-        if view.showsPending, let words = resource.pendingWords { return orphaned + " " + view.emphasis(words, .busy) }
+        if view.showsPending, let words = resource.pendingStateText { return orphaned + " " + view.emphasis(words, .busy) }
         return orphaned + " " + view.emphasis(resource.role.description, resource.role == .stopped ? .doubtful : .good)
     }
 
@@ -177,7 +177,7 @@ func bracketed(_ remarks: [String]) -> String { remarks.isEmpty ? "" : " (\(rema
 
 extension ResourceCondition {
     /// The state to display while an operation is pending, such as `Starting`.
-    var pendingWords: String? {
+    var pendingStateText: String? {
         switch pending {
         case "start": "Starting"
         case "stop": "Stopping"

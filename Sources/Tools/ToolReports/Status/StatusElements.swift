@@ -47,7 +47,7 @@ struct StatusElements {
 
     private func primitive(_ resource: ResourceCondition, _ agent: AgentName) -> XMLElement {
         let provider = agent.provider.map { ":" + $0 } ?? ""
-        let pending = view.showsPending ? resource.pendingWords : nil
+        let pending = view.showsPending ? resource.pendingStateText : nil
         return XMLElement(
             "resource",
             [
@@ -69,7 +69,7 @@ struct StatusElements {
         let inner = StatusElements(view: view.ofAllResources)
         let isNamed = view.names(resource) || view.resources?.contains(clone.child) == true
         let instances = resource.members.filter {
-            (!$0.isPartlyActive || view.showsPlaces(of: $0)) && (isNamed || view.shows($0))
+            (!$0.isPartlyActive || view.includesAnyNode(of: $0)) && (isNamed || view.shows($0))
         }
         guard !instances.isEmpty else { return nil }
         return XMLElement(
@@ -86,7 +86,7 @@ struct StatusElements {
         let isNamed = view.names(resource)
         var replicas: [XMLElement] = []
         for replica in bundle.replicas {
-            if replica.container.isPartlyActive, !view.showsPlaces(of: replica.container) { continue }
+            if replica.container.isPartlyActive, !view.includesAnyNode(of: replica.container) { continue }
             let parts = replica.parts.filter { isNamed || view.shows($0) }.compactMap { element($0) }
             if isNamed || !parts.isEmpty {
                 replicas.append(XMLElement("replica", ["id": String(replica.number)], children: parts))

@@ -76,7 +76,7 @@ package struct StatusView: Sendable {
     /// Whether to show node IDs, individual instances, implicit resources and the technical details of failures.
     package var showsDetails = false
     /// Whether to show the node on which a primitive runs.
-    package var namesPlaces = true
+    package var showsResourceNodes = true
     /// If set, restricts the output to these nodes. Likewise, `resources` restricts it to those resources and their
     /// parents.
     package var nodes: [String]?
@@ -97,7 +97,7 @@ extension StatusView {
     }
 
     /// Returns whether the resource is active on any node that the view includes.
-    func showsPlaces(of resource: ResourceCondition) -> Bool { resource.places.contains { shows(node: $0.node) } }
+    func includesAnyNode(of resource: ResourceCondition) -> Bool { resource.places.contains { shows(node: $0.node) } }
 
     /// Returns whether the resource filter matches the resource's own name, or there is no filter.
     func names(_ resource: ResourceCondition) -> Bool {

@@ -16,7 +16,7 @@ struct ConnectionSlots: Sendable {
     }
 
     private let limit: Int
-    private let limitEach: Int
+    private let limitPerAddress: Int
     /// The connections that currently have a slot, oldest first.
     private var slots: [Slot] = []
 
@@ -24,10 +24,10 @@ struct ConnectionSlots: Sendable {
     ///
     /// - Parameters:
     ///   - limit: the maximum number of connections.
-    ///   - limitEach: the maximum number of connections per client address.
-    init(limit: Int = 160, limitEach: Int = 40) {
+    ///   - limitPerAddress: the maximum number of connections per client address.
+    init(limit: Int = 160, limitPerAddress: Int = 40) {
         self.limit = limit
-        self.limitEach = limitEach
+        self.limitPerAddress = limitPerAddress
     }
 
     /// Assigns a slot to a new connection.
@@ -35,7 +35,7 @@ struct ConnectionSlots: Sendable {
     /// - Parameter id: must be unique among the open connections.
     mutating func enter(_ id: Int32, from address: String) -> Admission {
         var admission = Admission.admitted
-        let isAddressFull = slots.count { $0.address == address } >= limitEach
+        let isAddressFull = slots.count { $0.address == address } >= limitPerAddress
         if isAddressFull || slots.count >= limit {
             let candidates = slots.filter { !$0.isAuthenticated && (!isAddressFull || $0.address == address) }
             let counts = Dictionary(candidates.map { ($0.address, 1) }, uniquingKeysWith: +)

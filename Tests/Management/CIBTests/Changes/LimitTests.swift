@@ -6,7 +6,7 @@ import XMLTree
 
 /// The CIB accepts only client input that every reader can parse again at a bounded cost.
 @Suite struct LimitTests {
-    private func document() throws -> CIBDocument { try AccessRulesTests.document("write xpath /cib") }
+    private func document() throws -> CIBDocument { try ACLPermissionsTests.document("write xpath /cib") }
 
     /// The same for a rehearsal and for the change itself, which leaves nothing behind.
     private func refusal(_ operations: [CIBOperation]) throws -> CIBFailure? {
@@ -29,15 +29,15 @@ import XMLTree
         let rule = XMLElement("rule", ["id": "rule", "score": "1"], children: expressions)
         let edit = CIBOperation.create(
             XMLElement("rsc_location", ["id": "l", "rsc": "a"], children: [rule]), in: .section(.constraints))
-        let change = CIBChange([edit], isFromClient: true, subject: AccessSubject(user: "u"), origin: testOrigin)
+        let change = CIBChange([edit], isFromClient: true, subject: ACLSubject(user: "u"), origin: testOrigin)
         let failure = #expect(throws: CIBFailure.self) { try document().rehearse(change) }
         #expect(failure?.message.contains("work limit for validation") == true)
     }
 
     @Test func anAnswerIsNotManyTimesTheCIB() throws {
         let root = XMLElement("cib", ["a": String(repeating: "x", count: 3 << 20)])
-        try CIBLimits.checkAnswer([root, root], from: root)
-        #expect(throws: CIBFailure.self) { try CIBLimits.checkAnswer([root, root, root], from: root) }
+        try CIBLimits.checkQueryResultSize([root, root], from: root)
+        #expect(throws: CIBFailure.self) { try CIBLimits.checkQueryResultSize([root, root, root], from: root) }
     }
 
     @Test(arguments: ["<a b='eMARKS'/>", "<a>eMARKS</a>"])
@@ -130,7 +130,7 @@ import XMLTree
         func change(edits: Int) -> CIBChange {
             CIBChange(
                 Array(repeating: .deleteMatching(xpath: "/cib/nothing", all: true), count: edits), isFromClient: true,
-                subject: AccessSubject(user: "u"), origin: testOrigin)
+                subject: ACLSubject(user: "u"), origin: testOrigin)
         }
         try document().rehearse(change(edits: 1000))
         let failure = #expect(throws: CIBFailure.self) { try document().rehearse(change(edits: 100_000)) }

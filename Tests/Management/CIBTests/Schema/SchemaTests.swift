@@ -131,7 +131,7 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         #expect(throws: CIBFailure.self) {
             try cib(resources: "<x/>", attributes: "validate-with='pacemaker-2.10'").validate()
         }
-        for name in SchemaVersion.vagueNames {
+        for name in SchemaVersion.ambiguousSchemaNames {
             #expect(try cib(attributes: "validate-with='\(name)'").validate().isEmpty)
         }
         #expect(try cib(resources: "<x/>", attributes: "validate-with='none'").validate().isEmpty)

@@ -226,7 +226,7 @@ final class TestCluster {
     // MARK: - Clients
 
     @discardableResult
-    func request(_ number: Int, _ request: ClientRequest, by subject: AccessSubject? = nil) -> RequestID {
+    func request(_ number: Int, _ request: ClientRequest, by subject: ACLSubject? = nil) -> RequestID {
         lastRequest += 1
         let id = RequestID(lastRequest)
         var client = ClientIdentity(user: subject?.user ?? "root", client: "test", subject: subject)

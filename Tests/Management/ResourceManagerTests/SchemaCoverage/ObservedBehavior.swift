@@ -56,14 +56,14 @@ enum ObservedBehavior {
 
     static func plan(of cib: XMLElement) throws -> Plan {
         let document = try CIBDocument(cib)
-        let output = schedule(SchedulerInput(cib: RunningConfiguration(document).snapshot(of: document), now: now))
+        let output = schedule(SchedulerInput(cib: NormalizedConfiguration(document).snapshot(of: document), now: now))
         return Plan(graph: output.graph, summary: output.summary, recheckAt: output.recheckAt)
     }
 
     /// What a node answers to users with rights of their own.
     static func answers(of cib: XMLElement) throws -> [ResourceManagerNode.Effect] {
         try tell(cib, 1) { cluster in
-            for subject in [AccessSubject(user: "ann"), AccessSubject(user: "eve", groups: ["operators"])] {
+            for subject in [ACLSubject(user: "ann"), ACLSubject(user: "eve", groups: ["operators"])] {
                 ask(cluster, subject)
             }
             cluster.run(.seconds(1))
@@ -160,7 +160,7 @@ enum ObservedBehavior {
         return effects
     }
 
-    private static func ask(_ cluster: TestCluster, _ subject: AccessSubject) {
+    private static func ask(_ cluster: TestCluster, _ subject: ACLSubject) {
         for xpath in ["//nvpair[@name='passwd']", "//rsc_location", "//primitive", "//acls"] {
             cluster.request(1, .queryCIB(xpath: xpath), by: subject)
         }

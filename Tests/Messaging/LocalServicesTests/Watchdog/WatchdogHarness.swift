@@ -6,8 +6,8 @@ import Messaging
 
 /// The monitors and watchdog service of one node, with a simulated system and clock.
 struct WatchdogHarness {
-    private(set) var map: ConfigurationMapService
-    private var services: ResourceServices
+    private(set) var map: CmapService
+    private var services: SelfMonitoringServices
     private(set) var now = Instant(nanoseconds: 1_000_000_000_000)
     private(set) var timers: [ServiceTimer: Instant] = [:]
     private(set) var requests: [WatchdogRequest] = []
@@ -29,7 +29,7 @@ struct WatchdogHarness {
 
     /// A daemon that has not started yet.
     init(_ keys: [String: MapValue] = [:], lease: WatchdogLease? = nil) {
-        services = ResourceServices(lease: lease)
+        services = SelfMonitoringServices(lease: lease)
         var map = ConfigurationMap(readOnly: .corosync)
         for resource in SystemResource.allCases {
             map.put(resource.key("state"), .string("stopped"))
@@ -37,9 +37,9 @@ struct WatchdogHarness {
             map.put(resource.key("current"), resource.initialValue)
             map.put(resource.key("last_updated"), .uint64(0))
         }
-        map.put(ResourceSettings.timeoutKey, .uint32(6))
+        map.put(SelfMonitoringSettings.timeoutKey, .uint32(6))
         for (key, value) in keys { map.put(key, value) }
-        self.map = ConfigurationMapService(localNode: NodeID(1), map: map)
+        self.map = CmapService(localNode: NodeID(1), map: map)
     }
 
     mutating func start() { act { [now] services, map, asked in services.start(&map, at: now, into: &asked) } }
@@ -77,7 +77,7 @@ struct WatchdogHarness {
     mutating func standStill(for duration: Duration) { now = now + duration }
 
     private mutating func act(
-        _ work: (inout ResourceServices, inout ConfigurationMapService, inout [ServiceEffect]) -> Void
+        _ work: (inout SelfMonitoringServices, inout CmapService, inout [ServiceEffect]) -> Void
     ) {
         var asked: [ServiceEffect] = []
         work(&services, &map, &asked)

@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct WatchdogServiceTests {
     private let load = SystemResource.load15Minutes
-    private let device = [ResourceSettings.deviceKey: MapValue.string("/dev/watchdog")]
+    private let device = [SelfMonitoringSettings.deviceKey: MapValue.string("/dev/watchdog")]
     private let process = "resources.process.7."
 
     private func world(_ keys: [String: MapValue] = [:]) -> WatchdogHarness {
@@ -35,7 +35,7 @@ import Testing
 
     @Test(arguments: [nil, MapValue.string(""), .string("off"), .uint32(1)])
     func `without a device nothing is watched`(value: MapValue?) {
-        var world = WatchdogHarness(value.map { [ResourceSettings.deviceKey: $0] } ?? [:])
+        var world = WatchdogHarness(value.map { [SelfMonitoringSettings.deviceKey: $0] } ?? [:])
         world.start()
         supervise(&world, state: "failed")
         world.run(for: .seconds(60))
@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test func `the device is pinged twice in its timeout`() {
-        var world = world([ResourceSettings.timeoutKey: .uint32(4)])
+        var world = world([SelfMonitoringSettings.timeoutKey: .uint32(4)])
         world.start()
         world.run(for: .seconds(6))
         #expect(world.requests == [.open(path: "/dev/watchdog", timeout: .seconds(4))])
@@ -63,13 +63,13 @@ import Testing
             #expect(isPinged(&world) == isPingedWithout)
             world.quorumChanged(true)
             #expect(isPinged(&world))
-            world.set(ResourceSettings.timeoutKey, .uint32(20))
+            world.set(SelfMonitoringSettings.timeoutKey, .uint32(20))
             #expect((world.requests.last == .setTimeout(.seconds(20))) == isPingedWithout)
         }
     }
 
     private func fenced(by lease: WatchdogLease?) -> WatchdogHarness {
-        WatchdogHarness([ResourceSettings.deviceKey: .string("/dev/watchdog")], lease: lease)
+        WatchdogHarness([SelfMonitoringSettings.deviceKey: .string("/dev/watchdog")], lease: lease)
     }
 
     @Test func `the pings end when no quorate ring is confirmed, although quorum was never reported lost`() {
@@ -131,14 +131,14 @@ import Testing
     @Test func `the timeout changes while the daemon runs, unless it is out of range`() {
         var world = world()
         world.start()
-        world.set(ResourceSettings.timeoutKey, .uint32(20))
+        world.set(SelfMonitoringSettings.timeoutKey, .uint32(20))
         #expect(world.requests.last == .setTimeout(.seconds(20)))
         for value in [MapValue.uint32(1), .uint32(121), .uint64(20), .string("20")] {
-            world.set(ResourceSettings.timeoutKey, value)
-            #expect(world.map.map[ResourceSettings.timeoutKey] == .uint32(20))
+            world.set(SelfMonitoringSettings.timeoutKey, value)
+            #expect(world.map.map[SelfMonitoringSettings.timeoutKey] == .uint32(20))
         }
-        world.delete(ResourceSettings.timeoutKey)
-        #expect(world.map.map[ResourceSettings.timeoutKey] == .uint32(20))
+        world.delete(SelfMonitoringSettings.timeoutKey)
+        #expect(world.map.map[SelfMonitoringSettings.timeoutKey] == .uint32(20))
         #expect(world.reports.count == 5 && world.requests.count == 2)
         let beginning = world.pings.count
         world.run(for: .seconds(20))

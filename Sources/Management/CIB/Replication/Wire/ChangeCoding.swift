@@ -131,8 +131,8 @@ extension ByteReader {
             operations, expectedVersion: expected, isFromClient: author & 1 == 1, subject: subject, origin: origin)
     }
 
-    private mutating func readSubject() throws(DecodingFailure) -> AccessSubject {
-        var subject = AccessSubject(user: try readText())
+    private mutating func readSubject() throws(DecodingFailure) -> ACLSubject {
+        var subject = ACLSubject(user: try readText())
         for _ in 0..<(try readCount(eachAtLeast: 4)) { subject.groups.append(try readText()) }
         return subject
     }

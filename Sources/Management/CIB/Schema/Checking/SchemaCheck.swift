@@ -214,7 +214,7 @@ package enum DeclaredSchema: Equatable {
         } else if let version = SchemaVersion(named: name) {
             self = .version(version)
         } else {
-            self = SchemaVersion.vagueNames.contains(name.lowercased()) ? .vague : .unknown(name)
+            self = SchemaVersion.ambiguousSchemaNames.contains(name.lowercased()) ? .vague : .unknown(name)
         }
     }
 }

@@ -93,7 +93,7 @@ extension CIBGrammar {
         case 3:
             "<choice><group><attribute name=\"name\"><value>cluster-infrastructure</value></attribute>"
                 + "<attribute name=\"value\"><data type=\"string\"><except>"
-                + values(LegacyOptions.formerStacks) + "</except></data></attribute></group><group>"
+                + values(LegacyOptions.obsoleteStacks) + "</except></data></attribute></group><group>"
                 + nameExcept(["cluster-infrastructure"] + LegacyOptions.formerNames) + value + "</group></choice>"
         case 4:
             "<choice><group>"

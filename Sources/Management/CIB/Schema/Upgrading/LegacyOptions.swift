@@ -11,7 +11,7 @@ package enum LegacyOptions {
     }
 
     /// The obsolete values of `cluster-infrastructure`.
-    static let formerStacks = ["heartbeat", "openais", "classic openais", "classic openais (with plugin)", "cman"]
+    static let obsoleteStacks = ["heartbeat", "openais", "classic openais", "classic openais (with plugin)", "cman"]
 
     private static let renamed = [
         "cluster_recheck_interval": "cluster-recheck-interval", "dc_deadtime": "dc-deadtime",
@@ -55,7 +55,7 @@ package enum LegacyOptions {
                 ? .moved(to: "rsc_defaults", as: "migration-threshold", value: "1")
                 : .dropped("set migration-threshold in rsc_defaults instead")
         }
-        if name == "cluster-infrastructure", formerStacks.contains(value ?? "") {
+        if name == "cluster-infrastructure", obsoleteStacks.contains(value ?? "") {
             return .dropped("this cluster stack is no longer supported")
         }
         return nil

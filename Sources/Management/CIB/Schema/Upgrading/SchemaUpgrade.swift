@@ -39,7 +39,7 @@ package struct SchemaUpgrade: Sendable {
         guard next.major > version.major else { return false }
         var rewritten = root
         switch next.major {
-        case 2: AccessRuleUpgrade.rewrite(&rewritten)
+        case 2: ACLUpgrade.rewrite(&rewritten)
         case 3: warnings += UpgradeTo3().rewrite(&rewritten)
         default: warnings += UpgradeTo4.rewrite(&rewritten)
         }

@@ -20,11 +20,11 @@ enum UpgradeTo4 {
                 replaceMasters(&configuration.children[resources])
             }
             warnings += ConstraintUpgradeTo4.rewrite(&configuration, keepsLifetimes: keepsLifetimes)
-            warnings += DroppedAgents.remove(from: &configuration)
+            warnings += ObsoleteResourceRemoval.remove(from: &configuration)
             root.children[index] = configuration
         }
         ExpandedReferences.collapse(&root)
-        loosenPermissions(&root)
+        neutralizeDanglingPermissions(&root)
         return warnings
     }
 
@@ -75,7 +75,7 @@ enum UpgradeTo4 {
     }
 
     /// Replaces ACL references to removed elements with an XPath that matches nothing.
-    private static func loosenPermissions(_ root: inout XMLElement) {
+    private static func neutralizeDanglingPermissions(_ root: inout XMLElement) {
         guard let index = root.childIndex("configuration"), root.children[index].child("acls") != nil else { return }
         var ids: Set<String> = []
         root.forEachDescendant { if let id = $0.id { ids.insert(id) } }

@@ -1,0 +1,50 @@
+import ClusterTypes
+
+/// The frame that every member sends first after each membership change, so that the members can agree on a protocol
+/// version.
+package struct Greeting: Sendable, Equatable {
+    /// The protocol versions that the sender supports.
+    package var versions: ClosedRange<ProtocolVersion>
+    /// How long the sender has been an established member (see `GroupChannel.beginServing`), in milliseconds; 0 if it
+    /// is still joining.
+    package var seniority: UInt64
+    /// The sender's software release, for display only.
+    package var release: String
+
+    package init(versions: ClosedRange<ProtocolVersion>, seniority: UInt64 = 0, release: String = "") {
+        self.versions = versions
+        self.seniority = seniority
+        self.release = release
+    }
+
+    var isServing: Bool { seniority > 0 }
+}
+
+/// The protocol version that the members agree on, given each member's ``Greeting``. Every member calculates the same
+/// result, so the rule must never change.
+///
+/// If all members have a version in common, they use the highest one. Otherwise they choose the version that keeps the
+/// most established members. Ties go to the version that keeps the most members, then the longest-serving member, and
+/// then to the highest version. A joining node can therefore never displace a working cluster.
+struct VersionNegotiation: Equatable {
+    let version: ProtocolVersion
+    /// The exclusions of the members that do not support `version`.
+    let refused: [Exclusion]
+
+    /// Negotiates the version from one greeting per member. There must be at least one member.
+    init(_ greetings: [(member: GroupMember, report: Greeting)]) {
+        func speakers(_ version: ProtocolVersion) -> [Greeting] {
+            greetings.map(\.report).filter { $0.versions.contains(version) }
+        }
+        func rank(_ version: ProtocolVersion) -> (Int, Int, UInt64, ProtocolVersion) {
+            let speakers = speakers(version)
+            return (speakers.count(where: \.isServing), speakers.count, speakers.map(\.seniority).max() ?? 0, version)
+        }
+        let version = Set(greetings.map(\.report.versions.upperBound)).map(rank).max(by: <)?.3 ?? 0
+        let lowest = speakers(version).map(\.versions.lowerBound).max() ?? version
+        self.version = version
+        refused = greetings.filter { !$0.report.versions.contains(version) }.map {
+            Exclusion($0.member, .incompatible($0.report, others: lowest...version))
+        }
+    }
+}

@@ -1,0 +1,79 @@
+internal import ClusterTypes
+internal import RegularExpressions
+internal import XMLTree
+
+/// The alternative ways to fence a node, in the order in which they are tried. Each is a fencing topology level or,
+/// without a topology, a single device. An alternative succeeds when all its device actions (calls) have succeeded in
+/// order.
+struct FencingTopologyPlan: Sendable, Equatable {
+    struct Call: Sendable, Equatable {
+        let device: String
+        let action: FencingAction
+        /// Whether the node counts as fenced even if this action fails. This is true for the `on` that follows `off` in
+        /// a reboot.
+        let mayFail: Bool
+    }
+
+    let ways: [[Call]]
+
+    init(ways: [[Call]]) { self.ways = ways }
+
+    /// Builds the plan for a target node, with one alternative for each of its topology levels. If it has none, each
+    /// device in `candidates` is an alternative of its own.
+    init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {
+        let levels = Self.levels(configuration, target)
+        let gates = configuration.devices.filter(\.unfences).map(\.id)
+        // Each unfencing device guards a different resource, so all of them must unfence the node.
+        let needed = action == .on ? candidates.filter(gates.contains) : []
+        if levels.isEmpty, !needed.isEmpty {
+            ways = [Self.calls(needed, action, gates)]
+        } else if levels.isEmpty {
+            // Watchdog fencing comes last because it takes longest.
+            let reset = configuration.hasWatchdog(target) && action != .on ? [FencingConfiguration.watchdog] : []
+            ways = (candidates + reset).map { [Call(device: $0, action: action, mayFail: false)] }
+        } else {
+            ways = levels.map { level in
+                Self.calls(level.devices + needed.filter { !level.devices.contains($0) }, action, gates)
+            }
+        }
+    }
+
+    /// Returns the device actions for a topology level. With several devices, a reboot becomes `off` on all of them and
+    /// then `on`, because the node is only down while all of them are off.
+    ///
+    /// - Parameter gates: The unfencing devices. They are not turned on until the node has rejoined, because it might
+    ///   still be writing.
+    private static func calls(_ devices: [String], _ action: FencingAction, _ gates: [String]) -> [Call] {
+        guard action == .reboot, devices.count > 1 else {
+            return devices.map { Call(device: $0, action: action, mayFail: false) }
+        }
+        return devices.map { Call(device: $0, action: .off, mayFail: false) }
+            + devices.filter { !gates.contains($0) }.map { Call(device: $0, action: .on, mayFail: true) }
+    }
+
+    /// Returns a node's topology levels in ascending order. Levels that name the node take precedence over levels with
+    /// a matching pattern, which take precedence over levels with a matching attribute.
+    private static func levels(_ configuration: FencingConfiguration, _ target: String) -> [TopologyLevel] {
+        let attributes = configuration.nodes.first { $0.name == target }?.attributes ?? []
+        let rules: [(TopologyLevel.Target) -> Bool] = [
+            { $0 == .node(NodeName(target)) },
+            {
+                guard case .pattern(let pattern) = $0, let expression = try? BoundedPattern(pattern) else {
+                    return false
+                }
+                return expression.matches(target)
+            },
+            {
+                guard case .attribute(let name, let value) = $0 else { return false }
+                return attributes.contains { $0.name == name && $0.value == value }
+            },
+        ]
+        for applies in rules {
+            let levels = configuration.levels.filter { applies($0.target) }
+            // Compare positions too, because `sort` is not guaranteed to be stable.
+            let sorted = levels.enumerated().sorted { ($0.element.index, $0.offset) < ($1.element.index, $1.offset) }
+            if !sorted.isEmpty { return sorted.map(\.element) }
+        }
+        return []
+    }
+}

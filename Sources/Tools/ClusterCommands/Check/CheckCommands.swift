@@ -1,0 +1,67 @@
+internal import ClusterConfiguration
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Fencing
+internal import JSONText
+internal import Scheduler
+internal import ToolReports
+
+/// `check …`: checks whether resources would survive failures.
+package let checkLevel = CommandLevel(
+    "check", [], "Check whether resources would survive a failure",
+    [
+        Command(
+            "survive", "Simulate the loss of each node, link and fence device",
+            usage: ["[NODE …]"],
+            details: """
+                This is a dry run: the cluster is not changed. Starting from the current state, it simulates the loss of
+                each node and of each link in corosync.conf, and reports which resources would stop, assuming that all
+                agents succeed. If a node has only one fence device, the loss of both together is also simulated. The
+                exit status is 0 if every resource would survive the loss of any single node or link.
+                """,
+            options: [
+                CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json")
+            ],
+            words: [.node], run: showSurvival)
+    ])
+
+private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
+    let present = try session.clusterSnapshot(of: session.connection().document())
+    let settings = try? LocalCorosyncConfiguration(session).settings
+    let trial = FailureSimulation(present, settings)
+    let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
+    for name in named where !trial.members.contains(name) {
+        throw CommandFailure.noSuchObject(
+            "\"\(name)\" is not an online cluster node", advice: suggestion(for: name, among: trial.members))
+    }
+    var losses = (named.isEmpty ? trial.members : named).map(FailoverPrediction.Loss.node)
+    if arguments.words.isEmpty {
+        losses += session.lostLinks(among: trial.members, settings)
+        for device in trial.fencing.devices {
+            losses += trial.nodes(thatNeed: device.id).map { .device(device.id, node: $0) }
+        }
+    }
+    let asJSON = arguments.value("output-as") == "json"
+    let report = FailoverPredictionReport(console: session.console, groups: ResourceGroups(in: present.input.cib))
+    var isSafe = true
+    var documents: [JSON] = []
+    for loss in losses {
+        let survival = trial.survival(of: loss)
+        if case .device = loss {} else { isSafe = isSafe && survival.isSafe }
+        if asJSON {
+            documents.append(FailoverPredictionReport.json(survival))
+        } else {
+            session.console.printLines(report.text(survival))
+        }
+    }
+    if asJSON {
+        session.console.print(JSON.array(documents).text)
+    } else if present.status.summary.options.countsOnWatchdogs, let times = settings?.watchdogFencingTimeouts {
+        session.console.print(
+            "A node that relies on watchdog self-fencing is considered fenced after "
+                + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
+                + "Its resources are down until then.")
+    }
+    guard isSafe else { throw ProgramExit(status: ExitCode.failure.rawValue) }
+}

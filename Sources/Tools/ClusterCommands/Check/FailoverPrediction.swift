@@ -1,0 +1,231 @@
+internal import Agents
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import CommandLineSupport
+internal import Explanation
+internal import Fencing
+internal import Scheduler
+internal import SimulateCommand
+internal import XMLTree
+
+/// The predicted effect of a failure on the resources that are running now.
+struct FailoverPrediction: Equatable {
+    /// A component that can fail.
+    enum Loss: Equatable {
+        case node(String)
+        /// A link (by its number in corosync.conf) and the partitions that its failure would create.
+        case link(Int, parts: [[String]])
+        /// A fence device, and a node that fails while the device is unavailable.
+        case device(String, node: String)
+    }
+
+    struct Service: Equatable {
+        var name: String
+        /// The nodes that run the resource before and after the failure. For a promoted clone, only promoted instances
+        /// count.
+        var (before, after): (Set<String>, Set<String>)
+        /// A sentence explaining why the resource could not run anywhere.
+        var reason: String?
+        var isPromoted = false
+
+        static func == (left: Service, right: Service) -> Bool {
+            (left.name, left.before, left.after, left.reason) == (right.name, right.before, right.after, right.reason)
+        }
+    }
+
+    /// One possible outcome. There are several if partitions race to fence each other.
+    struct End: Equatable {
+        /// The surviving nodes.
+        var nodes: [String]
+        var services: [Service]
+
+        var lost: [Service] { services.filter(\.after.isEmpty) }
+        /// The resources that would run in several partitions at once (split brain), which can corrupt data.
+        var doubled: [Service] = []
+    }
+
+    var loss: Loss
+    var ends: [End]
+    /// The reason why the cluster would not recover any resources, such as lost quorum, or `nil` if it would.
+    var obstacle: String?
+
+    /// Whether every resource would keep running, and none twice.
+    var isSafe: Bool { ends.allSatisfy { $0.lost.isEmpty && $0.doubled.isEmpty } }
+}
+
+/// Simulates failures, starting from the current state of the cluster.
+struct FailureSimulation {
+    /// The names of the current members.
+    let members: [String]
+    let fencing: FencingConfiguration
+    /// Whether `watchdog_fencing` resets nodes that lose quorum, regardless of `no-quorum-policy`.
+    private var resetsWithoutQuorum = false
+    private let present: ClusterSnapshot
+    private let before: [String: Places]
+    /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
+    private let failedDevices: Set<String>
+    /// Returns whether the partition `part` has quorum and a majority, given the other partitions (`rivals`) that stay
+    /// up.
+    private let votes: (_ part: [String], _ rivals: [[String]]) -> Votes
+
+    /// The nodes where a resource is active, and where it is promoted.
+    private struct Places {
+        var (all, promoted): (Set<String>, Set<String>) = ([], [])
+    }
+
+    init(_ present: ClusterSnapshot, votes: @escaping (_ part: [String], _ rivals: [[String]]) -> Votes) {
+        self.present = present
+        self.votes = votes
+        members = present.status.nodes.filter { $0.kind == .member && $0.isOnline && !$0.isUnclean }.map(\.name)
+        fencing = present.fencing(withBans: true)
+        before = Self.places(present.status, without: [])
+        let failed = Set(present.status.failures.map(\.name.resource))
+        failedDevices = Set(fencing.devices.map(\.id)).filter { id in
+            failed.contains(id) && !present.status.resources(named: id).contains(where: \.isPartlyActive)
+        }
+    }
+
+    /// Creates a simulation that uses the quorum rules in `settings` (corosync.conf). If `settings` is `nil`, every
+    /// partition is assumed to have quorum.
+    init(_ present: ClusterSnapshot, _ settings: ClusterSettings?) {
+        let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
+        self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
+        resetsWithoutQuorum = settings?.resources.fencesByWatchdog ?? false
+    }
+
+    func survival(of loss: FailoverPrediction.Loss) -> FailoverPrediction {
+        switch loss {
+        case .node(let node): return end(loss, [members.filter { $0 != node }], broken: [])
+        case .device(let device, let node): return end(loss, [members.filter { $0 != node }], broken: [device])
+        case .link(_, let parts): return end(loss, parts, broken: [])
+        }
+    }
+
+    /// Returns the nodes that cannot be fenced without this device.
+    func nodes(thatNeed device: String) -> [String] {
+        members.filter { node in
+            let others = members.filter { $0 != node }
+            let hasMajority = votes(others, []).isMajority
+            return fencing.canFence(node, from: others, hasMajority: hasMajority, without: failedDevices)
+                && !fencing.canFence(
+                    node, from: others, hasMajority: hasMajority, without: failedDevices.union([device]))
+        }
+    }
+
+    // MARK: - Parts
+
+    /// The simulated outcome for one partition of the cluster.
+    private struct Part {
+        var nodes: [String]
+        var isQuorate: Bool
+        var fenced: Set<String>
+        var dreaded: Set<String>
+        var places: [String: Places]
+        /// The scheduler input immediately after the failure.
+        var input: SchedulerInput
+    }
+
+    private func part(_ nodes: [String], against rivals: [[String]], broken: Set<String>) -> Part {
+        let votes = votes(nodes, rivals)
+        let others = members.filter { !nodes.contains($0) }
+        var input = present.input
+        input.cib.lose(others, controller: nodes.first, keepsQuorum: votes.isQuorate)
+        if resetsWithoutQuorum, !votes.isQuorate {
+            return Part(nodes: nodes, isQuorate: false, fenced: [], dreaded: [], places: [:], input: input)
+        }
+        let safe = others.filter {
+            !fencing.canFence($0, from: nodes, hasMajority: votes.isMajority, without: broken.union(failedDevices))
+        }
+        var cluster = DryRunCluster(input, unfenceable: Set(safe))
+        cluster.settle()
+        return Part(
+            nodes: nodes, isQuorate: votes.isQuorate, fenced: Set(cluster.fenced), dreaded: cluster.dreaded,
+            places: Self.places(readClusterStatus(cluster.input), without: Set(others)), input: input)
+    }
+
+    private func end(_ loss: FailoverPrediction.Loss, _ groups: [[String]], broken: Set<String>) -> FailoverPrediction {
+        let groups = groups.filter { !$0.isEmpty }
+        let parts = groups.map { own in part(own, against: groups.filter { $0 != own }, broken: broken) }
+        let living = Set(groups.joined())
+        // If partitions race to fence each other, any one of them may win, and the nodes that it fences stop.
+        let winners = parts.filter { !$0.fenced.isDisjoint(with: living) }
+        let endings =
+            winners.isEmpty
+            ? [parts]
+            : winners.map { winner in
+                parts.filter { $0.nodes == winner.nodes || winner.fenced.isDisjoint(with: $0.nodes) }
+            }
+        var survival = FailoverPrediction(loss: loss, ends: endings.map(end))
+        let strongest = parts.first(where: \.isQuorate) ?? parts.max { $0.nodes.count < $1.nodes.count }
+        guard let strongest, !survival.isSafe else { return survival }
+        if !strongest.isQuorate, resetsWithoutQuorum || present.status.summary.options.quorumPolicy != "ignore" {
+            survival.obstacle = parts.count > 1 ? "no partition has quorum" : "the remaining nodes have no quorum"
+        } else if present.status.summary.options.isInMaintenance {
+            survival.obstacle = "the cluster is in maintenance mode"
+        } else if let node = strongest.dreaded.sorted().first {
+            let failed = failedDevices.intersection(fencing.ways(toFence: node).joined()).sorted()
+            survival.obstacle =
+                "no fence device can fence \(node)" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
+        }
+        if survival.obstacle == nil { explain(&survival, strongest.input) }
+        return survival
+    }
+
+    private func end(_ parts: [Part]) -> FailoverPrediction.End {
+        var end = FailoverPrediction.End(nodes: parts.flatMap(\.nodes).sorted(), services: [])
+        for (name, places) in before.sorted(by: { $0.key < $1.key }) {
+            let isPromoted = !places.promoted.isEmpty
+            let now = isPromoted ? places.promoted : places.all
+            let after = parts.map { part in (isPromoted ? part.places[name]?.promoted : part.places[name]?.all) ?? [] }
+            let service = FailoverPrediction.Service(
+                name: name, before: now, after: after.reduce([]) { $0.union($1) }, isPromoted: isPromoted)
+            end.services.append(service)
+            if after.count(where: { !$0.isEmpty }) > 1, service.after.count > now.count { end.doubled.append(service) }
+        }
+        return end
+    }
+
+    private func explain(_ survival: inout FailoverPrediction, _ input: SchedulerInput) {
+        let subjects = explainAll(input)
+        for end in survival.ends.indices {
+            for index in survival.ends[end].services.indices where survival.ends[end].services[index].after.isEmpty {
+                let name = survival.ends[end].services[index].name
+                let subject = subjects.first { $0.name == name || $0.name.hasPrefix(name + ":") }
+                survival.ends[end].services[index].reason = subject?.brief.first
+            }
+        }
+    }
+
+    /// Returns where each resource is running, by resource name, ignoring the `lost` nodes. Fence devices are excluded.
+    private static func places(_ status: ClusterStatus, without lost: Set<String>) -> [String: Places] {
+        var found: [String: Places] = [:]
+        for instance in status.instances where instance.role > .stopped && !instance.isOrphaned {
+            if case .primitive(let agent) = instance.kind, agent.standard == "stonith" { continue }
+            let nodes = Set(instance.places.map(\.node)).subtracting(lost)
+            guard !nodes.isEmpty else { continue }
+            // Each instance of a globally unique clone counts as a separate resource.
+            let name = instance.isUnique ? instance.name : instance.configuredID
+            found[name, default: Places()].all.formUnion(nodes)
+            if instance.role == .promoted { found[name]?.promoted.formUnion(nodes) }
+        }
+        return found
+    }
+}
+
+extension XMLElement {
+    /// Updates the CIB to the state that the remaining nodes see immediately after losing `nodes`.
+    fileprivate mutating func lose(_ nodes: [String], controller: String?, keepsQuorum: Bool) {
+        self["have-quorum"] = keepsQuorum ? "1" : "0"
+        if let state = child("status")?.children.first(where: { $0["uname"] == controller }) {
+            self["dc-uuid"] = state.id
+        }
+        withChild("status") { status in
+            for index in status.children.indices where nodes.contains(status.children[index]["uname"] ?? "") {
+                status.children[index]["in_ccm"] = "false"
+                status.children[index]["crmd"] = "offline"
+                status.children[index]["join"] = "down"
+                status.children[index].children.removeAll { $0.name == "transient_attributes" }
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import JSONText
+internal import XMLTree
+
+/// Formats the result of a simulated failure as text or JSON.
+struct FailoverPredictionReport {
+    let console: Console
+    let groups: ResourceGroups
+
+    func text(_ survival: FailoverPrediction) -> String {
+        let title: String
+        switch survival.loss {
+        case .node(let node): title = console.styled("If \(node) fails,", .bold)
+        case .link(let number, let parts):
+            let title = console.styled("If link \(number) fails,", .bold)
+            guard parts.count > 1 else {
+                return "\(title) nothing changes: the nodes can still communicate over another link."
+            }
+            return ([separation(title, parts, survival)] + details(survival)).joined(separator: "\n")
+        case .device(let device, let node):
+            title =
+                console.styled("If fence device \(device) fails,", .bold)
+                + " \(node) cannot be fenced. If \(node) then fails,"
+        }
+        guard !survival.isSafe else {
+            let isIdle = survival.ends.allSatisfy(\.services.isEmpty)
+            return
+                ([isIdle ? "\(title) nothing changes: no resources are running." : "\(title) all resources survive."]
+                + details(survival))
+                .joined(separator: "\n")
+        }
+        return
+            (["\(title) \(subject(survival))\(because(survival))\(losesAll(survival) ? "." : ":")"] + details(survival))
+            .joined(separator: "\n")
+    }
+
+    private func because(_ survival: FailoverPrediction) -> String {
+        if case .device = survival.loss { return "" }
+        return survival.obstacle.map { ", because \($0)" } ?? ""
+    }
+
+    /// Returns `all resources would stop` or `these resources would stop`.
+    private func subject(_ survival: FailoverPrediction) -> String {
+        losesAll(survival) ? "all resources would stop" : "these resources would stop"
+    }
+
+    private func losesAll(_ survival: FailoverPrediction) -> Bool {
+        survival.ends.allSatisfy { $0.lost.count == $0.services.count } && survival.obstacle != nil
+    }
+
+    private func separation(_ title: String, _ parts: [[String]], _ survival: FailoverPrediction) -> String {
+        let lonely = parts.allSatisfy { $0.count == 1 }
+        let sides =
+            lonely
+            ? "every node is isolated"
+            : "the cluster splits into \(list(parts.map { $0.joined(separator: "+") }, last: "and"))"
+        if survival.ends.contains(where: { !$0.doubled.isEmpty }) {
+            return "\(title) \(sides), and these resources would run twice (split brain), which can corrupt data:"
+        }
+        guard survival.isSafe else {
+            return "\(title) \(sides), and \(subject(survival))\(because(survival))\(losesAll(survival) ? "." : ":")"
+        }
+        guard survival.ends.count > 1 else { return "\(title) \(sides), and all resources survive." }
+        let winners = survival.ends.map { list($0.nodes, last: "and") }
+        return "\(title) \(sides), and the partitions race to fence each other. All resources survive on the winner, "
+            + "\(list(winners, last: "or"))."
+    }
+
+    /// Returns one line for each resource that stops and for each node that takes over resources.
+    private func details(_ survival: FailoverPrediction) -> [String] {
+        var lines: [String] = []
+        for service in survival.ends.first?.doubled ?? [] {
+            lines.append("  \(console.styled(service.name, .red)): on \(list(service.after.sorted(), last: "and"))")
+        }
+        let lost = survival.ends.flatMap(\.lost)
+        let names = losesAll(survival) ? [] : groups.names(lost.map(\.name).uniqued)
+        if survival.obstacle != nil, !names.isEmpty {
+            // All share the same reason, which the heading already states.
+            lines.append("  " + list(names.map { console.styled($0, .red) }, last: "and"))
+        } else {
+            for name in names {
+                let reason = lost.first { $0.name == name || groups.isMember($0.name, of: name) }?.reason
+                lines.append("  " + console.styled(name, .red) + (reason.map { ": \($0)" } ?? ""))
+            }
+        }
+        guard survival.ends.count == 1, let end = survival.ends.first, end.doubled.isEmpty else { return lines }
+        var taken: [String: [String]] = [:]
+        for service in end.services {
+            for node in service.after.subtracting(service.before) { taken[node, default: []].append(service.name) }
+        }
+        return lines + taken.sorted { $0.key < $1.key }.map { "  \($0.key) takes over \(groups.sentence($0.value))" }
+    }
+
+    static func json(_ survival: FailoverPrediction) -> JSON {
+        var members: [JSON.Member] = []
+        switch survival.loss {
+        case .node(let node): members = [.init("node", .string(node))]
+        case .link(let number, _): members = [.init("link", .integer(Int64(number)))]
+        case .device(let device, let node): members = [.init("device", .string(device)), .init("node", .string(node))]
+        }
+        members.append(.init("survives", .bool(survival.isSafe)))
+        if let obstacle = survival.obstacle { members.append(.init("obstacle", .string(obstacle))) }
+        members.append(
+            .init(
+                "ends",
+                .array(
+                    survival.ends.map { end in
+                        .object([
+                            "nodes": .array(end.nodes.map(JSON.string)),
+                            "services": .object(
+                                end.services.map { service in
+                                    .init(service.name, .array(service.after.sorted().map(JSON.string)))
+                                }),
+                        ])
+                    })))
+        return .object(members)
+    }
+}

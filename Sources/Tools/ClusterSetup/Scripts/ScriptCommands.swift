@@ -1,0 +1,116 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterCommands
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+/// `script …`: sets up common services with a single command.
+package let scriptLevel = CommandLevel(
+    "script", [], "Set up common services, such as a web server or database",
+    [
+        Command("list", "List the scripts") { session, _ in
+            for script in ServiceScript.all {
+                session.console.printLines("\(script.name.padded(to: 11)) \(script.summary)", hanging: 12)
+            }
+        },
+        Command("show", ["describe"], "Describe a script and its parameters", usage: ["SCRIPT"], words: scriptWords) {
+            session, arguments in
+            let script = try chosen(arguments)
+            let console = session.console
+            console.print(console.styled(script.summary, .bold) + "\n")
+            console.print("  \(session.programName) script run \(script.name) \(script.example)\n")
+            var parts = [(name: "", isOptional: false, script: script)]
+            for need in script.needs {
+                parts.append((need.script + ":", need.isOptional, try ServiceScript.named(need.script)))
+            }
+            for part in parts {
+                let agent = try findAgent([part.script.agent], session)
+                let required = session.agents.metadata(of: agent)?.parameters.filter(\.isRequired).map(\.name) ?? []
+                let names = (["id"] + required).map { part.name + $0 }
+                console.printLines(
+                    "\(part.isOptional ? "Optional: " : "")\(part.script.summary): \(names.joined(separator: ", ")). "
+                        + "For more parameters, run: \(session.programName) ra info \(part.script.agent)", hanging: 4)
+            }
+        },
+        Command(
+            "verify", "Show what a script would add to the configuration", usage: ["SCRIPT NAME=VALUE …"],
+            words: scriptWords
+        ) { session, arguments in
+            for line in try chosen(arguments).lines(Array(arguments.words.dropFirst())) {
+                session.console.printLines(line.joined(separator: " "), hanging: 4)
+            }
+        },
+        Command(
+            "run", "Set up a service", usage: ["SCRIPT NAME=VALUE …"],
+            details: """
+                Creates the resource, in a group with the resources that it depends on. From then on only the cluster
+                starts the service: its systemd unit is disabled on the cluster nodes, including those that join later.
+                  script run apache id=web virtual-ip:ip=10.0.0.10
+                """, words: scriptWords, run: runServiceScript),
+    ],
+    elsewhere: ["json": "Use \"crm script list\" and \"crm script show SCRIPT\" instead."])
+
+private let scriptWords: [WordKind] = [.choice(ServiceScript.all.map(\.name)), .anything]
+
+private func chosen(_ arguments: Arguments) throws(CommandFailure) -> ServiceScript {
+    guard let name = arguments.word(0) else {
+        throw .usage(
+            "no script specified", advice: "Available scripts: \(list(ServiceScript.all.map(\.name), last: "and"))")
+    }
+    return try .named(name)
+}
+
+private func runServiceScript(_ session: Session, _ arguments: Arguments) throws {
+    let lines = try chosen(arguments).lines(Array(arguments.words.dropFirst()))
+    let statements = try lines.map { (line) throws(CommandFailure) in
+        let statement = try parseStatement(line)
+        try session.requireAgent(of: statement.element)
+        try requireSoftware(of: statement.element, session)
+        return statement
+    }
+    try session.edit(consequences: .told) { draft throws(CommandFailure) in
+        for statement in statements { try draft.add(statement) }
+    }
+    let agents = statements.compactMap { AgentReference(of: $0.element) }
+    try session.disableUnitsOnAllNodes(agents.flatMap(\.competingUnits).uniqued)
+}
+
+/// Rejects a resource if its agent reports that required software is not installed on this node, unless forced.
+private func requireSoftware(of resource: XMLElement, _ session: Session) throws(CommandFailure) {
+    guard !session.options.forces, let agent = AgentReference(of: resource), agent.standard == .ocf else { return }
+    let parameters = resource.values(in: "instance_attributes").map { ($0.name, $0.value) }
+    // Ignore other validation errors, which may go away once the resource's dependencies have started.
+    guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
+        ResultCode(rawValue: answer.status) == .notInstalled
+    else { return }
+    throw CommandFailure(
+        .notInstalled,
+        "\(resource.id ?? agent.type) cannot run on this node: \(answer.exitReason ?? "\(agent.type) is not installed")",
+        advice:
+            "Install the software on every node and try again. If it is on a file system that is not mounted yet, use --force."
+    )
+}
+
+extension Session {
+    /// Disables units that the cluster now manages. Other members are changed over SSH, with a warning for each that
+    /// fails.
+    func disableUnitsOnAllNodes(_ units: [String]) throws(CommandFailure) {
+        guard !units.isEmpty, hasServiceManager(self), let activity = try connection().activity() else { return }
+        // Leave a local service running; the cluster will find it by probing.
+        let ours = disableUnits(units, alsoStop: false)
+        for member in activity.members where member != activity.node {
+            for unit in ours {
+                let order = "systemctl disable --now \(unit)"
+                if (try? shellOutput(on: member, order, isPatient: false)) == nil {
+                    console.warning(
+                        "could not disable \(unit) on \(member). If it starts at boot there, run on that node: \(order)"
+                    )
+                }
+            }
+        }
+    }
+}
