@@ -99,7 +99,8 @@ extension ResourceManagerNode {
     mutating func fencingConcluded(_ outcome: FencingOutcome) {
         perform(fencing.announce(outcome, in: cluster))
         guard lifecycle.phase != .ended else { return }
-        let fenced = fencing.fencer.nodesKnownToBeDown.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
+        let fenced =
+            fencing.fencer.nodesKnownToBeDown.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
         if let fenced {
             membership.nodeWasFenced(fenced)
             let othersAreOff = membership.othersAreOff(in: cluster)

@@ -65,7 +65,9 @@ extension KronosnetProtocol {
     }
 
     private mutating func pingToRefreshLap(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
-        if peers[index.peer].replays.shouldSendExtraPing(at: now) { ping(index, isTimed: true, now: now, into: &effects) }
+        if peers[index.peer].replays.shouldSendExtraPing(at: now) {
+            ping(index, isTimed: true, now: now, into: &effects)
+        }
     }
 
     /// Records that a packet arrived from a peer over this link. A peer that was unreachable because of its silence

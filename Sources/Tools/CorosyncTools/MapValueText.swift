@@ -21,7 +21,8 @@ enum MapValueText {
         }
     }
 
-    private static func read<Number>(_ kind: MapValue.Kind, _ text: String, _ number: Number?) throws(MapValueError) -> Number
+    private static func read<Number>(_ kind: MapValue.Kind, _ text: String, _ number: Number?) throws(MapValueError)
+        -> Number
     {
         guard let number else { throw MapValueError(message: "\(text) is not valid \(kind.name) type value") }
         return number

@@ -52,5 +52,5 @@ private func monitor(_ session: Session, _ arguments: Arguments) throws {
     request.stylesheet = arguments.value("html-stylesheet")
     if arguments.has("as-xml") { request.root = XMLElement("crm_mon", ["version": ToolVersion.number]) }
     if isForServer { session.console.write("Content-Type: text/html\n\n") }
-    try Monitoring(session, arguments, request).run()
+    try CRMMonRun(session, arguments, request).run()
 }

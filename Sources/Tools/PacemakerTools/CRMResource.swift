@@ -82,7 +82,9 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
 }
 
 /// Handles the commands that do not require a resource. Returns `false` if the command requires one.
-private func handleResourcelessCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws -> Bool {
+private func handleResourcelessCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws
+    -> Bool
+{
     let resource = arguments.value("resource")
     let node = session.nodeOption(arguments)
     let kinds = [("cleanup", HistoryKind.cleanup), ("refresh", .refresh)]

@@ -84,7 +84,9 @@ package final class ProcessSupervisor {
     // MARK: - The daemon
 
     private func startLink(_ place: ServiceSocketLocation) throws -> EventLoopThread {
-        let own = loop.makeMailbox { [unowned self] (notice: SupervisorDaemonConnection.Notice) in handleDaemonNotice(notice) }
+        let own = loop.makeMailbox { [unowned self] (notice: SupervisorDaemonConnection.Notice) in
+            handleDaemonNotice(notice)
+        }
         let station = try LoopWorker<SupervisorDaemonConnection.Message>()
         let link = SupervisorDaemonConnection(place: place, settings: settings, loop: station.loop) { own.post($0) }
         station.settle { link.receive($0) }

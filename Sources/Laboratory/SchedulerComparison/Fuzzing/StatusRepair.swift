@@ -86,7 +86,9 @@ enum StatusRepair {
                 let id = id(of: record, in: history), seen.insert(id).inserted
             else { return nil }
             record["id"] = id
-            if record["last-rc-change"].flatMap({ Int64($0) }) ?? 0 <= 0 { record["last-rc-change"] = fallbackTimestamp(record) }
+            if record["last-rc-change"].flatMap({ Int64($0) }) ?? 0 <= 0 {
+                record["last-rc-change"] = fallbackTimestamp(record)
+            }
             record.children = []
             return record
         }

@@ -76,7 +76,8 @@ struct GroundTruth {
     /// The other nodes' view is irrelevant: a node that is wrongly excluded from a ring is still healthy.
     func healthySince(_ node: NodeID, at time: Instant) -> Instant? {
         guard let state = states[node], state.isUp, state.faultyUntil <= time else { return nil }
-        return state.inFullRingSince.map { max($0, state.faultyUntil) } ?? (state.isInFullRing ? state.faultyUntil : nil)
+        return state.inFullRingSince.map { max($0, state.faultyUntil) }
+            ?? (state.isInFullRing ? state.faultyUntil : nil)
     }
 
     /// Returns when the node's last fault ends, which may be in the future.

@@ -28,12 +28,16 @@ extension SimulatedCluster {
         var map = ConfigurationMap()
         guard let watchdogFencingTimeouts else { return map }
         map.put(SelfMonitoringSettings.deviceKey, .string("/dev/watchdog"))
-        map.put(SelfMonitoringSettings.timeoutKey, .uint32(UInt32(clamping: watchdogFencingTimeouts.timeout.milliseconds / 1000)))
+        map.put(
+            SelfMonitoringSettings.timeoutKey,
+            .uint32(UInt32(clamping: watchdogFencingTimeouts.timeout.milliseconds / 1000)))
         return map
     }
 
     func watchdogLease(_ node: Int) -> WatchdogLease? {
-        watchdogFencingTimeouts.map { WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.generation != nil) }
+        watchdogFencingTimeouts.map {
+            WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.generation != nil)
+        }
     }
 
     var watchdogLimits: WatchdogLimits? {

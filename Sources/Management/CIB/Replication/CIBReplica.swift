@@ -282,7 +282,9 @@ extension CIBReplica {
     /// applied in the meantime, so a hung disk delays only the guarantee of durability. If another member has already
     /// reserved or adopted the number, this one does the same.
     private mutating func advanceLineage() {
-        guard isSynchronised, nextLineage != nil || stability.hasReservedLineage, isPrimary || stability.isBehind else { return }
+        guard isSynchronised, nextLineage != nil || stability.hasReservedLineage, isPrimary || stability.isBehind else {
+            return
+        }
         if let next = nextLineage {
             nextLineage = nil
             stability.draw(next)

@@ -38,7 +38,9 @@ enum ExecutorCalls {
             return unlessClusterResource(name, .register(name, agent, dropsRecurring: options & 3 == 3))
         case "lrmd_rsc_unregister":
             guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
-            return unlessClusterResource(name, .unregister(name)) { _ in .execute(.unregister(name, isClusterResource: true)) }
+            return unlessClusterResource(name, .unregister(name)) { _ in
+                .execute(.unregister(name, isClusterResource: true))
+            }
         case "lrmd_rsc_info":
             guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
             return unlessClusterResource(name, .describe(name)) {

@@ -128,7 +128,9 @@ struct ClientRequests: Sendable {
                 number: awaitMessage(for: id))
             return [.send(.deviceCheckRequested(check))]
         case .fencingHistory:
-            return [.respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.wasAlreadyDown })))]
+            return [
+                .respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.wasAlreadyDown })))
+            ]
         case .forgetFencing(let node):
             try cluster.requireMembership()
             return [.send(.fencingForgotten(target: node)), done]

@@ -85,7 +85,8 @@ struct ActiveTransition: Sendable {
     /// Returns the sets of related resources (components) whose actions must wait: those whose state has changed since
     /// the scheduler ran, and those with an action of another transition in flight. Recurring monitors do not count,
     /// because any operation that changes the resource cancels them.
-    private func blockedComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int> {
+    private func blockedComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int>
+    {
         var held = staleComponents
         for entry in surroundings.inFlight.entries(exceptOf: run.id, from: surroundings.settings.node)
         where !entry.recurs && takenOver.action(entry.transitionKey) == nil {

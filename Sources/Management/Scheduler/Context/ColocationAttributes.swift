@@ -8,7 +8,8 @@ extension SchedulerContext {
     func colocationAttributeValue(_ node: NodeIndex, _ attribute: String, _ resource: ResourceIndex?) -> String? {
         if attribute == "#uname", !state.nodes[node].isRemoteKind { return state.nodes[node].name }
         return attribute.isEmpty
-            ? nil : self.attribute(attribute, of: node, target: attributeTargetForColocation(node, resource), assigned: true)
+            ? nil
+            : self.attribute(attribute, of: node, target: attributeTargetForColocation(node, resource), assigned: true)
     }
 
     func isSameLocation(_ left: String?, _ right: String?) -> Bool {

@@ -93,7 +93,8 @@ extension SchedulerContext {
         for member in children(of: group) {
             if member == original { return }
             guard !placement[member].isManaged else { continue }
-            for position in placement.colocations.asDependent[group] where placement.colocations[position].score.isInfinite {
+            for position in placement.colocations.asDependent[group]
+            where placement.colocations[position].score.isInfinite {
                 insertByPrimary(position, into: &list)
             }
             return

@@ -38,7 +38,8 @@ extension SchedulerContext {
         if role != .unknown, role != self.role(of: instance, current: current) { return false }
         if anyHas(.blocked, in: instance) { return false }
         guard let attribute else { return true }
-        return isSameLocation(colocationAttributeValue(own, attribute, instance), colocationAttributeValue(node, attribute, instance))
+        return isSameLocation(
+            colocationAttributeValue(own, attribute, instance), colocationAttributeValue(node, attribute, instance))
     }
 }
 

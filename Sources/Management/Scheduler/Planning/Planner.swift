@@ -1,7 +1,9 @@
 import ClusterTypes
 
 /// Starts the plan with the actions that the current state requires regardless of placement.
-func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState) -> ActionPlan {
+func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState)
+    -> ActionPlan
+{
     var plan = ActionPlan()
     plan.orderings = constraints.orderings
     plan.delayedChecks = state.delayedChecks

@@ -106,7 +106,9 @@ extension Planner {
         }
     }
 
-    private mutating func cancelForOtherRole(_ index: ResourceIndex, _ operation: RecurringOperation, on node: NodeIndex) {
+    private mutating func cancelForOtherRole(
+        _ index: ResourceIndex, _ operation: RecurringOperation, on node: NodeIndex
+    ) {
         let cancel = cancelAction(index, operation.task, operation.key.interval, on: node, because: .otherRole)
         let after: Task?
         switch (placement[index].currentRole, placement[index].nextRole) {

@@ -3,7 +3,9 @@ import ClusterTypes
 import XMLTree
 
 /// Builds the cluster status from the unpacked CIB.
-func clusterStatus(of state: ClusterState, _ notes: SharedPhaseState) -> ClusterStatus { StatusReader(state, notes).read() }
+func clusterStatus(of state: ClusterState, _ notes: SharedPhaseState) -> ClusterStatus {
+    StatusReader(state, notes).read()
+}
 
 struct StatusReader: DecidingPhase {
     let state: ClusterState

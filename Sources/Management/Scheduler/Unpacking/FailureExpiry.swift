@@ -74,7 +74,9 @@ extension ClusterReader {
 
     /// Handles a history entry that is older than `failure-timeout`. Returns `true` if the caller should skip the
     /// entry, or `false` if it must be applied as usual.
-    mutating func handleExpiredEntry(_ entry: HistoryEntry, _ reading: HistoryUnpackState, _ recorded: ResultCode) -> Bool {
+    mutating func handleExpiredEntry(_ entry: HistoryEntry, _ reading: HistoryUnpackState, _ recorded: ResultCode)
+        -> Bool
+    {
         let index = reading.resource
         if !state.isBundled(index), entry.isMaskedProbeFailure,
             recorded != entry.expected

@@ -58,7 +58,8 @@ extension ClusterReader {
             flags.insert(.unique)
         }
         let parent = state.resources[index].parent.map { state.resources[$0].flags } ?? []
-        if parent.contains(.ruleBasedParameters) || usesRules(state.resources[index].element, in: "instance_attributes") {
+        if parent.contains(.ruleBasedParameters) || usesRules(state.resources[index].element, in: "instance_attributes")
+        {
             flags.insert(.ruleBasedParameters)
         }
         if agent?.isFencing == true {

@@ -5,7 +5,8 @@ extension ConfigurationMap {
     /// The watchdog timeout from the key `resources.watchdog_timeout` (seconds, type u32); `nil` if the key is missing
     /// or invalid.
     package var watchdogTimeout: Duration? {
-        guard let value = self[SelfMonitoringSettings.timeoutKey], value.kind == .uint32, let seconds = value.integer else {
+        guard let value = self[SelfMonitoringSettings.timeoutKey], value.kind == .uint32, let seconds = value.integer
+        else {
             return nil
         }
         let timeout = Duration.seconds(seconds)

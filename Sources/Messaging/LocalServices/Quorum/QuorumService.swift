@@ -100,7 +100,9 @@ package struct QuorumService: LocalService {
         return writer.bytes
     }
 
-    private func sendCurrentQuorumState(_ client: ClientID, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]) {
+    private func sendCurrentQuorumState(
+        _ client: ClientID, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]
+    ) {
         let none = RingID(representative: NodeID(0), sequence: 0)
         let membership = NodeMembership(
             ring: node.membership?.ring ?? none, members: node.membership?.members ?? [], joined: [], left: [])

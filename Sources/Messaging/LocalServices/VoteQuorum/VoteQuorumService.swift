@@ -107,7 +107,9 @@ package struct VoteQuorumService: LocalService {
         }
     }
 
-    private func sendCurrentQuorumState(_ tracker: Tracker, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]) {
+    private func sendCurrentQuorumState(
+        _ tracker: Tracker, _ node: borrowing MessagingNode, _ effects: inout [ServiceEffect]
+    ) {
         let status = node.quorumStatus
         let (ring, members) = (status.view.ring, status.view.members)
         effects.append(.sendEvent(VoteQuorumResponse.nodeList(ring, members, tracker.context), to: tracker.client))

@@ -136,7 +136,9 @@ final class MessagingDriver {
             configurationVersion: settings.totem.configVersion)
         daemon = MessagingDaemon(
             node, localNode: localNode, daemonProcessID: roles.processID, map: map,
-            lease: settings.watchdogFencingTimeouts.map { WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed) })
+            lease: settings.watchdogFencingTimeouts.map {
+                WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed)
+            })
     }
 
     func receive(_ message: Message) {

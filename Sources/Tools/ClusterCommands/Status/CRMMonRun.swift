@@ -3,7 +3,7 @@ internal import ClusterTypes
 package import CommandLineSupport
 
 /// One run of `crm_mon`: its output destination, update interval and external agent.
-package struct Monitoring {
+package struct CRMMonRun {
     private let session: Session
     private var request: StatusRequest
     /// The output file, or `nil` for standard output.

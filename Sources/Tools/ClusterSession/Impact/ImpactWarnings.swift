@@ -111,7 +111,8 @@ extension Session {
     }
 
     /// Returns the running resources that the new configuration no longer contains.
-    private func runningResourcesRemoved(in old: CIBDocument, notIn new: CIBDocument) throws(CommandFailure) -> [String] {
+    private func runningResourcesRemoved(in old: CIBDocument, notIn new: CIBDocument) throws(CommandFailure) -> [String]
+    {
         let kept = Set(ConfigurationDraft(new).resourceIDs)
         let lost = ConfigurationDraft(old).resourceIDs.filter { !kept.contains($0) }
         guard !lost.isEmpty else { return [] }

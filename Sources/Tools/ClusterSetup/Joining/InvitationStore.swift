@@ -77,7 +77,9 @@ struct InvitationStore {
     }
 
     /// Releases an invitation after a failed attempt. It remains bound to the same host.
-    func releaseInvitation(_ name: String) { try? File.rename(path + "/" + name + Self.takenMark, to: path + "/" + name) }
+    func releaseInvitation(_ name: String) {
+        try? File.rename(path + "/" + name + Self.takenMark, to: path + "/" + name)
+    }
 
     func withdraw(_ name: String) { for mark in ["", Self.takenMark] { unlink(path + "/" + name + mark) } }
 

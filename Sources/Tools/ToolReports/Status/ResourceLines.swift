@@ -151,7 +151,9 @@ struct ResourceLines {
             return orphaned + " " + view.emphasis("FAILED", .bad)
                 + (resource.role > .unpromoted ? " \(resource.role)" : "")
         }
-        if view.showsPending, let words = resource.pendingStateText { return orphaned + " " + view.emphasis(words, .busy) }
+        if view.showsPending, let words = resource.pendingStateText {
+            return orphaned + " " + view.emphasis(words, .busy)
+        }
         return orphaned + " " + view.emphasis(resource.role.description, resource.role == .stopped ? .doubtful : .good)
     }
 
