@@ -37,6 +37,7 @@ extension RingProtocol {
     }
 
     /// When this node began to gather; `nil` in other phases.
+    @inline(never)  // The optimizer of Swift 6.3.1 fails on this accessor when it is inlined.
     var gatheringSince: Instant? { if case .gathering(let since, _, _) = phase { since } else { nil } }
 
     /// The time until which a starting node waits for its links to come up; `nil` if it does not wait, or has already
