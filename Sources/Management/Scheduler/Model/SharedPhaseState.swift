@@ -1,7 +1,7 @@
 import ClusterTypes
 
 /// The state shared by all scheduler phases: caches, and output collected for the caller.
-struct Notes: Sendable {
+struct SharedPhaseState: Sendable {
     /// The current time. This and `recheckAt` are in seconds since the epoch.
     private let now: Int64
     private(set) var recheckAt: Int64?
