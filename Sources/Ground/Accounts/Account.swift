@@ -68,7 +68,8 @@ private func lists(_ record: group, _ user: String) -> Bool {
     return false
 }
 
-/// Looks up a record and passes it to `read`. Returns `nil` if the record does not exist or is larger than 4 MiB.
+/// Looks up a user or group record in the account database and passes it to `read`. Returns `nil` if the record does
+/// not exist or is larger than 4 MiB.
 private func withRecord<Record, Value>(
     _ empty: Record,
     _ find: (

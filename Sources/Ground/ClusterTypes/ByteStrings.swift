@@ -4,10 +4,10 @@
 /// are equal if their strings are equal, regardless of where those are stored.
 package struct ByteStrings: Sendable {
     package private(set) var block: ArraySlice<UInt8>
-    /// The range of each string, in the indices of `block`.
+    /// The position of each byte string, as a range of indices into `block`.
     package private(set) var ranges: [Range<Int>]
 
-    /// Creates one string for each range of the block.
+    /// Creates a batch with one byte string for each of the `ranges`, which are ranges of indices into `block`.
     package init(in block: ArraySlice<UInt8>, at ranges: [Range<Int>] = []) {
         self.block = block
         self.ranges = []
@@ -23,7 +23,7 @@ package struct ByteStrings: Sendable {
 
     package init(_ string: [UInt8]) { self.init(string[...]) }
 
-    /// Adds the string at this range of the block.
+    /// Adds a byte string to the batch. Its bytes must already be in the shared `block`, at the indices in `range`.
     package mutating func append(_ range: Range<Int>) {
         precondition(range.lowerBound >= block.startIndex && range.upperBound <= block.endIndex)
         ranges.append(range)

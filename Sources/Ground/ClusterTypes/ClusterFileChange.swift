@@ -14,7 +14,8 @@ package struct ClusterFileChange: Sendable, Equatable {
     }
 
     package var step: Step
-    /// A digest of the node list that the change is based on. A node with a different list refuses the change.
+    /// A digest of the corosync.conf node list as it was when the change was requested. A node refuses the change if
+    /// its own node list has a different digest.
     package var basis: UInt64
 
     package init(_ step: Step, basis: UInt64) {

@@ -46,8 +46,8 @@ package enum CompatibleTool: String, CaseIterable, Sendable {
         case users = "bin"
         /// Commands that query or change a node.
         case administrators = "sbin"
-        /// The names of Pacemaker's daemons. Cluster shells run these commands to get the metadata of the cluster
-        /// options.
+        /// Commands that have the names of Pacemaker's daemons. Cluster shells such as crmsh run them to get the
+        /// metadata of the cluster options.
         case daemons = "lib/pacemaker"
     }
 

@@ -21,7 +21,8 @@ package enum FailureAttribute: String, Sendable, CaseIterable {
         name == prefix + resource || name.hasPrefix(prefix(resource: resource))
     }
 
-    /// Splits an attribute name into its kind, everything after the prefix, and the resource name. Returns `nil` for other attributes.
+    /// Parses the name of a fail count or last-failure attribute. For `fail-count-web#start_0`, `suffix` is
+    /// `web#start_0` and `resource` is `web`. Returns `nil` for any other attribute.
     package static func parse(_ name: String) -> (kind: FailureAttribute, suffix: Substring, resource: Substring)? {
         guard let kind = allCases.first(where: { name.hasPrefix($0.prefix) }) else { return nil }
         let suffix = name.dropFirst(kind.prefix.utf8.count)

@@ -1,5 +1,5 @@
-/// A time on a monotonic clock, in nanoseconds since an origin chosen by the driver. Instants from different nodes are
-/// not comparable.
+/// A time on a monotonic clock, in nanoseconds since an arbitrary origin. Instants from different nodes are not
+/// comparable.
 package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let nanoseconds: Int64
 

@@ -1,7 +1,8 @@
 // The interface between the messaging layer and the resource manager. The built-in messaging layer,
 // the simulator and Corosync each implement it. It is the resource manager's only view of the network.
 
-/// An event from the messaging layer to the resource manager, delivered in the agreed order.
+/// An event that the messaging layer reports to the resource manager. All nodes receive messages and membership changes
+/// in the same order.
 package enum MessagingEvent: Sendable, Equatable {
     case groupChanged(GroupConfiguration)
     case quorumChanged(QuorumView)
@@ -12,9 +13,11 @@ package enum MessagingEvent: Sendable, Equatable {
     /// Packets from a cluster node cannot be decrypted because it uses a different key. Repeated once a minute while
     /// this lasts.
     case packetsUnreadable(from: NodeID)
-    /// The set of ring members that run Pacemaker has changed. These are the nodes with a process in one of the
-    /// `GroupName.pacemaker` groups, in ascending order. When a new ring includes such a node, this event precedes the
-    /// ring's `quorumChanged`.
+    /// The set of cluster members that run Pacemaker has changed. The payload lists them in ascending order. A node
+    /// counts as running Pacemaker if it has a process in one of the `GroupName.pacemaker` groups.
+    ///
+    /// If a new membership includes such a node, this event arrives before the `quorumChanged` event for that
+    /// membership.
     case pacemakerNodesChanged([NodeID])
 }
 
@@ -28,7 +31,8 @@ package enum MessagingRequest: Sendable, Equatable {
 }
 
 package enum MessageLimits {
-    /// The largest payload of one multicast, in bytes: the atomic limit of cpg_mcast_joined(3).
+    /// The largest payload of one multicast, in bytes. It is the largest message that cpg_mcast_joined(3) sends in one
+    /// piece.
     package static let payload = 1_000_000
 }
 
@@ -86,7 +90,8 @@ package struct QuorumView: Sendable, Equatable {
     package var expectedVotes: Int
     /// The votes needed to be quorate.
     package var quorum: Int
-    /// The quorum device's share of `votes` and of `expectedVotes`. The device votes for one partition at a time.
+    /// The votes that the quorum device contributes to `votes`; `expectedDeviceVotes` is its part of `expectedVotes`.
+    /// The device votes for only one partition at a time.
     package var deviceVotes = 0
     package var expectedDeviceVotes = 0
     /// Whether quorum is withheld until all nodes have been seen at the same time (`wait_for_all`).

@@ -1,7 +1,7 @@
 /// A node's name. Names are equal regardless of ASCII case, as host names are (RFC 4343) and as in Pacemaker.
 ///
-/// Every name that comes from a person, a program or a configuration value is compared as a `NodeName`. Once a node has been found,
-/// its configured spelling is what is stored, sent to other nodes and shown.
+/// Use this type to compare any name that comes from a user, a client or a configuration value. After finding the
+/// matching node, use the spelling from the cluster configuration when storing, sending or showing its name.
 package struct NodeName: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
     /// The name as it was written.
     package let description: String

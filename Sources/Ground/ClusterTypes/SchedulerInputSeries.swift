@@ -1,5 +1,5 @@
-/// The series that a scheduler input is saved in: `pe-error`, `pe-warn` or `pe-input`. The most severe message of the
-/// scheduler run determines it. The raw values appear in file and option names.
+/// The file series that a scheduler input is saved in: `pe-error` if the scheduler run reported an error, `pe-warn` if
+/// it reported a warning, and otherwise `pe-input`. The raw values appear in file and option names.
 package enum SchedulerInputSeries: String, Sendable, CaseIterable {
     case error
     case warning = "warn"

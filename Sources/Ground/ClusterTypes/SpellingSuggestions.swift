@@ -35,9 +35,10 @@ private func editDistance(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar], u
     }
 }
 
-/// Suggests up to three known words for a misspelled `word`. These are the closest ones by case-insensitive edit
-/// distance, provided that the distance is small for the length of `word`. If none is close enough, they are the known
-/// words that start with `word`.
+/// Suggests up to three of the `known` words as corrections for a misspelled `word`.
+///
+/// The suggestions are the words with the smallest edit distance, ignoring case. One to three edits are allowed,
+/// depending on the length of `word`. If no word is that close, the suggestions are the words that start with `word`.
 package func nearest(to word: String, among known: [String]) -> [String] {
     var limit = max(1, min(3, word.count / 3))
     let letters = Array(word.lowercased().unicodeScalars.prefix(64))

@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-/// Lets each log message through once a minute, because unauthenticated peers can trigger any number of them.
+/// Limits each distinct log message to once a minute, because unauthenticated peers could otherwise flood the log.
 package struct LogRateLimiter {
     private static let interval: Duration = .seconds(60)
     /// The maximum number of distinct messages that are tracked. Further messages are suppressed until an entry

@@ -18,7 +18,7 @@ package struct LoopHandle: Sendable {
 }
 
 /// Delivers messages from other threads to a receiver on an event loop. Messages arrive one at a time, in the order in
-/// which they were posted across all of that loop's mailboxes.
+/// which they were posted. This order also holds between different mailboxes of the same loop.
 package struct Mailbox<Message: Sendable>: Sendable {
     private let handle: LoopHandle
     private let receiver: LoopConfined<(Message) -> Void>

@@ -1,6 +1,7 @@
 package import SystemAccess
 
-/// An event loop and its mailbox, before the thread is started and before the receiver exists.
+/// A worker thread that is still being set up. Its event loop and mailbox exist from the start; the receiver of the
+/// messages is set later, and then the thread is started.
 ///
 /// This lets threads that need each other's mailboxes be set up before any of them starts.
 package final class LoopWorker<Message: Sendable> {
@@ -19,7 +20,7 @@ package final class LoopWorker<Message: Sendable> {
         mailbox = loop.makeMailbox { resident.receive?($0) }
     }
 
-    /// Sets the receiver of the messages. Call it once, before the thread starts.
+    /// Sets the closure that handles the messages posted to `mailbox`. Call it once, before the thread starts.
     package func settle(_ receive: @escaping (Message) -> Void) { resident.receive = receive }
 
     /// Starts the thread. From then on it owns the loop and everything that the receiver uses.

@@ -11,13 +11,13 @@ package enum SchedulingClass: Sendable, Equatable {
 }
 
 package enum Scheduling {
-    /// Gives the calling thread, and threads that it starts later, the best scheduling class that is both requested and
-    /// permitted.
+    /// Raises the scheduling priority of the calling thread, and of threads that it starts later. Real-time scheduling
+    /// is tried first, then a nice value. Returns the scheduling class that took effect.
     ///
     /// - Parameters:
     ///   - usesRealTime: whether to try real-time scheduling.
     ///   - isLowest: whether to use the lowest real-time priority instead of the highest.
-    ///   - nice: the nice value to try otherwise, from -20 to 19.
+    ///   - nice: the nice value, from -20 to 19, to use if real-time scheduling is not requested or not permitted.
     /// - Source: `sched_rr` and `priority` in the system section of corosync.conf(5); sched(7).
     package static func raiseCallingThread(
         usesRealTime: Bool = true, isLowest: Bool = false, nice: Int32 = -20

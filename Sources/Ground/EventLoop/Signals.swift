@@ -5,8 +5,8 @@ package import SystemAccess
 /// A received signal and its origin.
 package struct ReceivedSignal: Sendable, Equatable {
     package let number: Int32
-    /// Whether the kernel sent the signal, rather than a process. For SIGINT, SIGQUIT and SIGHUP that means the
-    /// terminal, which signals its whole foreground process group.
+    /// Whether the kernel sent the signal, rather than a process. A SIGINT, SIGQUIT or SIGHUP from the kernel was
+    /// caused by the terminal, so every process in the foreground process group has received it too.
     package let isFromKernel: Bool
 
     /// Creates a signal from its number and its `si_code` (see sigaction(2)).

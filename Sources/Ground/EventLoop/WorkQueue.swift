@@ -53,7 +53,8 @@ package final class WorkQueue: Sendable {
 }
 
 extension EventLoop {
-    /// Reaps a child that was sent SIGKILL, without waiting for it: a process in uninterruptible sleep outlives the signal.
+    /// Reaps a child process that was sent SIGKILL. It polls instead of blocking, because a process in uninterruptible
+    /// sleep may take a long time to die. `interval` is the delay before the next attempt, and doubles up to 5 seconds.
     package func reapLater(_ process: Int32, interval: Duration = .milliseconds(1)) {
         guard waitpid(process, nil, WNOHANG) == 0 else { return }
         schedule(after: interval) { [weak self] in self?.reapLater(process, interval: min(interval * 2, .seconds(5))) }

@@ -32,12 +32,13 @@ package struct HTTPReader<Start: StartLine>: Sendable {
     private var stage = Stage.startLine
     /// The start line and header fields of the message that is being read.
     private var head: HTTPHead<Start>?
-    /// The received bytes. Those before `position` are consumed, and the unconsumed ones before `searched` contain no
-    /// line ending.
+    /// The received bytes. The bytes before `position` have been parsed. The bytes from `position` to `searched` are
+    /// known to contain no line ending.
     private var buffer: [UInt8] = []
     private var position = 0
     private var searched = 0
-    /// The number of bytes read as lines since the start of the message or chunk.
+    /// The number of bytes in the text lines (such as header fields) that were read since the current message or chunk
+    /// began.
     private var lineBytes = 0
     private var chunkBytes = 0
 
@@ -60,10 +61,10 @@ package struct HTTPReader<Start: StartLine>: Sendable {
         buffer.append(contentsOf: bytes)
     }
 
-    /// Reports that the connection has closed.
+    /// Tells the reader that the connection has closed.
     ///
-    /// - Returns: whether that completes the current message. Otherwise the message is truncated, or none was in
-    ///   progress.
+    /// - Returns: true if closing the connection marks the regular end of the current message's body; false if the
+    ///   message is truncated or no message was being read.
     package mutating func close() -> Bool {
         guard case .untilClosed = stage else { return false }
         stage = .complete

@@ -25,7 +25,8 @@ struct ClientBudget: Sendable, Equatable {
         return max(0, min(byDescriptors, byMappings))
     }
 
-    /// The system limit that determines `clientLimit`, for messages.
+    /// A description of the system limit (file descriptors or memory mappings) that determines `clientLimit`, for use
+    /// in log messages.
     var bottleneck: String {
         descriptorLimit - Self.reservedDescriptors <= clientLimit
             ? "RLIMIT_NOFILE is \(descriptorLimit)" : "vm.max_map_count is \(mappingLimit)"

@@ -2,11 +2,13 @@ internal import CLinux
 internal import EventLoop
 internal import Glibc
 
-/// A connected client. Both sides announce each chunk that they put into a ring buffer by writing one byte to the
-/// socket.
+/// The server's end of the connection to one IPC client.
 ///
-/// Nothing here blocks. Events that do not fit into the event ring are queued, up to a limit. Announcements that do not
-/// fit into the socket are sent later.
+/// Requests and events travel through ring buffers in shared memory. For each one that it writes, the sender also
+/// writes one notification byte to the socket.
+///
+/// Nothing here blocks. Events that do not fit into their ring buffer are queued, up to a limit. Notification bytes
+/// that do not fit into the socket are sent later.
 final class Connection {
     enum Failure: Error {
         /// The client closed its end.
@@ -18,17 +20,19 @@ final class Connection {
     let descriptor: Int32
     private let rings: SharedRings
     let chunkLimit: Int
-    /// The number of requests that the client has announced on the socket, but that have not been read from the ring
-    /// buffer yet.
+    /// The number of requests that are waiting in the ring buffer, as counted by the notification bytes that the client
+    /// has written to the socket.
     private(set) var announcedRequests = 0
     private var waitingEvents: [[UInt8]] = []
     private var firstWaiting = 0
     private(set) var waitingBytes = 0
-    /// The number of events in the ring buffer that have not been announced on the socket yet.
+    /// The number of events that are in the ring buffer, but whose notification bytes have not been written to the
+    /// socket yet.
     private var unannouncedEvents = 0
     /// Whether the connection is in use. It is false once `ServiceHost` has dropped it.
     var isOpen = true
-    /// Whether the connection has events that the next `ServiceHost.flush` must deliver or announce.
+    /// Whether the next `ServiceHost.flush` has work to do for this connection: queued events to write to the ring
+    /// buffer, or notification bytes to write to the socket.
     var isDirty = false
     /// Whether the client has sent requests since the last `ServiceHost.takeRequests`.
     var isBusy = false
@@ -40,10 +44,11 @@ final class Connection {
         didSet { if isHeld != oldValue { rings.request.setHold(isHeld) } }
     }
 
-    /// A client is disconnected if more than this many bytes of events are queued outside its ring.
+    /// The maximum size, in bytes, of the events that are queued because the client's ring buffer is full. A client
+    /// that exceeds it is disconnected.
     static let eventLimit = 64 << 20
     /// The backlog of queued events, in bytes, above which the daemon stops reading this client's requests.
-    static let patience = 4 << 20
+    static let pauseThreshold = 4 << 20
 
     init(_ client: IPCClient, descriptor: Int32, rings: SharedRings, chunkLimit: Int) {
         self.client = client
@@ -78,7 +83,8 @@ final class Connection {
         }
     }
 
-    /// Appends the next announced request to `block`. Returns its range there, or `nil` if there is no request.
+    /// Copies the next request from the ring buffer to the end of `block`. Returns the request's range in `block`, or
+    /// `nil` if no request is waiting.
     func nextRequest(into block: inout [UInt8]) throws(Failure) -> Range<Int>? {
         guard announcedRequests > 0 else { return nil }
         announcedRequests -= 1
@@ -101,7 +107,8 @@ final class Connection {
         throw .broken("it is not reading the responses to its requests")
     }
 
-    /// Writes an event, consisting of `event` followed by `rest`, to the ring buffer, or queues it until there is room.
+    /// Writes one event to the ring buffer, or queues it until there is room. The event's bytes are `event` followed by
+    /// `rest`; passing two parts avoids copying a large payload.
     func send(_ event: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Failure) {
         let count = event.count + rest.count
         guard count <= chunkLimit else {
@@ -123,7 +130,8 @@ final class Connection {
         return true
     }
 
-    /// Moves as many queued events into the ring as fit, and announces the new ones.
+    /// Moves as many queued events into the ring buffer as fit, and notifies the client of the new events through the
+    /// socket.
     func flush() throws(Failure) {
         while hasWaitingEvents, try put(waitingEvents[firstWaiting]) {
             waitingBytes -= waitingEvents[firstWaiting].count

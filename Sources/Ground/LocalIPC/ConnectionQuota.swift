@@ -1,22 +1,27 @@
-/// Divides the connections of a local socket among users, so that no user can lock out a more trusted one.
+/// Limits how many connections each user may have to a local socket, so that no user can lock out a more trusted one.
+/// Each connection takes one slot.
 ///
-/// Unauthorized users have separate slots, which serve only to send them the refusal.
+/// Unauthorized users have a separate pool of slots. Their connections are accepted only to send them a refusal.
 package struct ConnectionQuota: Sendable {
     package enum Rank: Sendable {
-        /// Root and the daemon's own user, who may use every slot.
+        /// Root and the daemon's own user. They may connect as long as any connection slot is free.
         case administrator
-        /// The `hacluster` user, which the web UI and alert agents run as. It may connect while less than seven eighths
-        /// of all slots are in use.
+        /// The `hacluster` user, which the web UI and alert agents run as. It may connect as long as fewer than 7/8 of
+        /// all connection slots are in use.
         case cluster
-        /// Any other authorized user. One such user may hold a quarter of all slots, and all of them together three
-        /// quarters. No user may take more of that share than it leaves free, so a few accounts cannot exhaust it.
+        /// Any other authorized user. Two limits apply, so that a few accounts cannot use up the connection slots:
+        ///
+        /// - One user may hold at most 1/4 of all slots.
+        /// - These users may fill the pool to at most 3/4. A user gets another slot only while holding fewer slots than
+        ///   remain below that mark.
         case member
-        /// A user who may not connect. These users share `refusalLimit` extra slots, which do not count towards
-        /// `limit`.
+        /// A user who is not allowed to connect. Such connections are accepted only to send a refusal. They share
+        /// `refusalLimit` extra slots, which do not count towards `limit`.
         case unauthorized
     }
 
-    /// A granted slot, which must be returned with `release`.
+    /// The permission for one connection, counted against its user's quota. Return it with `release` when the
+    /// connection closes.
     package struct Place: Sendable {
         package let user: UInt32
         package let rank: Rank
@@ -33,7 +38,7 @@ package struct ConnectionQuota: Sendable {
 
     package init(limit: Int) { self.limit = limit }
 
-    /// Takes a slot. Returns `nil` if the user must be refused.
+    /// Reserves a slot for a new connection of a user. Returns `nil` if the user's quota is exhausted.
     package mutating func take(user: UInt32, rank: Rank) -> Place? {
         guard hasPlace(user, rank) else { return nil }
         let place = Place(user: user, rank: rank)

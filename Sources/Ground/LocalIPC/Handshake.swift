@@ -64,7 +64,7 @@ extension Handshake {
         return bytes
     }
 
-    /// The daemon's response.
+    /// The daemon's response to a connection request: either an error, or the parameters of the new connection.
     package struct Agreement: Sendable, Equatable {
         /// 0 if the connection was accepted; otherwise an error number (see errno(3)).
         package var error: Int32

@@ -3,9 +3,9 @@ internal import SystemAccess
 
 /// The shared-memory directory in which a daemon keeps its clients' ring buffers.
 ///
-/// The directory is locked for as long as the daemon runs. An unlocked directory of the same user was therefore left by
-/// a killed daemon, and is removed. Process IDs could not detect that, because they are reused and those of other
-/// containers are not visible.
+/// A daemon keeps its directory locked while it runs. If another such directory belongs to the same user and is not
+/// locked, a killed daemon left it behind, and it is removed. Checking a process ID would not be reliable, because
+/// process IDs are reused and the processes of other containers are not visible.
 final class RingBufferDirectory {
     private let place: String
     private let path: String

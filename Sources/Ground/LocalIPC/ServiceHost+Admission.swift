@@ -5,7 +5,8 @@ internal import SystemAccess
 
 // Accepts, admits and refuses new clients.
 extension ServiceHost {
-    /// Accepts a connection. The peer is known immediately, so the user's quota applies even before the handshake.
+    /// Accepts a connection on a listening socket. The kernel reports the client's user ID immediately, so the per-user
+    /// connection quota applies even before the handshake.
     func accept(on socket: Int32, _ listener: Listener) {
         let descriptor = lockstep_accept(socket)
         guard descriptor >= 0 else {
@@ -64,7 +65,8 @@ extension ServiceHost {
         return made
     }
 
-    /// Stops accepting for a second. Without a free descriptor, a client can be neither accepted nor refused.
+    /// Stops accepting connections on a listening socket for one second, because the process has run out of file
+    /// descriptors. Without a free descriptor, a client can be neither accepted nor refused.
     private func pause(_ socket: Int32, _ listener: Listener) {
         complain(of: "descriptors", "\(listener.service.name): cannot accept clients: out of file descriptors")
         loop.unwatch(socket)
@@ -106,8 +108,8 @@ extension ServiceHost {
         welcome(descriptor, newcomer, asking: asked)
     }
 
-    /// Returns the error number with which to refuse a client that requests this maximum message size, or `nil` to
-    /// admit it.
+    /// Decides whether to admit a new client that requests a maximum message size of `size` bytes. Returns `nil` to
+    /// admit the client, or the error number (see errno(3)) to refuse it with.
     private func refusal(of newcomer: Newcomer, asking size: Int) -> Int32? {
         if newcomer.place.rank == .unauthorized { return EACCES }
         if size > limits.message { return EMSGSIZE }

@@ -19,7 +19,7 @@ package final class ServiceHost {
         case disconnected(IPCClient)
         /// A message for the log.
         case reported(String)
-        /// A batch of events is complete, so the handler should call `flush`.
+        /// The server has finished passing on a batch of client requests, so the handler should now call `flush`.
         case paused
     }
 
@@ -37,14 +37,14 @@ package final class ServiceHost {
     /// The numbers of the services whose clients' requests are currently not being read (flow control).
     private var held: Set<UInt32> = []
     private var dirty: [Connection] = []
-    /// The connections that had requests since the last `takeRequests`.
+    /// The IDs of the connections that have sent requests since the last call to `takeRequests`.
     private var busy: [UInt64] = []
     var lastID: UInt64 = 0
     private var retryTimer: TimerID?
     let budget = ClientBudget.ofThisProcess()
     var directory: RingBufferDirectory?
     var quota: ConnectionQuota
-    /// The quota slot of each connection.
+    /// The slot that each connection occupies in the per-user connection quota, by connection ID.
     var places: [UInt64: ConnectionQuota.Place] = [:]
     private var complaints = LogRateLimiter()
     /// The timers that retry binding a socket name that an unprivileged process has taken, by socket name.
@@ -54,8 +54,8 @@ package final class ServiceHost {
     package struct Limits: Sendable {
         /// The largest message size that a client may request, in bytes. Corosync's libraries request 1 MiB.
         package var message = 4 << 20
-        /// The maximum number of clients, for when several servers share the process. `nil` means as many as the
-        /// process can serve.
+        /// The maximum number of clients. Set it if several servers run in one process and must share its file
+        /// descriptors. With `nil`, only the limits of the process apply.
         package var clients: Int?
 
         package init(message: Int = 4 << 20, clients: Int? = nil) {
@@ -84,9 +84,12 @@ package final class ServiceHost {
 
     /// The time allowed for a client's handshake.
     static let patience: Duration = .seconds(5)
-    /// How many requests and bytes of one client are served per loop iteration, so that other clients and the token get
-    /// their turn. A single larger request is served on its own. The count lets small requests fill one Totem frame.
-    /// The byte limit is three frames, which spreads the cost of an iteration even when messages are fragmented.
+    /// The maximum number of requests from one client that are served per event loop iteration, so that a busy client
+    /// cannot delay other clients or the Totem token. This many small requests fill one Totem frame.
+    ///
+    /// `bytesInOneRound` limits their total size to three Totem frames, so that the fixed cost of an iteration is
+    /// shared even by messages that need several frames. A single request that is larger than this is served on its
+    /// own.
     private static let requestsInOneRound = 128
     private static let bytesInOneRound = 186 << 10
     /// The delay before retrying events that did not fit into a client's ring buffer.
@@ -117,14 +120,14 @@ package final class ServiceHost {
 
     // MARK: Opening and closing
 
-    /// Opens the socket of a service.
+    /// Opens the listening socket of a service.
     ///
-    /// Any user can bind an abstract name. If an unprivileged user holds it, that is reported and the socket is opened
-    /// once the name is free.
+    /// Any user can bind an abstract socket name. If a process of an unprivileged user has taken the name, this method
+    /// logs a message and keeps retrying in the background.
     ///
     /// - Parameter minimumMessageSize: returns the minimum message size in bytes. It is called for each new client.
-    /// - Throws: `EADDRINUSE` if another daemon offers the service in this network namespace; `operation` names its
-    ///   process.
+    /// - Throws: `EADDRINUSE` if another daemon offers the service in this network namespace. The error's `operation`
+    ///   names that daemon's process.
     package func open(
         _ service: IPCService, at place: UnixSocketAddress, minimumMessageSize: @escaping () -> Int = { 0 }
     ) throws(SystemCallFailure) {
@@ -151,12 +154,12 @@ package final class ServiceHost {
         }
     }
 
-    /// Returns the rank of root, the daemon's own user or `hacluster`, and `nil` for anyone else.
+    /// Returns the connection quota class of root, the daemon's own user or `hacluster`; `nil` for any other user.
     func rank(ofPrivileged user: UInt32) -> ConnectionQuota.Rank? {
         user == 0 || user == geteuid() ? .administrator : user == clusterUser ? .cluster : nil
     }
 
-    /// Logs a problem that a client can trigger at will, at most once a minute for each `kind`.
+    /// Logs a problem that a client can trigger at will. Each `kind` of problem is logged at most once a minute.
     func complain(of kind: String, _ text: @autoclosure () -> String) {
         if complaints.admits(kind, at: .now()) { handler(.reported(text())) }
     }
@@ -200,21 +203,21 @@ package final class ServiceHost {
     /// Returns the largest message size agreed with a client, in bytes, or `nil` if it has disconnected.
     package func messageLimit(of client: UInt64) -> Int? { connections[client]?.chunkLimit }
 
-    /// Sends the response that a client is waiting for. It consists of `bytes` followed by `rest`.
+    /// Sends the response that a client is waiting for. The response is the concatenation of `bytes` and `rest`.
     package func respond(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = [], to client: UInt64) {
         guard let connection = connections[client] else { return }
         attempt(connection) { (connection) throws(Connection.Failure) in try connection.respond(bytes, rest) }
     }
 
-    /// Sends an event that consists of `event` followed by `rest`. The client is notified by the next `flush` at the
-    /// latest.
+    /// Sends one event, `event` followed by `rest`, to a client. The next `flush` notifies the client at the latest.
     package func send(_ event: [UInt8], _ rest: ArraySlice<UInt8> = [], to client: UInt64) {
         guard let connection = connections[client] else { return }
         attempt(connection) { (connection) throws(Connection.Failure) in try connection.send(event, rest) }
         flushLater(connection)
     }
 
-    /// Sends one event for each range in `pieces`. The `event` closure returns that event's header and payload.
+    /// Sends a batch of events to a client, one for each range in `pieces`. The `event` closure is called with each
+    /// range, and returns the header and the payload of the corresponding event.
     package func send(
         _ pieces: [Range<Int>], to client: UInt64, event: (Range<Int>) -> (head: [UInt8], rest: ArraySlice<UInt8>)
     ) {
@@ -313,7 +316,7 @@ extension ServiceHost {
     /// Updates the conditions that a connection's socket is watched for.
     func updateWatch(_ connection: Connection) {
         connection.isHeld =
-            held.contains(connection.client.service.number) || connection.waitingBytes > Connection.patience
+            held.contains(connection.client.service.number) || connection.waitingBytes > Connection.pauseThreshold
         var wanted: Readiness = connection.isHeld ? [] : .readable
         if connection.mustAnnounce { wanted.insert(.writable) }
         wanted.insert(.hangup)
@@ -339,9 +342,8 @@ extension ServiceHost {
         }
     }
 
-    /// Serves recently active clients now, without waiting for the loop to notice their new requests.
-    ///
-    /// Call it just before a batch closes, so that every request made so far is included.
+    /// Reads the pending requests of recently active clients now, without waiting for the event loop to report them.
+    /// Call it just before sending messages, such as when the Totem token arrives, so that no request is left behind.
     package func takeRequests() {
         var due: [UInt64] = []
         swap(&due, &busy)

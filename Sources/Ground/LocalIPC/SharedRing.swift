@@ -1,16 +1,17 @@
 internal import CLinux
 internal import Glibc
 
-/// One of a connection's three ring buffers. It is in memory shared with a local client, so none of its content is
-/// trusted.
+/// A shared-memory ring buffer between the daemon and a local client. Each connection has three: for requests,
+/// responses and events. Each message in a ring buffer is called a chunk.
 ///
-/// A ring consists of a header file, with two positions and a semaphore, and a data file. Client libraries map the data
-/// twice in a row, so that a chunk that wraps around is contiguous. This side maps it once and copies such a chunk in
-/// two parts, because mappings are what limits the number of clients.
+/// A ring buffer consists of a header file, with the read and write positions and a semaphore, and a data file. Client
+/// libraries map the data twice in a row, so that a chunk that wraps around is contiguous. This class maps it only once
+/// and copies such a chunk in two parts, because the kernel's limit on memory mappings determines how many clients can
+/// connect.
 ///
-/// This side keeps private copies of its own position and the ring size. It validates the peer's position on every use,
-/// and copies each chunk before examining it. A client that corrupts its rings can therefore break only its own
-/// connection.
+/// The peer can write to the shared memory, so none of its content is trusted. This class keeps private copies of its
+/// own position and the buffer size, validates the peer's position on every use, and copies each chunk before examining
+/// it. A client that corrupts its ring buffers can therefore break only its own connection.
 ///
 /// - Source: libqb's ring buffer (qbrb.h), as its clients map it. Positions count 4-byte words. A chunk consists of its
 ///   length in bytes, a marker and the data, padded to a whole word.
@@ -19,7 +20,8 @@ package final class SharedRing {
     package enum Damage: Error, Equatable {
         /// The peer's read position is outside the ring buffer.
         case position(UInt32)
-        /// The client announced a chunk, but its marker does not show it as complete.
+        /// The client signalled that it had written a chunk (a message), but the chunk's marker word is not the value
+        /// for a complete chunk. The payload is the value that was found.
         case mark(UInt32)
         case length(UInt32)
     }
@@ -95,7 +97,8 @@ package final class SharedRing {
 
     // MARK: Reading
 
-    /// Appends the next chunk to `block`. The chunk must have been announced and have at most `limit` bytes.
+    /// Copies the next chunk (message) to the end of `block`. Call it only after the peer has signalled a new chunk on
+    /// the socket. Throws if the chunk is incomplete or larger than `limit` bytes.
     package func read(limit: Int, into block: inout [UInt8]) throws(Damage) {
         lockstep_semaphore_take(header + Self.semaphore)
         try take(limit: limit, into: &block)
@@ -136,7 +139,7 @@ package final class SharedRing {
         data + (number < wordCount ? number : number - wordCount) * 4
     }
 
-    /// Returns the offset in the data file of a byte in the current chunk.
+    /// Converts an offset within the data of the current chunk (message) to an offset in the data file.
     private func offset(ofByte number: Int) -> Int {
         let offset = (position + 2) * 4 + number
         return offset < wordCount * 4 ? offset : offset - wordCount * 4
@@ -149,7 +152,8 @@ package final class SharedRing {
 
     // MARK: Writing
 
-    /// Writes a chunk that consists of `bytes` followed by `rest`. Returns false if there is no room for it.
+    /// Writes one chunk (message), which is the concatenation of `bytes` and `rest`. Returns false if the ring buffer
+    /// has no room for it.
     package func write(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Damage) -> Bool {
         let count = bytes.count + rest.count
         let other = lockstep_load_word(header + 4)
@@ -176,7 +180,8 @@ package final class SharedRing {
         return true
     }
 
-    /// Copies part of the current chunk into the ring, in two pieces if it wraps around.
+    /// Copies `source` into the chunk that is being written, starting `number` bytes into the chunk's data. The copy
+    /// wraps around at the end of the ring buffer.
     private func put(_ source: UnsafeRawBufferPointer, atByte number: Int) {
         guard let bytes = source.baseAddress else { return }
         let start = offset(ofByte: number)

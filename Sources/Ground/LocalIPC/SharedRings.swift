@@ -2,12 +2,14 @@ internal import CLinux
 internal import Glibc
 internal import SystemAccess
 
-/// The three ring buffers of a connection, and the files through which the client maps them.
+/// The three ring buffers of a connection (requests, responses and events), and the files through which the client maps
+/// them.
 ///
-/// The files are sparse and are removed with the rings. All mappings are in one guarded address range: if a client
-/// truncates its files, the daemon reads zeros instead of crashing.
+/// The files are sparse and are removed when this object is released. All mappings are in one address range that is
+/// protected against truncation: if a client truncates its files, the daemon reads zeros instead of crashing.
 final class SharedRings {
-    /// The names that the client opens, without the `-header` suffix.
+    /// The paths of the three ring buffers, as they are sent to the client. The client appends `-header` or `-data` to
+    /// get the file names.
     struct Names {
         var request: String
         var response: String

@@ -61,7 +61,8 @@ package struct PasswordCheck {
         return found.map { String(cString: $0.assumingMemoryBound(to: CChar.self)) } ?? name
     }
 
-    /// The PAM conversation function. It answers hidden prompts with the password and leaves all others empty. PAM frees the answers.
+    /// The PAM conversation function. It answers each prompt that asks for input without echo with the password, and
+    /// leaves all other prompts unanswered. PAM frees the answers.
     private static func answer(
         _ count: Int32, _ messages: UnsafeMutablePointer<UnsafePointer<pam_message>?>?,
         _ answers: UnsafeMutablePointer<UnsafeMutablePointer<pam_response>?>?, _ password: UnsafeMutableRawPointer?

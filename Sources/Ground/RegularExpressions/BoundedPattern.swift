@@ -23,7 +23,8 @@ package struct BoundedPattern: Sendable {
         }
     }
 
-    /// A state of the automaton. Offsets are relative, so a sequence of states can be repeated as it is.
+    /// A state of the automaton that the pattern is compiled to. States refer to each other by relative offsets, so a
+    /// sequence of states can be copied unchanged to implement a repetition.
     enum State: Sendable {
         case byte(in: ByteSet)
         case anchor(Anchor)

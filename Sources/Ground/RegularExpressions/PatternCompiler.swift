@@ -48,8 +48,8 @@ struct PatternCompiler {
         return states
     }
 
-    /// Parses a repetition operator (`*`, `+`, `?` or `{m,n}`), and returns its bounds. Returns `nil` if none follows;
-    /// `most` is `nil` if there is no upper bound.
+    /// Parses a repetition operator (`*`, `+`, `?` or `{m,n}`), and returns its minimum and maximum count. `most` is
+    /// `nil` if there is no maximum. Returns `nil` if there is no such operator at the current position.
     private mutating func repetition() throws(Failure) -> (least: Int, most: Int?)? {
         if takes("*") { return (0, nil) }
         if takes("+") { return (1, nil) }

@@ -1,15 +1,18 @@
 package import ClusterTypes
 
-/// The removal of a member from replication (from the ``GroupView``), although it is still in the process group.
+/// The removal of a faulty or incompatible member from replication. The member is left out of the ``GroupView`` from
+/// then on, although it is still in the process group.
 package struct Exclusion: Sendable, Equatable {
     package enum Cause: Sendable, Equatable {
         /// The member sent nothing for `ReplicationSettings.memberTimeout`.
         case silent
-        /// Another member could not decode one of this member's messages.
+        /// Another member could not decode a message that the excluded member had sent.
         case unreadable
-        /// The member had just joined, and could not decode a message from an established member.
+        /// The excluded member was still joining, and could not decode a message from a member that had finished
+        /// joining.
         case cannotRead
-        /// The member supports none of the protocol versions that the other members have in common (`others`).
+        /// The excluded member supports none of the protocol versions that the other members have in common (`others`).
+        /// The `Greeting` contains the versions that it does support.
         case incompatible(Greeting, others: ClosedRange<ProtocolVersion>)
     }
 
@@ -21,8 +24,8 @@ package struct Exclusion: Sendable, Equatable {
         self.cause = cause
     }
 
-    /// The exclusion as an entry of `GroupView.left`. A joining member that was refused has not changed any state, so
-    /// it counts as having left cleanly.
+    /// This exclusion as an entry of `GroupView.left`. An excluded member normally counts as having failed. A member
+    /// that was refused while still joining has not changed any replicated state, so it counts as having left cleanly.
     var change: GroupMembershipChange {
         switch cause {
         case .incompatible(let greeting, _) where !greeting.isServing: GroupMembershipChange(member, .left)

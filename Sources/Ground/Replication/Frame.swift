@@ -1,15 +1,16 @@
 import ClusterTypes
 
-/// The payload of one multicast. docs/protocol.md specifies the bytes.
+/// The payload of one multicast that a ``GroupChannel`` sends to its process group. docs/protocol.md specifies the
+/// encoding.
 ///
-/// Frames are read before a version has been agreed, so their format must never change. A later release may append fields to any frame
-/// except a fragment; readers ignore them.
+/// Members read frames before they have agreed on a protocol version, so the format must never change. A later release
+/// may append fields to any frame except a fragment; older releases ignore the extra bytes.
 struct Frame: Equatable {
     enum Content: Equatable {
         case greeting(Greeting)
         case heartbeat
-        /// Asks all members to exclude a member. The cause is never `.incompatible`, because every member derives that
-        /// from the version negotiation.
+        /// Asks all members to exclude a member from replication. The cause is never `.incompatible`: no frame is
+        /// needed for that, because every member detects incompatible members itself during version negotiation.
         case exclusion(Exclusion)
         case fragment(Fragment)
     }

@@ -1,15 +1,19 @@
 package import ClusterTypes
 
-/// Carries the messages of one replicated service over a process group.
+/// Carries the messages of one replicated service over a process group. The members that currently replicate with each
+/// other form a view (``GroupView``); each membership change starts a new view.
 ///
-/// - Messages of any size up to `ReplicationSettings.messageLimit` are delivered to all members of a view in the same order.
-/// - A message counts only in the view in which it was sent. It is delivered exactly once, or reported as `.undelivered`; if its
-///   sender fails, the members that stay together all get it or all do not.
-/// - Each view starts with a round of greetings, in which the members agree on a protocol version. Messages wait until then.
-/// - A member that has no version in common with the others, stays silent, or cannot be understood is excluded, and the others get a
-///   view without it. An excluded member takes no further part and must end its process.
+/// - Messages of any size up to `ReplicationSettings.messageLimit` are delivered to all members of a view in the same
+///   order.
+/// - A message is valid only in the view in which it was sent. It is either delivered exactly once, or reported to its
+///   sender as `.undelivered`. If the sender fails, then either all or none of the members that stay together receive
+///   it.
+/// - At the start of each view, the members exchange ``Greeting`` frames to agree on a protocol version. Messages are
+///   queued until then.
+/// - A member is excluded if it has no version in common with the others, stops sending, or sends a message that cannot
+///   be decoded. The others continue in a view without it. The excluded member must end its process.
 ///
-/// A pure value: every method returns what the caller must do, in order.
+/// This type performs no I/O. Its methods return effects, which the caller must perform in order.
 package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     package enum Effect: Sendable {
         /// Multicast this payload to the process group. It has at most `ReplicationSettings.payloadLimit` bytes.
@@ -21,8 +25,9 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         case delivered(Message, from: GroupMember)
         /// One of this member's messages will not be delivered to any member.
         case undelivered(Message, SendFailure)
-        /// This member could not read a message; it is asking the group to exclude the sender or itself. Other members
-        /// may have applied the message, so the replicas must be compared in full in the next view.
+        /// This member could not decode a message, and has asked the group to exclude either the sender or this member.
+        /// Other members may have applied the message, so the caller must compare the replicas in full after the next
+        /// `.viewChanged`.
         case unreadable(from: GroupMember, DecodingFailure)
         /// A member was excluded from replication. Unless it is this member, `.viewChanged` follows.
         case excluded(Exclusion)
@@ -44,7 +49,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     private var detector = SilenceDetector()
     private var isHeartbeatArmed = false
     private var servingSince: Instant?
-    /// Whether this member has already asked for an exclusion in the current view because of an unreadable message.
+    /// Whether this member has already requested an exclusion since the last membership change, because it could not
+    /// decode a message.
     private var hasRejected = false
 
     package init(member: GroupMember, settings: ReplicationSettings) {
@@ -55,8 +61,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     /// Returns whether any of this member's undelivered messages satisfies a condition.
     package func hasUndelivered(where predicate: (Message) -> Bool) -> Bool { outbox.contains(where: predicate) }
 
-    /// Marks this member as established. From now on, if it is incompatible with a joining member, the joining member
-    /// is excluded.
+    /// Records that this member has finished joining and is now an established member. From now on, if it is
+    /// incompatible with a member that is still joining, the joining member is the one that is excluded.
     package mutating func beginServing(at now: Instant) { servingSince = servingSince ?? now }
 
     // MARK: - Sending
@@ -67,8 +73,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         return flush()
     }
 
-    /// Resends messages that were delivered in the previous view but not applied. They go ahead of this member's newer
-    /// messages.
+    /// Queues messages to be sent again after a membership change, ahead of this member's newer messages. It is for
+    /// messages that were delivered before the change, but were not applied.
     ///
     /// Call it while handling `.viewChanged`.
     package mutating func resend(_ messages: [Message]) { outbox.prepend(messages) }
@@ -160,8 +166,11 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         } catch { return reject(from: sender, error) }
     }
 
-    /// Handles a frame that this member cannot use, by asking the group to exclude one of the two members. A joining
-    /// member excludes itself, unless the sender is known to be joining too. In all other cases the sender is excluded.
+    /// Handles a frame that this member cannot decode or use, by asking the group to exclude either the sender or this
+    /// member.
+    ///
+    /// The sender is normally excluded. However, if this member is still joining, it excludes itself, unless it knows
+    /// that the sender is still joining too.
     package mutating func reject(from sender: GroupMember, _ failure: DecodingFailure) -> [Effect] {
         guard !hasRejected else { return [] }
         hasRejected = true

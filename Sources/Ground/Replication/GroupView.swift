@@ -4,8 +4,8 @@ package import ClusterTypes
 ///
 /// Every member sees the same sequence of views, between the same messages (virtual synchrony; Birman and Joseph 1987).
 package struct GroupView: Sendable, Equatable {
-    /// Identifies a view. All its members calculate the same ID, and a later view with the same members gets a
-    /// different one.
+    /// Identifies a view (one membership of the replicating group). Every member calculates the same ID for a view. A
+    /// later view gets a different ID, even if it has the same members.
     package struct ID: Sendable, Hashable, CustomStringConvertible {
         package let rawValue: UInt64
 
@@ -14,7 +14,7 @@ package struct GroupView: Sendable, Equatable {
     }
 
     package let id: ID
-    /// The ring in which the process group last changed.
+    /// The Totem ring that was current when the membership of the process group last changed.
     package let ring: RingID
     /// The members of the view, in ascending order.
     package let members: [GroupMember]
@@ -35,8 +35,9 @@ package struct GroupView: Sendable, Equatable {
 /// other's frames.
 struct ViewSequence: Sendable {
     private var ring: RingID?
-    /// How often each member list was installed in the current ring, keyed by the list's digest. All members of a list
-    /// took part in each installation, so their counts agree.
+    /// How many views in the current ring have had each member list, keyed by a digest of that list. The count gives a
+    /// repeated member list a new view ID. Every member of a list was in all of those views, so they all have the same
+    /// count.
     private var installations: [UInt64: UInt32] = [:]
 
     mutating func next(ring: RingID, members: [GroupMember], left: [GroupMembershipChange]) -> GroupView {

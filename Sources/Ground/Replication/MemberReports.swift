@@ -1,7 +1,8 @@
 package import ClusterTypes
 
-/// Collects exactly one report from each member of a ``GroupView``. Messages are totally ordered, so all members
-/// receive the last report at the same point.
+/// Collects exactly one report (a message of any kind) from each member of a ``GroupView``. All members receive
+/// messages in the same order, so the collection becomes complete at the same point in the message stream on every
+/// member.
 package struct MemberReports<Report: Sendable>: Sendable {
     private let members: [GroupMember]
     private var reports: [GroupMember: Report] = [:]

@@ -1,11 +1,13 @@
 package import ClusterTypes
 
-/// This member's messages, from the call to `send` until they are delivered back to it.
+/// Holds this member's outgoing messages, from the call to `GroupChannel.send` until the process group delivers them
+/// back to this member.
 struct Outbox<Message: ReplicatedMessage>: Sendable {
     /// The messages that have not been multicast since the last membership change, oldest first.
     private var waiting: [Message] = []
-    /// The messages multicast since the last membership change, as the other members will decode them. The first
-    /// `deliveredCount` have been delivered back to this member.
+    /// The messages that this member has multicast since the last membership change. Each was decoded from its own
+    /// encoding, so it is identical to what the other members receive. The first `deliveredCount` messages have already
+    /// been delivered back to this member.
     private var inFlight: [Message] = []
     private var deliveredCount = 0
 
@@ -17,10 +19,12 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
 
     mutating func prepend(_ messages: [Message]) { waiting.insert(contentsOf: messages, at: 0) }
 
-    /// Encodes all waiting messages.
+    /// Encodes all waiting messages and splits them into fragments. Returns the fragments to multicast, and the
+    /// messages that cannot be sent, each with the reason.
     ///
-    /// Each one is decoded again before it is sent. Members exclude a sender that they cannot understand, so a client must not be
-    /// able to make this member send something unreadable. It costs nothing extra: the result is what this member delivers later.
+    /// Each message is decoded again as a check before it is sent. Otherwise a client could make this member send a
+    /// message that the others cannot decode, and they would exclude this member. The check costs no extra time,
+    /// because this member later delivers the decoded copy to itself.
     mutating func flush(
         version: ProtocolVersion, settings: ReplicationSettings
     ) -> (fragments: [Frame.Fragment], failures: [(Message, SendFailure)]) {
@@ -67,8 +71,10 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
         return message
     }
 
-    /// Handles a membership change, after which every member ignores the messages still in flight. Undelivered messages
-    /// with the lifetime `.untilDelivered` are queued again; the others are dropped and returned.
+    /// Handles a membership change. All members ignore messages that were sent before the change but not yet delivered,
+    /// so messages with the lifetime `.untilDelivered` are queued again.
+    ///
+    /// - Returns: the other undelivered messages, which are dropped.
     mutating func viewEnded() -> [Message] {
         let open = Array(inFlight[deliveredCount...]) + waiting
         (inFlight, deliveredCount) = ([], 0)

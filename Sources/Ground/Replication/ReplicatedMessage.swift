@@ -19,12 +19,13 @@ package protocol ReplicatedMessage: Sendable {
 
 /// What happens to a message if the membership (the ``GroupView``) changes before the message is delivered.
 package enum MessageLifetime: Sendable, Equatable {
-    /// The message is dropped, because it describes the sender's state to the previous members. Such a message is sent
-    /// ahead of all other waiting messages.
+    /// The message is dropped on a membership change. Use this for a message that describes the sender's state to the
+    /// current members. It is sent ahead of all other waiting messages.
     case state
-    /// The message is dropped, because it is meaningful only to the previous members.
+    /// The message is dropped on a membership change. Use this for a message that is meaningful only in the current
+    /// membership (view).
     case view
-    /// The message is sent again to the new members, in its original order.
+    /// The message is sent again after a membership change. Such messages keep their original order.
     case untilDelivered
 }
 

@@ -2,13 +2,15 @@ import ClusterTypes
 
 /// Finds members that are in the process group but have stopped sending.
 ///
-/// It counts heartbeat intervals rather than time, and only those in which this member's own heartbeat came back. So a stalled ring,
-/// or a stall of this member itself, never makes another member look silent.
+/// It measures silence in heartbeat intervals rather than in time. An interval counts only if this member's own
+/// heartbeat was delivered back to it during that interval. So if the Totem ring or this member itself stalls, no other
+/// member is wrongly considered silent.
 struct SilenceDetector: Sendable {
     /// The number of heartbeat intervals in one `ReplicationSettings.memberTimeout`.
     static let intervalsPerTimeout = 10
 
-    /// For each other member of the view, the number of counted intervals since its last frame.
+    /// For each other member, the number of heartbeat intervals since its last frame arrived. Only intervals in which
+    /// this member received its own heartbeat are counted.
     private var missed: [GroupMember: Int] = [:]
     private var receivedOwnHeartbeat = false
 

@@ -2,9 +2,10 @@ package import ClusterTypes
 
 /// Brings the replicas of a service to the same state after each membership change.
 ///
-/// Every member sends a `Summary` of its replica. The service compares the summaries, and if they differ, it chooses
-/// the member that sends its whole state. Each `Update` delivered in the meantime is buffered, and applied once the
-/// replicas are equal. The service decides which replica wins.
+/// 1. Every member sends a `Summary` of its replica.
+/// 2. The service compares the summaries. If they differ, it chooses the replica to keep, and that replica's member
+///   sends its whole state.
+/// 3. Any `Update` that was delivered in the meantime has been buffered, and is applied once the replicas are equal.
 package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
     package enum Phase: Sendable, Equatable {
         /// This member is not in the group, so it replicates nothing.
@@ -43,8 +44,8 @@ package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
         phase == .comparing && summaries.add(summary, from: member)
     }
 
-    /// Discards the summaries to start another round, for example because they were not detailed enough to choose a
-    /// replica.
+    /// Discards the replica summaries received so far, so that every member can send a new one. This is needed, for
+    /// example, if the summaries were not detailed enough to decide which replica to keep.
     package mutating func discardSummaries() { summaries = MemberReports(from: view?.members ?? []) }
 
     package mutating func awaitState(from member: GroupMember) { phase = .receiving(from: member) }

@@ -5,7 +5,7 @@ import ClusterTypes
 package struct Greeting: Sendable, Equatable {
     /// The protocol versions that the sender supports.
     package var versions: ClosedRange<ProtocolVersion>
-    /// How long the sender has been an established member (see `GroupChannel.beginServing`), in milliseconds; 0 if it
+    /// The time since the sender finished joining the group (see `GroupChannel.beginServing`), in milliseconds; 0 if it
     /// is still joining.
     package var seniority: UInt64
     /// The sender's software release, for display only.
@@ -20,12 +20,18 @@ package struct Greeting: Sendable, Equatable {
     var isServing: Bool { seniority > 0 }
 }
 
-/// The protocol version that the members agree on, given each member's ``Greeting``. Every member calculates the same
+/// Chooses the protocol version of a group from each member's ``Greeting``. Every member must calculate the same
 /// result, so the rule must never change.
 ///
-/// If all members have a version in common, they use the highest one. Otherwise they choose the version that keeps the
-/// most established members. Ties go to the version that keeps the most members, then the longest-serving member, and
-/// then to the highest version. A joining node can therefore never displace a working cluster.
+/// If all members have a version in common, they use the highest one. Otherwise, the versions are ranked by these
+/// criteria, in order:
+///
+/// 1. The number of established members (those that have finished joining) that support the version.
+/// 2. The total number of members that support it.
+/// 3. The longest time for which one of those members has been established.
+/// 4. The higher version number.
+///
+/// A joining node can therefore never cause the members of a working cluster to be excluded.
 struct VersionNegotiation: Equatable {
     let version: ProtocolVersion
     /// The exclusions of the members that do not support `version`.

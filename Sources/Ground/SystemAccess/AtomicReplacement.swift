@@ -5,19 +5,21 @@ extension File {
     package enum Permissions: Sendable {
         /// The file gets this mode and is owned by the current user, regardless of the old file.
         case exactly(UInt32)
-        /// The file keeps the owner and mode of the old file, or gets the mode `orNew` if there is none. With
-        /// `isSecret`, the permissions for others are removed.
+        /// The new file gets the owner and mode of the file that it replaces. If there is no such file, it gets the
+        /// mode `orNew`. With `isSecret`, the permission bits for "others" are cleared.
         case preserved(orNew: UInt32, isSecret: Bool = false)
     }
 
     /// The temporary file that holds the new content until it is renamed.
     package enum Temporary: Sendable {
-        /// `PATH.new`, for files that only one process writes. An existing file of that name is removed first, because
-        /// another process may have it open.
+        /// The temporary file is `PATH.new`; use this if only one process writes the file. An existing `PATH.new` is
+        /// removed first, because another process may have it open.
         case recreated
-        /// `PATH.new`, for directories that only the daemon can access. An existing file of that name is truncated.
+        /// The temporary file is `PATH.new`; use this in directories that only the daemon can access. An existing
+        /// `PATH.new` is truncated and reused.
         case reused
-        /// `PATH.new.PID`, for command-line tools, which may run concurrently and in any directory.
+        /// The temporary file is `PATH.new.PID`; use this in command-line tools, which may run concurrently and in any
+        /// directory.
         case perProcess
     }
 

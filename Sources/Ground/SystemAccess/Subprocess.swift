@@ -75,8 +75,8 @@ package struct Subprocess: Sendable {
 
     /// Starts the program and returns its process ID. The caller must reap the process.
     ///
-    /// - Throws: a failure whose `operation` is `program` if the program could not be executed, or another one if its streams
-    ///   could not be opened.
+    /// - Throws: if the program could not be executed or its streams could not be opened. Only in the first case is the
+    ///   error's `operation` equal to `program`.
     package func start() throws(SystemCallFailure) -> Int32 {
         var opened: [Int32] = []
         defer { for descriptor in opened { close(descriptor) } }

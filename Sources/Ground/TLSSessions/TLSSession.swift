@@ -32,7 +32,8 @@ package final class TLSSession {
 
     package enum Step {
         case done
-        /// Repeat the call when the socket has become ready.
+        /// The call could not complete without blocking. Repeat it once the socket is readable or writable, as the
+        /// payload specifies.
         case waits(Readiness)
         case failed(String)
     }

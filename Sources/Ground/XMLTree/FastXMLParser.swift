@@ -1,10 +1,11 @@
 internal import Glibc
 
-/// A fast parser for machine-generated XML: ASCII elements, attributes, text, comments and the predefined entities.
+/// A fast parser for machine-generated XML. It supports only ASCII elements, attributes, text, comments and the
+/// predefined entities.
 ///
-/// On any other construct, and on any error, it gives up, and libxml2 parses the input or reports the error. It
-/// therefore accepts nothing that libxml2 would reject or parse differently. A tool that sees only such documents never
-/// loads libxml2, which would take longer than most of its actual work.
+/// If it finds any other construct or an error, it gives up, and the input is passed to libxml2 instead. It therefore
+/// never accepts input that libxml2 would reject or parse differently. Its purpose is to save command-line tools from
+/// loading libxml2, which would take longer than most of their actual work.
 struct FastXMLParser {
     private let start: UnsafePointer<UInt8>
     private let count: Int

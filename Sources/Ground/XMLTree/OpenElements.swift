@@ -1,5 +1,5 @@
-/// The state shared by both XML parsers: the stack of open elements, outermost first, and the text since the last
-/// markup.
+/// Builds the element tree while XML is being parsed. It holds the stack of elements whose end tag has not been read
+/// yet, outermost first, and the text since the last markup. Both `FastXMLParser` and `XMLEventBuilder` use it.
 struct OpenElements {
     /// An element whose end tag has not been read yet. Its text and comments are collected separately, because
     /// appending to the element itself would copy them each time.

@@ -15,7 +15,8 @@ package struct RelaxNGSchema: Sendable {
     package struct Violation: Sendable, Equatable {
         /// The path from the root to the offending element.
         package var path: XMLIndexPath
-        /// The error, with the line and ID of that element or its nearest ancestor that has them.
+        /// The validation error. Its line number and ID are those of the offending element or, if that has none, of its
+        /// nearest ancestor that does.
         package var failure: XMLFailure
     }
 
@@ -39,8 +40,8 @@ package struct RelaxNGSchema: Sendable {
         }
     }
 
-    /// Builds a violation from the most deeply nested of libxml2's errors. libxml2 reports several errors per
-    /// violation, and that one is closest to the cause.
+    /// Builds a violation from libxml2's validation errors. libxml2 reports several errors for one violation; the error
+    /// on the most deeply nested element is used, because it is closest to the cause.
     private func violation(_ errors: lockstep_xml_errors, in root: XMLElement) -> Violation {
         var deepest: (path: XMLIndexPath, message: String)?
         withUnsafePointer(to: errors) { pointer in

@@ -22,7 +22,8 @@ package struct WorkBudget: Sendable {
         used += steps
     }
 
-    /// Runs `body` with the remaining budget, capped at `steps`, and charges the steps that it uses.
+    /// Runs `body` with a smaller budget of its own: `steps`, or the remainder of this budget if that is less. The
+    /// steps that `body` uses are then charged to this budget.
     mutating func lend<Result>(
         atMost steps: Int, _ body: (inout WorkBudget) throws(XMLFailure) -> Result
     ) throws(XMLFailure) -> Result {

@@ -135,7 +135,8 @@ extension XMLElement {
         children.firstIndex { $0.name == name && (id == nil || $0.id == id) }
     }
 
-    /// Edits, in place, the first child with this name and optional ID. The child is appended if it does not exist.
+    /// Passes the first child with the given name to `body`, which may edit it in place. If an ID is given, the child
+    /// must also have that ID. If there is no such child, a new one is appended first.
     package mutating func withChild<Result>(
         _ name: String, id: String? = nil, _ body: (inout XMLElement) throws -> Result
     ) rethrows -> Result {

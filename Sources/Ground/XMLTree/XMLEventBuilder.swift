@@ -83,8 +83,8 @@ struct XMLEventBuilder {
         elements.begin(element)
     }
 
-    /// Handles a DOCTYPE after the parser has read its name. Parsing fails unless the DOCTYPE ends there and
-    /// `ignoresEmptyDoctype` is set.
+    /// Handles a DOCTYPE after the parser has read its name. The DOCTYPE is accepted only if nothing follows the name
+    /// and `ignoresEmptyDoctype` is set. Otherwise parsing fails.
     private mutating func handleDoctype(_ context: UnsafeMutableRawPointer?) {
         let next = context?.assumingMemoryBound(to: xmlParserCtxt.self).pointee.input?.pointee.cur?.pointee
         if ignoresEmptyDoctype, next == UInt8(ascii: ">") { return }

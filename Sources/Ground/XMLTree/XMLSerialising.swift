@@ -108,7 +108,8 @@ package enum XMLText {
 // MARK: - Unchecked appending
 
 extension [UInt8] {
-    /// Reserves space once and calls `write`, which stores bytes at the pointer and advances it.
+    /// Appends bytes to the output with a single capacity check. The `write` closure receives a pointer to the reserved
+    /// space, stores its bytes there, and advances the pointer past them.
     ///
     /// - Parameter limit: the maximum number of bytes that `write` may store.
     @inline(__always)
@@ -156,7 +157,8 @@ private func appendEscaped(_ text: String, to output: inout [UInt8], inAttribute
     }
 }
 
-/// Returns whether the text contains no byte that might need escaping or might end a character that XML forbids.
+/// Returns whether the text can be written without escaping. The check is conservative: it fails on any byte that may
+/// need escaping, and on any byte that may be the last byte of a character that XML forbids.
 @inline(__always)
 private func isPlain(_ text: String) -> Bool {
     let isPlain = text.utf8.withContiguousStorageIfAvailable { bytes in

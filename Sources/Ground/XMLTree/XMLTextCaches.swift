@@ -15,8 +15,8 @@ struct XMLNameCache {
     }
 }
 
-/// Caches attribute values as strings. Values too long for inline storage often repeat a recent one (digests,
-/// transition keys), and then share its storage.
+/// Caches the strings of recently parsed attribute values. Long values, such as digests and transition keys, are often
+/// repeated in a CIB, and the cache lets the repetitions share one allocation.
 struct XMLValueCache {
     private var slots = [String](repeating: "", count: 1024)
 

@@ -56,7 +56,8 @@ extension Node {
         }
     }
 
-    /// Applies a cluster-wide change to this node's corosync.conf or key, and reloads. A dry run changes nothing.
+    /// Applies a cluster-wide change to this node's corosync.conf or cluster key file, and then reloads the
+    /// configuration. If the request is a dry run, nothing is changed.
     func changeFiles(_ order: ClusterFileRequest) {
         let reply = loop.makeMailbox { [unowned self] (refusal: String?) in
             if let refusal { log.error("cannot update corosync.conf or the key on this node: \(refusal)") }

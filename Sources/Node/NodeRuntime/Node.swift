@@ -49,9 +49,9 @@ final class Node {
         case changeFiles(ClusterFileRequest)
     }
 
-    /// The signals that the node handles as events. Administrators send SIGUSR1, SIGUSR2 and SIGTRAP to Corosync and
-    /// Pacemaker to get blackbox dumps and statistics, so they must not kill the daemon. A real trap in the daemon
-    /// still does.
+    /// The signals that the daemon handles as events. SIGUSR1, SIGUSR2 and SIGTRAP are included so that they do not
+    /// kill the daemon: administrators send them to Corosync and Pacemaker to get blackbox dumps and statistics. A
+    /// SIGTRAP caused by a run-time error in the daemon itself still kills it.
     static let signals = [SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGTRAP]
     /// The time allowed for sending the last messages and closing the links after the resource manager has finished.
     private static let endLimit: Duration = .seconds(5)
@@ -265,7 +265,7 @@ final class Node {
             end()
         } else {
             isShutdownRequested = true
-            serviceManager.isEnding("Stopping or moving resources before leaving the cluster")
+            serviceManager.reportStopping("Stopping or moving resources before leaving the cluster")
             if let manager {
                 log.notice("shutdown requested: stopping or moving resources before leaving the cluster")
                 manager.post(.shutDown)

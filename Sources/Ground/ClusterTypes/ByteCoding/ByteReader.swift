@@ -87,8 +87,8 @@ package struct ByteReader: Sendable {
 
     package mutating func readDuration() throws(DecodingFailure) -> Duration { .nanoseconds(try read(Int64.self)) }
 
-    /// Reads the length of a list whose elements have at least `size` bytes each. Fails before any allocation if they
-    /// cannot fit.
+    /// Reads the element count that precedes a list. Each element takes at least `size` bytes. Throws if the remaining
+    /// data is too short for that many elements, so that a forged count cannot cause a large allocation.
     package mutating func readCount(eachAtLeast size: Int) throws(DecodingFailure) -> Int {
         let number = try read(UInt32.self)
         guard let count = Int(exactly: number), count <= remainingCount / size else {

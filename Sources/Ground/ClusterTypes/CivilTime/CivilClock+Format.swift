@@ -24,7 +24,7 @@ extension CivilClock {
     }
 }
 
-/// The flag and width between `%` and the conversion letter.
+/// The optional flag and field width of one strftime(3) conversion, such as the `0` and the `6` in `%06N`.
 private struct TimeConversion {
     /// The strftime(3) flag that controls padding or case: `_`, `-`, `0`, `^` or `#`.
     var flag: Character?

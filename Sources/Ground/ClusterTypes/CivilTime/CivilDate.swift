@@ -39,7 +39,8 @@ package struct CivilDate: Sendable, Equatable {
         return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
     }
 
-    /// Returns the day number of 31 December of the previous year, which is the base for ordinal dates.
+    /// Returns the day number (days since 1970-01-01) of the day before `year` starts. Adding a day of the year, from 1
+    /// to 366, gives the day number of that date.
     package static func eve(ofYear year: Int64) -> Int64 { CivilDate(year: year, month: 1, day: 1).dayNumber - 1 }
 
     package static func daysIn(month: Int64, of year: Int64) -> Int64 {

@@ -23,7 +23,8 @@ package struct CivilDuration: Sendable, Equatable {
 }
 
 extension CivilTime {
-    /// Adds the years, then the months (clamping the day to the month), then the days and seconds.
+    /// Returns this time plus a duration. The years are added first, then the months, then the days and seconds. If the
+    /// resulting month is too short for the day, the last day of that month is used.
     ///
     /// As in Pacemaker, adding years preserves the day of the year. So 29 February plus one year is 1 March, and day
     /// 366 plus one year is 31 December.

@@ -5,9 +5,10 @@ package struct CivilPeriod: Sendable, Equatable {
     package var start: CivilTime
     package var end: CivilTime
 
-    /// Parses a period. A duration on its own starts now.
+    /// Parses an ISO 8601 interval, such as `start/end` or `start/duration`. If the text is only a duration, the period
+    /// starts at the current time of `clock`.
     ///
-    /// - Throws: with Pacemaker's message.
+    /// - Throws: if the text is invalid. The error has the same message as in Pacemaker.
     package init(reading text: String, clock: CivilClock) throws(CivilTimeFailure) {
         guard !text.isEmpty else { throw CivilTimeFailure(.period, "No ISO 8601 time period given") }
         // The parser for each half ignores any text that follows it.

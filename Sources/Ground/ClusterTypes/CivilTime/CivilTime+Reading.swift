@@ -1,12 +1,16 @@
 extension CivilTime {
-    /// Parses a date with optional time and offset, a time on its own, or `epoch`.
+    /// Parses an ISO 8601 date and time. The text may also be only a date, only a time, or the word `epoch`.
     ///
-    /// Dates: `2014-05-07`, `20140507`, `2005-020`, `2009-W53-7`. A time follows a space or `T`: `12`, `12:30`,
-    /// `12:30:15`, `1230`, `123015`, `24:00`. Then comes `Z` or an offset, optionally after a space: `+02:00`, `-0530`.
-    /// Trailing text is ignored, so that the first half of a period can be parsed.
+    /// | Part | Examples | Position |
+    /// |---|---|---|
+    /// | date | `2014-05-07`, `20140507`, `2005-020`, `2009-W53-7` | first |
+    /// | time | `12`, `12:30`, `12:30:15`, `1230`, `123015`, `24:00` | after a space or `T` |
+    /// | UTC offset | `Z`, `+02:00`, `-0530` | last, optionally after a space |
+    ///
+    /// Trailing text is ignored, so that the start of a period such as `start/end` can be parsed.
     ///
     /// - Parameter clock: supplies the date and the offset for a time that lacks them. A date without a time is in UTC.
-    /// - Throws: with Pacemaker's message.
+    /// - Throws: if the text is invalid. The error has the same message as in Pacemaker.
     package init(reading text: some StringProtocol, clock: CivilClock) throws(CivilTimeFailure) {
         let reader = CivilTimeReader(text: String(text), clock: clock)
         self = try reader.read()

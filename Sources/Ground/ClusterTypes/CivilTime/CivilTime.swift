@@ -31,7 +31,7 @@ package struct CivilTime: Sendable, Equatable {
 // MARK: - Fields
 
 extension CivilTime {
-    /// Days since 1970-01-01 in the local calendar, and seconds within the day.
+    /// This time in its own zone, split into the day number (days since 1970-01-01) and the seconds since midnight.
     var local: (day: Int64, second: Int64) {
         let total = epoch + offset
         let day = total >= 0 ? total / 86_400 : -((-total + 86_399) / 86_400)
@@ -47,7 +47,8 @@ extension CivilTime {
     /// The day of the week, from 1 (Monday) to 7 (Sunday).
     package var weekDay: Int64 { CivilDate.weekDay(ofDay: local.day) }
 
-    /// The ISO week and its year, which is the year of the week's Thursday.
+    /// The ISO 8601 week number, and the year that the week belongs to. Around New Year this can differ from the
+    /// calendar year, because a week belongs to the year that contains its Thursday.
     package var week: (year: Int64, week: Int64) {
         let thursday = local.day - (weekDay - 1) + 3
         let year = CivilDate(dayNumber: thursday).year

@@ -1,7 +1,7 @@
 /// Scans numbers as scanf(3) does, allowing white space and a sign before each.
 struct DateScanner {
     enum Piece {
-        /// A number of at most this many characters, including the sign.
+        /// Matches a number. The payload is its maximum width in characters, including the sign.
         case number(Int)
         case literal(UInt8)
 
@@ -13,7 +13,8 @@ struct DateScanner {
 
     init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
 
-    /// Returns the numbers that the pattern matches before the first mismatch.
+    /// Matches `bytes` against a pattern, as scanf(3) does, and returns the numbers that were read. Matching stops at
+    /// the first piece of the pattern that does not fit.
     static func numbers(_ pattern: [Piece], in bytes: ArraySlice<UInt8>) -> [Int64] {
         var scanner = DateScanner(bytes)
         var numbers: [Int64] = []

@@ -67,7 +67,8 @@ extension ConfigurationOption.Kind {
     }
 }
 
-/// The options that are valid in one context, indexed by current and legacy names.
+/// A set of related options, such as the cluster options or the resource meta-attributes. An option can be looked up by
+/// its current name or by a legacy name.
 package struct OptionTable: Sendable {
     package let options: [ConfigurationOption]
     private let indices: [String: Int]
@@ -82,8 +83,9 @@ package struct OptionTable: Sendable {
 
     package var names: [String] { options.flatMap(\.names) }
 
-    /// Returns an option's effective value: the value under the first of its names that is set, or the default if that
-    /// is missing or invalid.
+    /// Returns the effective value of the option `name`, given the configured `values`. The option's current name is
+    /// tried first, then its legacy names, and the first value found is used. If there is none, or that value is
+    /// invalid, the result is the option's default.
     package func value(_ name: String, in values: [String: String]) -> String? {
         guard let option = self[name] else { return values[name] }
         let given = option.names.lazy.compactMap { values[$0] }.first

@@ -82,7 +82,8 @@ package struct XPathDocument: Sendable {
         }
     }
 
-    /// Returns the indices of the selected elements in ascending order, or `nil` if the result is not a node set.
+    /// Evaluates an XPath expression, and returns the document-order indices of the selected elements in ascending
+    /// order. Returns `nil` if the expression does not yield a node set.
     fileprivate func numbers(selectedBy xpath: String, _ budget: inout WorkBudget) throws(XMLFailure) -> [Int]? {
         try budget.spend(xpath.utf8.count * 16)
         let expression = try XPathParser.parse(xpath)
@@ -106,11 +107,11 @@ extension XMLElement {
         return try XPathDocument(self).select(xpath: xpath, budget: &budget)
     }
 
-    /// Returns, for each XPath expression, the document-order indices of the elements that it selects. This element has
-    /// index 0.
+    /// Evaluates several XPath expressions, and returns one result for each. A result lists the selected elements by
+    /// their index in document order, where this element has index 0.
     ///
-    /// The result is `nil` for an expression that cannot be evaluated, and empty for one that does not yield a node
-    /// set, such as a sum.
+    /// A result is `nil` if the expression cannot be evaluated. It is empty if the expression does not yield a node
+    /// set; for example, a sum yields a number.
     package func numbers(selectedBy expressions: [String]) -> [[Int]?] {
         if expressions.isEmpty { return [] }
         let document = XPathDocument(self)

@@ -223,7 +223,8 @@ struct XPathEvaluator {
         }
     }
 
-    /// Returns the index of the first element that follows an element (or the root node) and all its descendants.
+    /// Returns the document-order index just past the last descendant of `element`. A negative `element` stands for
+    /// XPath's root node.
     func end(of element: Int32) -> Int32 { element < 0 ? Int32(entries.count) : entries[Int(element)].end }
 
     private func parent(of node: Node) -> Node? {

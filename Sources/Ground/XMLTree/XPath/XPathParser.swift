@@ -6,7 +6,8 @@ struct XPathParser {
 
     /// The maximum nesting depth of brackets.
     private static let depthLimit = 24
-    /// The operators in ascending order of precedence. An operator comes before any that is a prefix of it.
+    /// The binary operators, grouped by precedence from lowest to highest. Within a group, a longer operator comes
+    /// before its prefix (`<=` before `<`), so that the longest match is found first.
     private static let operators: [[XPathExpression.Operator]] = [
         [.or], [.and], [.equal, .unequal], [.lessOrEqual, .less, .greaterOrEqual, .greater], [.plus, .minus],
         [.times, .div, .mod], [.union],

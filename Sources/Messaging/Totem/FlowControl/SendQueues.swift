@@ -1,8 +1,10 @@
-/// The frames that are waiting for the token, in two queues ("lanes"): one for application messages and one for
-/// synchronisation messages. Only one lane sends at a time.
+/// The frames that this node will send when it gets the Totem token. There are two queues, called lanes: one for
+/// application messages, and one for the messages that synchronise the services after a membership change. Only one
+/// lane sends at a time.
 struct SendQueues: Sendable {
-    /// Whether the synchronisation lane is the one that may send. It is true from the installation of a ring until the
-    /// upper layers have synchronised; application frames wait meanwhile.
+    /// Whether the services are still synchronising after a membership change. While this is true, only frames with
+    /// synchronisation messages are sent, and application frames wait. It becomes true whenever a new ring is
+    /// installed.
     var isSynchronising = true
     private var application = RestartableQueue()
     private var synchronisation = RestartableQueue()
@@ -18,13 +20,14 @@ struct SendQueues: Sendable {
         }
     }
 
-    /// Removes and returns the oldest frame that may be sent. The `number` closure first writes the sequence number
-    /// into its header.
+    /// Removes and returns the oldest frame of the queue that may currently send. Before the frame is returned, the
+    /// `number` closure is called to write the sequence number into its header.
     mutating func popFirst(_ number: (inout [UInt8]) -> Void) -> [UInt8]? {
         isSynchronising ? synchronisation.popFirst(number) : application.popFirst(number)
     }
 
-    /// Queues each partly sent message again from its beginning (see `RestartableQueue`).
+    /// Arranges for each fragmented message that was only partly sent to be sent again from its beginning (see
+    /// `RestartableQueue`). `prefix` is the Totem message header to use for any extra frame that this needs.
     mutating func restartFragmentedMessages(prefix: [UInt8]) {
         synchronisation.restartFragmentedMessage(prefix: prefix)
         application.restartFragmentedMessage(prefix: prefix)

@@ -1,11 +1,12 @@
-/// Flow control: limits the messages sent in one token visit, so that the whole ring stays within its window.
+/// Totem flow control. It limits how many messages this node sends each time that it has the token, so that all nodes
+/// together send at most `window_size` messages per token rotation.
 ///
 /// - Source: Amir et al. 1995, section 4.3; `fcc_calculate` and related functions in Corosync 3.
 struct TokenFlowControl: Sendable, Equatable {
     private var windowSize: Int
     private var messagesPerToken: Int
-    /// The number of messages that this node sent when it last had the token. The next time, it subtracts this number
-    /// from the token's flow control count.
+    /// The number of messages that this node sent when it last had the token. The token counts the messages of one
+    /// rotation, so this node subtracts this number from `Token.flowControlCount` when the token returns.
     private var sentCount = 0
     private var previousBacklog = 0
     private var backlog = 0
@@ -15,7 +16,8 @@ struct TokenFlowControl: Sendable, Equatable {
         resize(windowSize: windowSize, messagesPerToken: messagesPerToken)
     }
 
-    /// Sets `window_size` and `max_messages`. The former is capped at a quarter of the receive window's capacity.
+    /// Applies the `window_size` and `max_messages` settings. `window_size` is capped at a quarter of the number of
+    /// packets that a `ReceiveWindow` can hold.
     mutating func resize(windowSize: Int, messagesPerToken: Int) {
         self.windowSize = max(1, min(windowSize, WireLimits.windowSize / 4))
         self.messagesPerToken = max(1, messagesPerToken)
@@ -24,10 +26,11 @@ struct TokenFlowControl: Sendable, Equatable {
     /// Resets the counts for a new ring.
     mutating func reset() { self = TokenFlowControl(windowSize: windowSize, messagesPerToken: messagesPerToken) }
 
-    /// Returns the number of messages that may be sent now, including retransmissions.
+    /// Returns how many messages this node may send now that it has the token, including retransmissions.
     ///
     /// - Parameter backlog: The number of messages queued on this node.
-    /// - Parameter windowBase: The last message released from the receive window, which must not overflow.
+    /// - Parameter windowBase: The sequence number at which this node's `ReceiveWindow` starts. Nothing may be sent if
+    ///   new messages could overflow that window.
     mutating func allowance(for token: Token, backlog: Int, windowBase: SequenceNumber) -> Int {
         self.backlog = backlog
         let window = max(0, windowSize - Int(token.flowControlCount))

@@ -6,15 +6,16 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     case leftCleanly
     /// All links to the node are down.
     case unreachable
-    /// A packet to the node was refused, which means that its daemon is not running.
+    /// The node's host refused a packet (ICMP port unreachable), which means that its daemon is not running.
     case daemonGone
     /// No packet has arrived from the node since the token was lost.
     case silent
     /// The node did not agree on the membership within the consensus timeout.
     case disagreed
-    /// The node reports this node as failed.
+    /// The departed node listed the local node as failed in its join message.
     case rejectsThisNode
-    /// The node is in the new ring, but has lost its state because it restarted or was in another ring.
+    /// The node is a member of the new ring, but did not come directly from the local node's old ring: it restarted, or
+    /// was in another ring in between. It therefore counts as having left and joined again.
     case restartedOrMerged
     /// Another member reports the node as failed.
     case reported(by: NodeID)

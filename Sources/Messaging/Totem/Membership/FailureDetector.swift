@@ -1,12 +1,13 @@
 internal import ClusterTypes
 
-/// Tracks when the last packet from each member of the installed ring arrived, and which members have refused packets.
+/// Tracks signs of life from the members of the current ring: when the last packet from each member arrived, and when
+/// its host last refused a packet (ICMP port unreachable).
 ///
-/// This lets the gather phase distinguish a dead node from one that has not agreed yet, so that a dead node does not
-/// cost a consensus timeout.
+/// While a new ring is forming, this distinguishes a dead node from a node that has not agreed on the membership yet. A
+/// dead node can then be excluded without waiting for the consensus timeout.
 struct FailureDetector: Sendable, Equatable {
-    /// How long a live member may take to answer the first join message. The time of two token rotations is added to
-    /// this.
+    /// How long a live member may take to answer this node's first join message after the old ring has failed. Twice
+    /// the measured token rotation time is added to this, to allow for network delay.
     static let answerTime: Duration = .milliseconds(60)
 
     private let members: NodeSet
@@ -25,8 +26,8 @@ struct FailureDetector: Sendable, Equatable {
         if let index = members.index(of: node) { heardAt[index] = now }
     }
 
-    /// Records that a packet to a node was refused, which suggests that its daemon is not running. Refusals are not
-    /// authenticated, so this is only a reason to check the node.
+    /// Records that a node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not
+    /// running. Such errors can be forged, so this alone does not mark the node as failed.
     mutating func refused(_ node: NodeID, at now: Instant) {
         if let index = members.index(of: node) { refusedAt[index] = now }
     }
@@ -34,7 +35,7 @@ struct FailureDetector: Sendable, Equatable {
     /// Returns when the last packet from a member arrived; `nil` for non-members.
     func lastHeard(_ node: NodeID) -> Instant? { members.index(of: node).map { heardAt[$0] } }
 
-    /// Returns whether a member has refused a packet at or after `start`.
+    /// Returns whether a member's host has refused a packet (ICMP port unreachable) at or after `start`.
     func isRefused(_ node: NodeID, since start: Instant) -> Bool {
         members.index(of: node).flatMap { refusedAt[$0] }.map { start <= $0 } ?? false
     }

@@ -10,7 +10,7 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case heartbeatMissed
     /// These nodes did not answer this node's join messages in time.
     case nodesSilent([NodeID])
-    /// A packet to the node was refused, which means that its daemon is not running.
+    /// The node's host refused a packet (ICMP port unreachable), which means that its daemon is not running.
     case daemonGone(NodeID)
     case tokenLostWhileCommitting
     case tokenLostInRecovery
@@ -57,13 +57,14 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
 /// An event of the ring protocol that is written to the log.
 package enum RingReport: Sendable, Equatable, CustomStringConvertible {
     case gathering(GatherReason)
-    /// A ring was installed. `departures` lists the nodes that left and why; `interruption` is the time since the
-    /// previous ring last worked.
+    /// A new ring was installed. `departures` lists the nodes that left, each with the reason. `interruption` is how
+    /// long there was no working ring.
     case ringInstalled(RingConfiguration, departures: [Departure], interruption: Duration)
     /// A malformed packet was dropped. This is reported at most once per second.
     case packetRejected(from: NodeID?, WireFailure)
     case retransmitRequested(count: Int)
-    /// The token is later than `token_warning` allows, but is not considered lost yet.
+    /// The token has not arrived within the time that `token_warning` sets, but is not considered lost yet. `by` is the
+    /// time since it last arrived, and `limit` is the token timeout.
     case tokenLate(by: Duration, limit: Duration)
     /// The operating system did not run this process for the given time, so its information about the other nodes is
     /// out of date.

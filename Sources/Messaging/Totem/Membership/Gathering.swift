@@ -17,17 +17,18 @@ struct Gathering: Sendable, Equatable {
 
     private(set) var processors: NodeSet
     private(set) var failed = NodeSet()
-    /// The reason for each failed node, in the order in which the failures became known.
+    /// The nodes that are considered failed, each with the reason, in the order in which this node learned of the
+    /// failures.
     private(set) var departures: [Departure] = []
     private var agreeing = NodeSet()
     /// The nodes that have sent a join message while this ring was forming.
-    private(set) var heard = NodeSet()
+    private(set) var joinSenders = NodeSet()
     /// When the last packet from each node arrived while this ring was forming.
     private var heardAt: [NodeID: Instant] = [:]
     /// The nodes that each sender reported as failed in its last join message.
     private var accusations: [NodeID: NodeSet] = [:]
-    /// The nodes that have left the installed ring at some point since it formed, such as a member whose daemon
-    /// restarted.
+    /// The nodes that are known to have left the current ring since it formed, for example because their daemon
+    /// restarted. When two nodes report each other as failed, such a node is treated as a non-member.
     private var returned = NodeSet()
     /// Whether this node cannot receive the other nodes' messages and will therefore form a ring by itself.
     private(set) var hasFailedToReceive = false
@@ -65,21 +66,22 @@ struct Gathering: Sendable, Equatable {
 
     mutating func heard(_ node: NodeID, at now: Instant) { heardAt[node] = now }
 
-    /// Records that a packet to a node was refused because its daemon was not running. Any later packet from that node
-    /// comes from a new daemon.
+    /// Records that a node's host refused a packet (ICMP port unreachable) because its daemon was not running. Any
+    /// later packet from that node must come from a restarted daemon, which is no longer a member of the current ring.
     mutating func recordDaemonMissing(of node: NodeID) { returned.insert(node) }
 
-    /// Merges the lists of a join message into this node's lists.
+    /// Merges the known and failed nodes that a join message lists into this node's own lists.
     ///
     /// - Parameters:
-    ///   - members: The members of the installed ring. Their failure reports are trusted for all nodes; the reports of
-    ///     an outsider are trusted only for other outsiders.
-    ///   - silentSince: A node with no packet since this time counts as silent; `nil` until this node has listened for
-    ///     long enough.
+    ///   - node: The ID of this node.
+    ///   - members: The members of the current ring. A member may report any node as failed, but a non-member may
+    ///     report only other non-members.
+    ///   - silentSince: A node counts as silent if no packet from it has arrived since this time. It is `nil` if the
+    ///     gather phase began too recently to tell.
     mutating func apply(
         _ join: JoinMessage, node: NodeID, members: NodeSet, silentSince: Instant?
     ) -> JoinOutcome {
-        heard.insert(join.sender)
+        joinSenders.insert(join.sender)
         accusations[join.sender] = join.failed
         // A node that still belongs to the installed ring lists all of its members.
         if !members.isSubset(of: join.processors) { returned.insert(join.sender) }
@@ -102,14 +104,18 @@ struct Gathering: Sendable, Equatable {
         return before == (processors, failed) ? .nothingNew : .changed
     }
 
-    /// Decides whether to accept a report that a node has failed.
+    /// Decides whether to accept the claim, in a join message from `accuser`, that the node `accused` has failed.
     ///
-    /// No report is accepted before this node has listened for itself; otherwise a member with a faulty receive path
-    /// would take other nodes out of the ring with it. A node whose packets still arrive has not failed, unless a
-    /// majority reports it. If two nodes report each other, they cannot communicate and no ring can contain both. The
-    /// outsider is then excluded, or else the node with more reports against it. Every node that can reach both makes
-    /// the same choice. If the first report won instead, each side would gain followers that report the other side, and
-    /// in a large cluster every node would soon be reported as failed.
+    /// - Early in the gather phase (`silentSince` is `nil`), the claim is ignored, because this node cannot verify it
+    ///   yet. Otherwise a member that cannot receive packets would get healthy nodes excluded.
+    /// - If `accused` is silent here too, the claim is accepted, unless a non-member makes it about a member.
+    /// - If packets from `accused` still arrive here, the claim is accepted if a majority of the nodes makes it.
+    /// - If the two nodes accuse each other, they cannot communicate, so one of them is excluded. This is the one that
+    ///   is not a member of the current ring, or else the one with more accusers.
+    ///
+    /// The last rule makes every node that can reach both choose the same one. If the first claim to arrive won
+    /// instead, the nodes would split into two camps that accuse each other, and in a large cluster every node would
+    /// soon be accused.
     private mutating func evaluateReport(
         _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?
     ) {
@@ -133,8 +139,11 @@ struct Gathering: Sendable, Equatable {
 
     private func isHeard(_ node: NodeID, since moment: Instant) -> Bool { heardAt[node].map { moment <= $0 } ?? false }
 
-    /// Returns the candidates to exclude after a consensus timeout: the silent ones among those that did not agree, or
-    /// all that did not agree if none is silent. Each timeout thus removes a candidate, so gathering terminates.
+    /// Returns the proposed members to mark as failed after a consensus timeout.
+    ///
+    /// Only nodes that have not agreed on the membership are returned. If some of them have sent no packet since
+    /// `silentSince`, only those are returned. Each timeout thus removes at least one node, so the gather phase always
+    /// ends.
     func unreliable(silentSince: Instant) -> NodeSet {
         let disagreeing = candidates.subtracting(agreeing)
         let quiet = disagreeing.filter { !isHeard($0, since: silentSince) }

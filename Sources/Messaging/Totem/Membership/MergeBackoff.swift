@@ -1,9 +1,9 @@
 internal import ClusterTypes
 
-/// Delays merging with nodes that this node can reach but another member of its ring cannot.
+/// Delays attempts to merge with a node that this node can reach, but that another member of the ring cannot.
 ///
-/// Without this backoff, a node with partial connectivity would make the rings around it re-form continuously. The
-/// delay doubles with each failed merge, and is reset when the links to the node change.
+/// Such a merge fails. Without this backoff, a node with partial connectivity would make the other nodes form new rings
+/// continuously. The delay doubles with each failed merge, and is reset when the links to the node change.
 struct MergeBackoff: Sendable, Equatable {
     private struct Entry: Sendable, Equatable {
         let node: NodeID
@@ -11,8 +11,8 @@ struct MergeBackoff: Sendable, Equatable {
         var count: Int
     }
 
-    /// How often the delay may double. Doubling 200 ms eight times gives 51 s, so a permanent link fault causes about
-    /// one membership change per minute.
+    /// The maximum number of times that the merge backoff doubles. With the default initial delay of 200 ms, the
+    /// longest delay is 51 s, so a permanent link fault causes about one membership change per minute.
     private static let doublingLimit = 8
     private var entries: [Entry] = []
 
@@ -20,8 +20,12 @@ struct MergeBackoff: Sendable, Equatable {
         entries.contains { $0.node == node && now < $0.until }
     }
 
-    /// Starts or doubles the backoff for `nodes`, which are reachable but were left out of the new ring, and clears it
-    /// for the ring's `members`. `base` is the initial delay.
+    /// Updates the merge backoff after a new ring was installed.
+    ///
+    /// - Parameters:
+    ///   - nodes: The nodes that are reachable but were left out of the new ring. Their backoff starts or doubles.
+    ///   - members: The members of the new ring. Their backoff is cleared.
+    ///   - base: The initial delay.
     mutating func ringInstalled(without nodes: NodeSet, members: NodeSet, base: Duration, now: Instant) {
         entries.removeAll { members.contains($0.node) }
         for node in nodes.nodes {

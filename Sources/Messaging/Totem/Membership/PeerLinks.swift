@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// The reachability of the other nodes as the transport reports it, and the limits on how far the ring protocol trusts
-/// those reports.
+/// Tracks which other nodes the transport reports as reachable. It also decides when to act on a report that a node's
+/// host refused a packet (ICMP port unreachable).
 struct PeerLinks: Sendable {
-    /// How long refused packets are ignored after a configuration reload. By then, all nodes know each other's new
-    /// addresses or have timed out.
+    /// How long reports of refused packets (ICMP port unreachable) are ignored after a configuration reload. After this
+    /// time, all nodes either know each other's new addresses or have timed out.
     private static let addressChangeTime: Duration = .seconds(10)
 
     /// The nodes with at least one working link.
@@ -29,12 +29,15 @@ struct PeerLinks: Sendable {
 
     mutating func addressesMayChange(at now: Instant) { addressesSettleAt = now + Self.addressChangeTime }
 
-    /// Returns whether a refused packet is a sign that a daemon has exited. After a reload it is not, because Corosync
-    /// and libknet close an old address before the other nodes know the new one.
+    /// Returns whether a refused packet (ICMP port unreachable) currently indicates that the peer's daemon has exited.
+    ///
+    /// The result is false shortly after a configuration reload, because Corosync and libknet close the socket of an
+    /// old address before the other nodes know the new address.
     func trustsRefusals(at now: Instant) -> Bool { addressesSettleAt <= now }
 
-    /// Returns whether a refused packet may start a new ring now. Refusals can be forged; with this limit, an attacker
-    /// causes at most one new ring per second, with the same members.
+    /// Returns whether a refused packet (ICMP port unreachable) may make this node start forming a new ring now. This
+    /// is allowed once per second, because such errors can be forged. An attacker can therefore cause at most one new
+    /// ring per second, and its members stay the same.
     mutating func admitRefusalGather(at now: Instant) -> Bool {
         guard nextRefusalGather <= now else { return false }
         nextRefusalGather = now + .seconds(1)

@@ -1,18 +1,18 @@
 /// Generates ring sequence numbers that are never reused, without making ring formation wait for the disk.
 ///
-/// At startup, the daemon stores a number whose low bits differ from those of the previous start. This is the only
-/// write that it waits for. All rings that it creates afterwards have the same low bits, so they cannot collide with
-/// numbers that an earlier incarnation used but failed to store. The low bits repeat after `startCount` starts, each of
-/// which begins `startCount` times `ringsAhead` higher.
+/// The low bits of each number identify the run of the daemon that generated it. At startup, the daemon stores a number
+/// whose low bits differ from those of the previous run; this is the only write that it waits for. Its rings therefore
+/// cannot collide with numbers that an earlier run used but failed to store. The low bits repeat after `startCount`
+/// runs, but each run also begins `startCount * ringsAhead` higher than the stored number.
 ///
-/// The stored number is also kept ahead of the numbers in use, asynchronously. This lets other nodes recognise a
-/// restart immediately.
+/// While the daemon runs, the number on disk is updated in the background to stay ahead of the numbers in use. After a
+/// restart, the node thus advertises a higher number, from which the other nodes recognise the restart immediately.
 struct RingSequenceGenerator: Sendable, Equatable {
     static let startCount: UInt64 = 1 << 12
     static let ringsAhead: UInt64 = 16
 
-    /// The last number that was sent to be written to disk. The initial value must be on disk before the node joins any
-    /// ring.
+    /// The latest ring sequence number that this node has asked to have written to disk; the write may still be in
+    /// progress. The initial value must be on disk before the node joins any ring.
     private(set) var stored: UInt64
     /// The highest ring sequence number that this node has seen.
     private(set) var highest: UInt64
@@ -32,13 +32,14 @@ struct RingSequenceGenerator: Sendable, Equatable {
     /// disk.
     var first: UInt64 { stored - Self.ringsAhead * Self.startCount }
 
-    /// Returns the sequence number for a new ring that this node creates, given the highest number that it knows.
+    /// Returns the sequence number for a new ring that this node creates. It is the smallest number above `highest`
+    /// whose low bits identify this run of the daemon.
     func next(above highest: UInt64) -> UInt64 {
         highest &+ 1 &+ (stored &- highest &- 1) % Self.startCount
     }
 
-    /// Returns the number to store asynchronously now that a ring uses `sequence`; `nil` if the stored number is far
-    /// enough ahead.
+    /// Keeps the number on disk ahead of `sequence`, the sequence number of a new ring. Returns a higher number that
+    /// the caller must write to disk in the background, or `nil` if the stored number is still far enough ahead.
     mutating func store(for sequence: UInt64) -> UInt64? {
         guard stored < sequence &+ Self.ringsAhead / 2 * Self.startCount else { return nil }
         stored = next(above: sequence &+ Self.ringsAhead * Self.startCount)

@@ -32,16 +32,19 @@ struct MessageLog: Sendable, Equatable {
         return true
     }
 
-    /// Discards the messages that every member has received and this node has delivered.
+    /// Discards the stored messages up to and including `sequence`, which all members must have received. Messages that
+    /// this node has not delivered yet are kept.
     mutating func release(upTo sequence: SequenceNumber) {
         window.release(upTo: min(sequence, min(highestDelivered, allReceivedUpTo)))
     }
 
     mutating func countMiss(_ sequence: SequenceNumber) -> Int { window.countMiss(sequence) }
 
-    /// Marks the next message as delivered and returns it with its packet, or returns `nil` if it has not arrived. A
-    /// message with the `safe` guarantee is returned only if its number is at most `safeUpTo`, so that all members have
-    /// it.
+    /// Returns the header and the packet of the next message in sequence, and marks that message as delivered. Returns
+    /// `nil` if the message has not arrived or may not be delivered yet.
+    ///
+    /// - Parameter safeUpTo: The sequence number up to which all members are known to have every message. A message
+    ///   with the `safe` guarantee is not delivered beyond this number.
     mutating func nextDeliverable(safeUpTo: SequenceNumber) -> (RingMessage, [UInt8])? {
         let next = highestDelivered.next
         guard next <= highestReceived, let packet = window.packet(next) else { return nil }

@@ -9,7 +9,7 @@ struct ReceiveWindow: Sendable, Equatable {
 
     /// The sequence number of the last packet that was discarded. The window starts after it.
     private(set) var base: SequenceNumber
-    /// The sequence number that maps to the first slot.
+    /// The sequence number that corresponds to index 0 of the `packets` ring buffer.
     private let origin: SequenceNumber
     /// The stored packets; an empty array marks a missing one. Slots are allocated on demand, because membership
     /// changes create many short-lived rings that carry only a few messages.
@@ -43,7 +43,8 @@ struct ReceiveWindow: Sendable, Equatable {
         return true
     }
 
-    /// Counts a token visit during which a packet was missing, and returns the total for that packet.
+    /// Records that the token has arrived while the packet with this sequence number was still missing. Returns how
+    /// many times that has happened for this packet.
     mutating func countMiss(_ sequence: SequenceNumber) -> Int {
         guard covers(sequence) else { return 0 }
         let slot = makeSlot(sequence)

@@ -1,6 +1,7 @@
-/// The sequence number of a message or token visit. It wraps around, so numbers are compared by their signed distance.
+/// The sequence number of a message or of the token. It wraps around, so numbers are compared by their signed distance.
 ///
-/// The comparison is valid for numbers less than 2^31 apart, which the receive window guarantees.
+/// The comparison is valid for numbers that are less than 2^31 apart. The limited size of the `ReceiveWindow`
+/// guarantees this.
 package struct SequenceNumber: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let rawValue: UInt32
 

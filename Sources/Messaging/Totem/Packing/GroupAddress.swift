@@ -1,8 +1,9 @@
-/// The group name that precedes a message's payload. Corosync uses one group for its services and one for
-/// synchronisation.
+/// Encodes and decodes the name of the Totem group that a message is addressed to, which precedes the message's
+/// payload. These groups are not CPG process groups: Corosync has one for its services and one for its synchronisation
+/// protocol.
 ///
-/// - Source: `totempg_groups_mcast_joined` in Corosync 3: a 16-bit count, a 16-bit length for each group, the names,
-///   and the payload.
+/// - Source: `totempg_groups_mcast_joined` in Corosync 3. The format is a 16-bit count of groups, a 16-bit length for
+///   each group name, the names, and the payload.
 package enum GroupAddress {
     /// The group that Corosync's services use.
     package static let services: [UInt8] = Array("a".utf8)

@@ -1,22 +1,26 @@
 internal import ClusterTypes
 
-/// Reassembles messages from the frames of each sender.
+/// Reassembles fragmented messages from the frames of each sender.
 ///
-/// A sender can have two incomplete messages: an application message, whose remainder waits until the members have
-/// synchronised after a configuration change, and a synchronisation message. A message that begins while another is
-/// incomplete is therefore stacked on top of it if a configuration change came in between. Otherwise the incomplete
-/// message can never be completed and is dropped. A fragment of a message whose beginning this node never received is
-/// also dropped.
+/// A sender can have two incomplete messages at once. After a membership change, it suspends its current application
+/// message and sends synchronisation messages, which may be fragmented too. So when a new message begins while an
+/// earlier one is incomplete, there are two cases:
 ///
-/// - Source: The format is Corosync's. Corosync keeps two sets of buffers and selects one by its own state; its issue
-///   660 describes how that lost messages.
+/// - If the membership changed in between, the earlier message is kept, because it will be continued later.
+/// - Otherwise the earlier message can never be completed, and is dropped.
+///
+/// A fragment is also dropped if this node never received the beginning of its message.
+///
+/// - Source: The format is Corosync's. Corosync keeps two sets of buffers and selects one by its own state; Corosync
+///   issue 660 describes how this lost messages.
 struct MessageAssembler: Sendable, Equatable {
     private struct Unfinished: Sendable, Equatable {
         /// The fragments received so far, which are concatenated when the last one arrives.
         var parts: [ArraySlice<UInt8>]
         var byteCount: Int
         var fragment: UInt8
-        /// The value of the assembler's count of configuration changes when the latest fragment arrived.
+        /// The number of membership changes that the assembler had seen when the latest fragment of this message
+        /// arrived. It shows whether the membership has changed since then.
         var configuration: UInt64
     }
 
@@ -26,8 +30,10 @@ struct MessageAssembler: Sendable, Equatable {
     private var configuration: UInt64 = 0
     private var departed: [NodeID] = []
 
-    /// Reads a frame and emits the messages that it completes, in order. A message that began in an earlier frame is
-    /// emitted separately; all others are emitted together as ranges of the frame.
+    /// Unpacks a frame from `sender`, and calls `emit` with the messages that are now complete, in order.
+    ///
+    /// If the frame completes a message that began in an earlier frame, that message is emitted in a call of its own.
+    /// All other messages are emitted in one batch, which shares the frame's memory.
     mutating func receive(
         _ frame: ArraySlice<UInt8>, from sender: NodeID, order: ByteOrder, emit: (ByteStrings) -> Void
     ) throws(WireFailure) {
@@ -63,8 +69,11 @@ struct MessageAssembler: Sendable, Equatable {
         part.count * 2 < frame.count ? Array(frame[part])[...] : frame[part]
     }
 
-    /// Handles a configuration change, and drops the incomplete messages of members that left. They are dropped only at
-    /// the regular configuration, because the last messages of the old ring are delivered after the transitional one.
+    /// Handles a membership change by dropping the incomplete messages of members that left.
+    ///
+    /// Totem reports each change in two steps: a transitional configuration, and then a regular one. The messages are
+    /// dropped only in the second step, because the old ring's last frames are delivered between the two and may
+    /// complete them.
     mutating func configurationChanged(_ change: RingConfiguration) {
         switch change.kind {
         case .transitional:
@@ -113,8 +122,11 @@ struct MessageAssembler: Sendable, Equatable {
         return bytes
     }
 
-    /// Returns the index of the newest incomplete message that ends in the given fragment. Drops that message and
-    /// returns `nil` if it has exceeded the size limit.
+    /// Finds the incomplete message of `sender` that a new fragment belongs to, and returns its index in
+    /// `unfinished[sender]`. This is the newest message whose latest fragment has the number `continuation`.
+    ///
+    /// Returns `nil` if there is no such message. If the message has exceeded the size limit, it is dropped and the
+    /// result is also `nil`.
     private mutating func indexContinued(by continuation: UInt8, from sender: NodeID) -> Int? {
         guard let messages = unfinished[sender] else { return nil }
         guard let index = messages.lastIndex(where: { $0.fragment == continuation }) else { return nil }

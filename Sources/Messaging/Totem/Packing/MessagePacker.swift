@@ -1,11 +1,12 @@
 internal import ClusterTypes
 
-/// Packs the messages of one lane into frames. Small messages share a frame, and large ones are fragmented.
+/// Packs outgoing messages into frames. Small messages share a frame, and large ones are fragmented.
 ///
-/// Each lane has its own packer, so that a frame never mixes messages of both lanes.
+/// Application messages and synchronisation messages each have their own packer, so that a frame never contains both
+/// kinds (see `PackedRing.Lane`).
 ///
 /// - Source: The comment at the top of Corosync's totempg.c describes the format. Corosync has one packer for both
-///   lanes.
+///   kinds.
 struct MessagePacker: Sendable, Equatable {
     /// A complete frame, without the Totem message header.
     struct Frame: Sendable, Equatable {
@@ -21,8 +22,8 @@ struct MessagePacker: Sendable, Equatable {
     private var lengths: [UInt16] = []
     private var content = ScatterGatherList()
     private var guarantee = Guarantee.agreed
-    /// The number of the fragment that the first message in `content` continues; 0 if that message begins in this
-    /// frame.
+    /// If the frame that is being filled starts with the continuation of a fragmented message, the number of that
+    /// message's previous fragment. Otherwise 0.
     private var continuation: UInt8 = 0
     private var lastFragment: UInt8 = 0
 

@@ -8,13 +8,14 @@ struct PackedFrame: Sendable, Equatable {
     static let fixedSize = 8
     static let lengthSize = 2
 
-    /// The fragment number of the last message; 0 if that message is complete.
+    /// If the last message in this frame continues in a later frame, the number of this fragment of it. Otherwise 0.
     var fragment: UInt8
-    /// The number of the fragment that the first message continues; 0 if that message begins in this frame.
+    /// If the first message in this frame began in an earlier frame, the number of that message's previous fragment.
+    /// Otherwise 0.
     var continuation: UInt8
     /// The length of each message in bytes.
     var lengths: [Int]
-    /// The index of the first message's first byte.
+    /// The index in the frame at which the message data starts, after the packing header.
     var dataStart: Int
 
     /// Parses the header, and checks that the message lengths add up to the rest of the frame.

@@ -1,11 +1,12 @@
 package import ClusterTypes
 
-/// A Totem ring node that carries messages of up to 1 MiB, by adding packing and fragmentation to `RingProtocol`.
+/// One node's Totem protocol for messages of up to 1 MiB. It adds packing and fragmentation to `RingProtocol`.
 ///
-/// The driver passes in all events in order and performs all effects in order. Timers and packets may arrive late;
-/// stale ones are ignored. **Loopback is internal**: `broadcast` means all *other* nodes, no packet is sent to this
-/// node itself, and this node's messages are delivered like all others. A packet that the network echoes back is
-/// harmless.
+/// This is a state machine without I/O. The caller passes in all events in order, and performs all resulting effects in
+/// order. Timers and packets may arrive late; stale ones are ignored.
+///
+/// The caller does not have to loop packets back. `broadcast` means all *other* nodes, and this node's own messages are
+/// delivered internally, like all others. If the network does echo a packet back, that is harmless.
 ///
 /// - Source: Amir et al. 1995; Corosync 3's totemsrp and totempg for the packet formats.
 package struct PackedRing: Sendable {
@@ -20,12 +21,13 @@ package struct PackedRing: Sendable {
         case multicastRequested(MessageBatch, Guarantee, Lane)
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A packet to the node was refused, which suggests that its daemon is not running.
+        /// The node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not running.
         case daemonMissing(NodeID)
         case addressesMayChange
         /// The sequence number of a `storeRingSequence` effect has been written to disk.
         case ringSequenceStored(UInt64)
-        /// The upper layers have finished synchronising in this ring, so application messages may be sent again.
+        /// The services above Totem have finished synchronising their state in the given ring, so application messages
+        /// may be sent again.
         case synchronisationCompleted(RingID)
         /// Updates the peers, timeouts and limits. Settings that cannot change at run time are ignored.
         case settingsChanged(RingSettings)
@@ -41,14 +43,14 @@ package struct PackedRing: Sendable {
         case broadcast([UInt8])
         case arm(RingTimer, after: Duration)
         case cancel(RingTimer)
-        /// Delivers the messages that one frame completes, in the agreed order.
+        /// Delivers a batch of complete messages from one sender. All members deliver messages in the same order.
         case deliver(from: NodeID, ByteStrings)
         case configurationChanged(RingConfiguration)
-        /// Asks the driver to write the ring sequence number to disk and then report `ringSequenceStored`. Only a
-        /// node's first ring waits for this.
+        /// Asks the caller to write the ring sequence number to disk, and then to pass in the `ringSequenceStored`
+        /// event. The protocol waits for that event only at startup, before it forms its first ring.
         case storeRingSequence(UInt64)
-        /// `isBlocked` becomes true when the queued application messages exceed `queueLimit` bytes, and false when they
-        /// fall to three quarters of that.
+        /// The send queue has become full or has room again. `isBlocked` becomes true when the queued application
+        /// messages exceed `queueLimit` bytes, and false when they fall to three quarters of that limit.
         case flowControlChanged(isBlocked: Bool)
         case report(RingReport)
     }
@@ -57,9 +59,11 @@ package struct PackedRing: Sendable {
     package enum Lane: Sendable, Equatable {
         /// Ordinary messages. After a configuration change, they are not sent until `synchronisationCompleted`.
         case application
-        /// Messages that are sent between a configuration change and `synchronisationCompleted`, ahead of the
-        /// application lane. As in Corosync, messages that are still queued at the next configuration change are sent
-        /// in the new ring; receivers recognise them as stale by their ring ID.
+        /// Messages with which the services synchronise their state after a membership change. Until
+        /// `synchronisationCompleted`, only these messages are sent.
+        ///
+        /// As in Corosync, any that are still queued at the next membership change are sent in the new ring. Receivers
+        /// recognise them as stale by their ring ID.
         case synchronisation
     }
 
@@ -70,7 +74,8 @@ package struct PackedRing: Sendable {
     /// Further messages are still accepted.
     package static let queueLimit = 4 * 1024 * 1024
 
-    /// The regular configuration in which messages are delivered; `nil` until the first ring is installed.
+    /// The ID and members of the ring in which messages are currently delivered; `nil` until the first ring is
+    /// installed.
     package private(set) var configuration: RingConfiguration?
 
     private var ring: RingProtocol
@@ -91,8 +96,8 @@ package struct PackedRing: Sendable {
         synchronisationPacker = applicationPacker
     }
 
-    /// Returns whether a packet is a token. Only messages that were queued before the token is processed can be sent
-    /// with it.
+    /// Returns whether a packet is the Totem token. Callers use this to queue pending messages first, because messages
+    /// that are queued after the token has been processed must wait for its next rotation.
     package static func isToken(_ packet: [UInt8]) -> Bool { RingProtocol.isToken(packet) }
 
     package var statistics: RingStatistics { ring.statistics }
@@ -109,11 +114,12 @@ package struct PackedRing: Sendable {
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Handles one event like `receive`, but defers deliveries to `proceed`. The caller must then call `proceed` until
-    /// it returns false, and may do so once for a batch of `multicastRequested` events.
+    /// Handles one event like `receive`, but does not deliver any messages yet. Afterwards, the caller must call
+    /// `proceed` until it returns false. For a batch of `multicastRequested` events, it is enough to do that once,
+    /// after the last event.
     ///
-    /// This sends the messages and the token before any delivery is processed. The whole ring waits for the token,
-    /// whereas only local clients wait for deliveries.
+    /// Splitting the work lets the caller send packets and forward the token before it processes deliveries. The whole
+    /// ring waits for the token, whereas only local clients wait for deliveries.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .started:
@@ -149,7 +155,7 @@ package struct PackedRing: Sendable {
         updateFlowControl(into: &effects)
     }
 
-    /// Delivers one deferred frame or configuration change. Returns false if there is none.
+    /// Delivers the next frame or membership change that `begin` has deferred. Returns false if there is none left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         if passedOnCount == arrived.count, ring.isTokenHeld, hasPartialFrame {
             queuePartialFrame(at: now, into: &effects)
@@ -196,7 +202,8 @@ package struct PackedRing: Sendable {
 
     private var hasPartialFrame: Bool { applicationPacker.hasPartial || synchronisationPacker.hasPartial }
 
-    /// Queues the partly filled frame, unless the ring already has enough frames for a token visit.
+    /// Queues the partly filled frame for sending. If `max_messages` frames are already queued, it could not be sent
+    /// with the next token anyway, so it stays open for more messages.
     private mutating func queuePartialFrame(at now: Instant, into effects: inout [Effect]) {
         guard ring.wantsFrames else { return }
         if ring.queues.isSynchronising {

@@ -1,10 +1,12 @@
-/// The frames of one lane that are waiting for the token. If the ring changes after part of a message was sent, the
-/// queue can resend the message from its beginning.
+/// A queue of frames that are waiting for the Totem token. If the membership changes after only part of a fragmented
+/// message was sent, the queue can send that message again from its beginning.
 ///
-/// A node that joined with the new ring has not received the first part, so the message would be complete on some
-/// members and lost on others. Instead, a special frame makes the members discard that part, and all of them receive
-/// the whole message in the new ring. The frame has the same effect on Corosync, because it neither continues the
-/// incomplete message nor is addressed to a known group.
+/// This is necessary because a node that has just joined missed the first part, so only the old members would receive
+/// the message. The queue first sends `discardMarker`, which makes the old members discard the first part. It then
+/// sends the whole message to all members of the new ring.
+///
+/// Corosync nodes also discard the first part when they get the marker, because the marker does not continue the
+/// incomplete message. They ignore the marker itself, because it is not addressed to a group that they know.
 struct RestartableQueue: Sendable, Equatable {
     /// The message that makes receivers discard the sender's incomplete messages. It is sent in a frame of its own.
     static let forgetMessage = GroupAddress.prefix(for: Array("lockstep.forget".utf8))
@@ -19,7 +21,8 @@ struct RestartableQueue: Sendable, Equatable {
 
     mutating func append(_ frame: consuming [UInt8]) { queue.append(frame) }
 
-    /// Removes and returns the oldest frame. The `number` closure first writes the sequence number into its header.
+    /// Removes and returns the oldest frame. Before the frame is returned, the `number` closure is called to write the
+    /// sequence number into its header.
     mutating func popFirst(_ number: (inout [UInt8]) -> Void = { _ in }) -> [UInt8]? {
         guard var frame = queue.popFirst() else { return nil }
         number(&frame)  // Modifying the frame after storing it would copy it.
@@ -30,7 +33,8 @@ struct RestartableQueue: Sendable, Equatable {
         return frame
     }
 
-    /// Puts the sent part of an incomplete message back at the front of the queue, preceded by `forgetMessage`.
+    /// Arranges for a partly sent message to be sent again from its beginning. Its sent fragments go back to the front
+    /// of the queue, after a frame with `discardMarker`. `prefix` is the Totem message header for that frame.
     mutating func restartFragmentedMessage(prefix: [UInt8]) {
         guard let first = sentParts.first, let beginning = PackedFrame.lastPart(of: first) else {
             return
@@ -46,8 +50,10 @@ struct RestartableQueue: Sendable, Equatable {
 }
 
 extension PackedFrame {
-    /// Returns whether a packet built by this node ends with an incomplete message (`isCutAtEnd`), and whether it
-    /// consists only of a middle fragment (`isMiddle`).
+    /// Inspects the fragmentation of a packet that this node built.
+    ///
+    /// - Returns: `isCutAtEnd` is true if the packet's last message continues in a later packet. `isMiddle` is true if
+    ///   the packet contains only one fragment, which is neither the first nor the last of its message.
     static func cut(of packet: [UInt8]) -> (isCutAtEnd: Bool, isMiddle: Bool) {
         let start = RingMessage.headerSize
         guard packet.count >= start + fixedSize else { return (false, false) }
@@ -68,7 +74,8 @@ extension PackedFrame {
         return result
     }
 
-    /// Returns a frame that contains one complete message.
+    /// Builds a frame that contains one unfragmented message. `prefix` is the Totem message header that the frame
+    /// starts with.
     static func whole(_ message: [UInt8], prefix: [UInt8]) -> [UInt8] {
         var result = prefix
         append(fragment: 0, continuation: 0, lengths: [UInt16(clamping: message.count)], to: &result)

@@ -5,7 +5,7 @@ internal import ClusterTypes
 /// - Source: Amir et al. 1995, section 6. The counters are those of Corosync 3, because its nodes must install the ring
 ///   at the same point as Lockstep's.
 struct Recovery: Sendable, Equatable {
-    /// The messages of the new ring, which encapsulate those of the old rings.
+    /// The messages sent in the new ring. During recovery, each one wraps a retransmitted message of an old ring.
     var log: MessageLog
     /// The members of the new ring that were also in this node's old ring.
     let transitional: NodeSet
@@ -29,8 +29,10 @@ struct Recovery: Sendable, Equatable {
         installSequence = log.highestReceived
     }
 
-    /// Records that the ring's first token is being sent, and returns its retransmission flag: whether this node has
-    /// old messages to send. Returns `nil` if that token was already sent.
+    /// Prepares the ring's representative to send the first token of the new ring.
+    ///
+    /// - Returns: the value for that token's `isRetransmitting` flag, which is true if this node has messages of its
+    ///   old ring to retransmit. The result is `nil` if the first token was already sent.
     mutating func originate() -> Bool? {
         if hasOriginated { return nil }
         hasOriginated = true
@@ -38,7 +40,8 @@ struct Recovery: Sendable, Equatable {
         return raisedFlag
     }
 
-    /// Handles a token visit. Returns true once all members agree that no old messages are left, so that the ring can
+    /// Updates the recovery state and the token's `isRetransmitting` flag when the token arrives. Returns true once no
+    /// member has any messages of an old ring left to retransmit and all have received them, so that the new ring can
     /// be installed.
     mutating func visit(_ token: inout Token) -> Bool {
         if !queue.isEmpty {

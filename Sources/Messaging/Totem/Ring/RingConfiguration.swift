@@ -1,16 +1,18 @@
 package import ClusterTypes
 
-/// A configuration change, as defined by extended virtual synchrony.
+/// A membership change, which the Totem protocol calls a configuration change. Each new ring is reported in two steps:
 ///
-/// A transitional configuration contains the members that move together from the same old ring. The messages between it
-/// and the next regular configuration are the last messages of the old ring.
+/// 1. The transitional configuration lists the members that move together from this node's old ring to the new ring.
+///   The last messages of the old ring are delivered after it.
+/// 2. The regular configuration lists all members of the new ring.
 ///
 /// - Source: Amir et al. 1995, section 3; Moser et al., "Extended Virtual Synchrony", 1994.
 package struct RingConfiguration: Sendable, Equatable {
     package enum Kind: Sendable, Equatable { case transitional, regular }
 
     package var kind: Kind
-    /// The ring that is being installed, for both kinds of configuration.
+    /// The ID of the new ring. A transitional configuration has the same ID as the regular configuration that follows
+    /// it.
     package var ring: RingID
     /// The members of this configuration, in ascending order.
     package var members: [NodeID]

@@ -4,10 +4,15 @@ internal import ClusterTypes
 enum RingPhase: Sendable {
     /// The node has not started yet.
     case idle
-    /// The node is looking for the members of a new ring. After startup, it waits for its links until `linkDeadline`
-    /// before it forms a ring by itself.
+    /// The node is looking for the members of a new ring.
+    ///
+    /// - `since`: when this phase began.
+    /// - `linkDeadline`: set only after startup. Until this time, the node waits for its links to come up instead of
+    ///   forming a ring by itself.
+    /// - `interruptedAt`: when the previous ring stopped working, if there was one.
     case gathering(since: Instant, linkDeadline: Instant?, interruptedAt: Instant?)
-    /// The commit token is circulating.
+    /// The nodes have agreed on the membership, and the commit token is circulating among them. `interruptedAt` is when
+    /// the previous ring stopped working, if there was one.
     case committing(interruptedAt: Instant?)
     /// The members are exchanging the messages of their old rings.
     case recovering(Recovery, interruptedAt: Instant?)

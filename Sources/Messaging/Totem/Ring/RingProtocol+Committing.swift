@@ -48,8 +48,11 @@ extension RingProtocol {
         forward(commit, into: &effects)
     }
 
-    /// Writes this node's old-ring state into the commit token, and marks the members that lack a message that another
-    /// member has.
+    /// Writes this node's entry into the commit token: the ID of its old ring, and how far it has received and
+    /// delivered that ring's messages.
+    ///
+    /// It also clears `hasReceivedAll` for each member of the same old ring that has received fewer messages than
+    /// another, so that the recovery phase retransmits them.
     private func writeEntry(into commit: inout CommitToken) {
         let index = commit.writtenCount
         guard index < commit.entries.count else { return }

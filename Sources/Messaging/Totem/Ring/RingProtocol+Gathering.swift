@@ -2,9 +2,11 @@ internal import ClusterTypes
 
 // The gather phase, from a suspected membership change to consensus on the new membership.
 extension RingProtocol {
-    /// Leaves the current ring, if any, and starts or restarts the search for the members of the next one.
+    /// Enters or restarts the gather phase, in which the nodes agree on the members of the next ring. This node leaves
+    /// its current ring, if it has one.
     ///
-    /// - Parameter join: A join message whose sender counts as agreeing if its lists match this node's new lists.
+    /// - Parameter join: The join message that caused this call, if any. If it lists the same known and failed nodes as
+    ///   this node now does, its sender immediately counts as agreeing.
     mutating func enterGather(
         _ reason: GatherReason, answering join: JoinMessage? = nil, into effects: inout [Effect]
     ) {
@@ -36,20 +38,20 @@ extension RingProtocol {
         formRingIfAgreed(into: &effects)
     }
 
-    /// When this node began to gather; `nil` in other phases.
+    /// When this node entered the gather phase, in which it looks for the members of a new ring; `nil` in other phases.
     @inline(never)  // The optimizer of Swift 6.3.1 fails on this accessor when it is inlined.
     var gatheringSince: Instant? { if case .gathering(let since, _, _) = phase { since } else { nil } }
 
-    /// The time until which a starting node waits for its links to come up; `nil` if it does not wait, or has already
-    /// committed to a ring.
+    /// The time until which a starting node waits for its links to come up before it forms its first ring. It is `nil`
+    /// if there is no need to wait, and after the first gather phase has ended.
     private var linkDeadline: Instant? {
         if case .gathering(_, let deadline, _) = phase { return deadline }
         let waits = state == .idle && settings.reportsReachability && !settings.peers.isEmpty
         return waits ? now + settings.timeouts.consensus / 2 : nil
     }
 
-    /// The estimated time at which the previous ring stopped working. A lost node failed between the last token and the
-    /// next one that was due, so the estimate is halfway between them.
+    /// The estimated time at which the previous ring stopped working. The failure happened between the last arrival of
+    /// the token and the time when it was due again, so the estimate is halfway between the two.
     private var interruptedAt: Instant? {
         state == .operational ? min(now, token.lastSeenAt + holdTime / 2) : phase.interruptedAt
     }
@@ -62,8 +64,9 @@ extension RingProtocol {
         timers.set(.join, at: now + delay, now: now, into: &effects)
     }
 
-    /// The minimum time between two join messages, which batches changes. Without it, each node of a large cluster
-    /// would broadcast one join message for every join message that it receives.
+    /// The minimum time between two join messages from this node, so that one message covers several changes. Without
+    /// this limit, each node of a large cluster would broadcast one join message for every join message that it
+    /// receives.
     private var minimumJoinInterval: Duration {
         settings.peers.count <= Self.smallRing ? .zero : .microseconds(500) * settings.peers.count
     }
@@ -77,8 +80,9 @@ extension RingProtocol {
 
     private static let smallRing = 16
 
-    /// Returns whether to ignore a non-member's request to join a large ring that has only just been installed.
-    /// Otherwise, each of many nodes that start in quick succession would cause a new ring.
+    /// Returns whether to ignore, for now, a node's attempt to join the ring. This is the case for a short time after a
+    /// large ring has formed. Otherwise, when many nodes start in quick succession, each of them would cause a new
+    /// ring.
     func defersJoin(_ node: NodeID) -> Bool {
         guard case .operational(let since) = phase else { return false }
         return ringMembers.count > Self.smallRing && !ringMembers.contains(node)
@@ -103,8 +107,8 @@ extension RingProtocol {
         formRingIfAgreed(into: &effects)
     }
 
-    /// Marks the nodes that did not agree in time as failed. If all agreed and only the commit token is missing, starts
-    /// another round of consensus instead.
+    /// Handles the consensus timeout. Nodes that have not agreed on the membership are marked as failed. If all nodes
+    /// have agreed but the commit token has not arrived, no node is marked, and all must agree again.
     mutating func consensusTimerExpired(into effects: inout [Effect]) {
         guard state == .gathering else { return }
         if gathering.isAgreed {
@@ -128,8 +132,9 @@ extension RingProtocol {
         }
     }
 
-    /// Whether this node may form a ring now. A starting node first waits until `linkDeadline`, unless it can reach
-    /// other nodes and all of them have responded.
+    /// Whether this node may form a ring now. The result is false only shortly after startup, while the node waits for
+    /// its links to come up. The wait ends at `linkDeadline`, or earlier if some nodes are reachable and all of them
+    /// have responded.
     private var isSettled: Bool {
         guard let linkDeadline, now < linkDeadline else { return true }
         return !links.reachable.isEmpty && links.reachable.isSubset(of: gathering.processors)
@@ -139,12 +144,17 @@ extension RingProtocol {
 
     private static let quickJoinPeerLimit = 32
 
-    /// Arms the timer that declares silent members dead without waiting for the consensus timeout.
+    /// Arms the timer that marks dead members as failed during the gather phase, without waiting for the consensus
+    /// timeout.
     ///
-    /// A live member answers a join message immediately. A member is dead if it does not answer shortly, and has either
-    /// been silent for the token timeout or refused a packet. Silence does not count while the member's links are up:
-    /// the join message may have used a link that has just failed, and all links go down once the member stops
-    /// responding.
+    /// A live member answers a join message immediately. A member that does not answer within a short time is
+    /// considered dead in two cases:
+    ///
+    /// - Its host has refused a packet (ICMP port unreachable).
+    /// - It has been silent for the token timeout, and the transport does not report any link to it as up.
+    ///
+    /// Silence alone is not enough while a link is up, because the join message may have been sent on another link that
+    /// has just failed. If the member is really dead, all its links go down.
     mutating func watchSilence(into effects: inout [Effect]) {
         guard state == .gathering else { return }
         if let deadline = gathering.candidates.nodes.compactMap({ failureDeadline(of: $0) }).min() {
@@ -167,24 +177,31 @@ extension RingProtocol {
         enterGather(.nodesSilent(dead.nodes), into: &effects)
     }
 
-    /// Returns when a member will be considered dead unless a packet from it arrives. Returns `nil` for this node, for
-    /// a member whose links are up, and before the token rotation time has been measured.
+    /// Returns the time at which a member will be considered dead unless a packet from it arrives first.
+    ///
+    /// There is no such deadline, and the result is `nil`, in these cases:
+    /// - `node` is this node, or is not a member of the current ring.
+    /// - A link to the member is up, and its host has not refused a packet.
+    /// - The token rotation time has not been measured yet, or this node is not in the gather phase.
     private func failureDeadline(of node: NodeID) -> Instant? {
-        guard node != settings.node, let heard = hearing.lastHeard(node), let rotation = token.shortestRotation,
+        guard node != settings.node, let lastPacket = hearing.lastHeard(node), let rotation = token.shortestRotation,
             let gatheringSince
         else { return nil }
         let answered = gatheringSince + FailureDetector.answerTime + rotation * 2
         if isRefused(node) { return answered }
         if settings.reportsReachability, links.reachable.contains(node) { return nil }
-        return max(answered, heard + settings.timeouts.token)
+        return max(answered, lastPacket + settings.timeouts.token)
     }
 
     private func isRefused(_ node: NodeID) -> Bool {
-        guard let gatheringSince, let heard = hearing.lastHeard(node), heard < gatheringSince else { return false }
+        guard let gatheringSince, let lastPacket = hearing.lastHeard(node), lastPacket < gatheringSince else {
+            return false
+        }
         return hearing.isRefused(node, since: gatheringSince + .seconds(-1))
     }
 
-    /// Checks immediately whether a member that refused a packet is still alive.
+    /// Handles a report that a member's host refused a packet (ICMP port unreachable). This node enters the gather
+    /// phase immediately, in which the member must answer a join message or be marked as failed.
     mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
         guard node != settings.node, ringMembers.contains(node), links.trustsRefusals(at: now) else { return }
         hearing.refused(node, at: now)
@@ -232,7 +249,8 @@ extension RingProtocol {
 
     // MARK: Other rings
 
-    /// Arms the timer for merge detection if this node is the representative and a non-member is reachable.
+    /// Arms the timer that periodically announces this ring, so that other partitions can merge with it. Only the
+    /// ring's representative does this, and only while it can reach a node outside the ring.
     mutating func watchForOtherRings(into effects: inout [Effect]) {
         guard state == .operational, isRepresentative, !timers.isSet(.mergeDetect), hasOutsiders else { return }
         timers.set(.mergeDetect, at: now + settings.timeouts.merge, now: now, into: &effects)

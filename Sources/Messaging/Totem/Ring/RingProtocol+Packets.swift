@@ -36,9 +36,11 @@ extension RingProtocol {
         }
     }
 
-    /// Rejects a ring sequence number that is implausibly far ahead. Accepting a number near the 64-bit limit would
-    /// prevent this node from ever joining a ring again. Numbers are compared in units of `ringSequenceBlock`, so that
-    /// nodes with slightly different numbers reject the same packets.
+    /// Throws if a ring sequence number from another node is implausibly far ahead of the highest number that this node
+    /// has seen. Accepting a number near the 64-bit limit would prevent this node from ever joining a ring again.
+    ///
+    /// Both numbers are divided by `ringSequenceBlock` before they are compared, so that nodes with slightly different
+    /// numbers reject the same packets.
     private func check(_ ringSequence: UInt64) throws(WireFailure) {
         let block = WireLimits.ringSequenceBlock
         guard ringSequence / block <= numbers.highest / block + 1 else {
@@ -73,8 +75,12 @@ extension RingProtocol {
         }
     }
 
-    /// Returns whether a packet from another ring should trigger a merge. It should not if a current member sent it in
-    /// an older ring, or if the sender is unreachable or in its merge backoff.
+    /// Returns whether a packet from another ring should make this node try to merge with that ring. The result is
+    /// false in these cases:
+    ///
+    /// - The sender is a member of this node's ring, and the packet is left over from an older ring.
+    /// - The sender is unreachable.
+    /// - A recent merge with the sender failed (see `MergeBackoff`).
     private func isForeign(_ sender: NodeID, ring: RingID) -> Bool {
         guard sender != settings.node, sender != NodeID(0), canHear(sender) else { return false }
         if shunning.isInBackoff(sender, now: now) { return false }
@@ -132,18 +138,20 @@ extension RingProtocol {
         }
     }
 
-    /// Returns whether a join message conflicts with the installed ring: a member reports this node as failed, or a
-    /// non-member reports any member as failed. Such a sender must form its own ring before it can merge.
+    /// Returns whether a join message must be ignored because it conflicts with the current ring. There are two kinds
+    /// of conflict: a member lists this node as failed, or a non-member lists any member as failed. The sender must
+    /// then form a ring of its own before it can merge with this one.
     ///
-    /// A node in merge backoff marks the nodes that ignore it as failed. Accepting its join message at that point would
-    /// exclude it again, with a longer backoff.
+    /// This matters during a merge backoff (see `MergeBackoff`). The members ignore the affected node, so that node
+    /// lists them as failed. If they accepted such a join message, they would exclude the node again, with a longer
+    /// backoff.
     private func conflictsWithRing(_ join: JoinMessage) -> Bool {
         installed.members.contains(join.sender)
             ? join.failed.contains(settings.node) : !join.failed.intersection(installed.members).isEmpty
     }
 
-    /// Answers a member that the commit token has not reached yet. Without an answer, it would consider this node dead
-    /// or never learn the agreed lists.
+    /// Answers a join message from a member of the new ring that has not received the commit token yet. Without an
+    /// answer, that member would consider this node dead, or would never learn which membership the others agreed on.
     private func answerWhileCommitting(_ join: JoinMessage, into effects: inout [Effect]) {
         guard !join.isLeave else { return }
         if join.processors == gathering.processors, join.failed == gathering.failed {
@@ -166,8 +174,8 @@ extension RingProtocol {
             join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil)
     }
 
-    /// The time three join intervals ago. A node that has sent no packet since then counts as silent, because gathering
-    /// nodes send a join message in every interval.
+    /// The cutoff for deciding that a node is silent: three join intervals before now. A node in the gather phase sends
+    /// a join message in every interval, so a node with no packet since this time counts as silent.
     var silentSince: Instant { now + (.zero - joinInterval * 3) }
 
     private mutating func merge(_ join: JoinMessage, into effects: inout [Effect]) {

@@ -23,9 +23,12 @@ extension RingProtocol {
         }.map { (node: $0, entry: $1) }
     }
 
-    /// Queues the old messages that this node must retransmit because a member lacks them. The first member with the
-    /// highest all-received-up-to number sends the messages up to that number. Every member sends the later messages
-    /// that it has.
+    /// Queues the messages of the old ring that this node must retransmit because another member is missing them.
+    /// `origins` are the members that come from the same old ring.
+    ///
+    /// Each member has received all messages up to some sequence number (`allReceivedUpTo`). Up to the highest of these
+    /// numbers, only one member retransmits: the first one that has that number. Beyond it, every member retransmits
+    /// whatever messages it has.
     private func queueOldMessages(for origins: [(node: NodeID, entry: CommitToken.Entry)], in queue: inout FrameQueue) {
         guard origins.contains(where: { !$0.entry.hasReceivedAll }) else { return }
         let base = installed.window.base
@@ -50,7 +53,9 @@ extension RingProtocol {
         packet.count > 4 && packet[4] == PacketHeader.Encapsulation.encapsulated.rawValue
     }
 
-    /// Sends the first token of the ring. Only the representative does this.
+    /// Creates and sends the first token of a new ring. Only the ring's representative, which is the member with the
+    /// lowest node ID, does this. `isRetransmitting` tells the members that this node has messages of its old ring to
+    /// retransmit.
     mutating func originateToken(isRetransmitting: Bool, into effects: inout [Effect]) {
         let first = SequenceNumber(settings.firstSequence)
         let initial = Token(
@@ -114,7 +119,7 @@ extension RingProtocol {
         token.lastAllReceivedUpTo = safeUpTo
         // A silent node may itself be backing off from this one. Backing off in return could make the two alternate
         // forever.
-        let excluded = gathering.failed.intersection(links.reachable).intersection(gathering.heard).subtracting(
+        let excluded = gathering.failed.intersection(links.reachable).intersection(gathering.joinSenders).subtracting(
             ringMembers)
         shunning.ringInstalled(
             without: excluded, members: ringMembers, base: settings.timeouts.merge, now: now)

@@ -35,8 +35,11 @@ extension RingProtocol {
         }
     }
 
-    /// Retransmits the token. The first retransmission happens after the same delay as in Corosync. Later ones follow
-    /// faster, because a lossy network would otherwise get only three attempts before the token timeout.
+    /// Retransmits the token when the retransmit timer fires, and sets the timer again to a quarter of
+    /// `token_retransmit`.
+    ///
+    /// The first retransmission thus happens after the same delay as in Corosync, but later ones follow faster.
+    /// Otherwise a lossy network would get only three attempts before the token timeout.
     private mutating func repeatToken(into effects: inout [Effect]) {
         resendToken(into: &effects)
         guard !token.forwarded.isEmpty else { return }
@@ -49,7 +52,8 @@ extension RingProtocol {
         effects.append(.report(.tokenLate(by: now - token.lastSeenAt, limit: settings.timeouts.token)))
     }
 
-    /// Restarts the token timeout. The time for which the representative may hold the token is added to it.
+    /// Restarts the timer that detects token loss. On an idle ring, the timeout is extended by the time for which the
+    /// ring's representative may hold the token.
     mutating func expectToken(into effects: inout [Effect]) {
         let loss = state == .operational ? settings.timeouts.operationalTokenLoss : settings.timeouts.token
         timers.set(.tokenLoss, at: now + holdTime + loss, now: now, into: &effects)

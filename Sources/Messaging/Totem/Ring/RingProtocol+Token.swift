@@ -51,11 +51,11 @@ extension RingProtocol {
         if state == .operational { deliverInOrder(into: &effects) }
     }
 
-    /// Returns the latest time at which all members were certainly still in `ring`; `nil` unless that ring is
+    /// Returns the latest time at which all members were certainly still in `ring`. Returns `nil` if that ring is not
     /// operational on this node.
     ///
-    /// This is the start of the last full token rotation, not its end, because the token may have waited in a socket
-    /// buffer.
+    /// Each member has forwarded the token during the last full rotation, so the result is the start of that rotation.
+    /// Its end would not be safe, because the token may have waited in a socket buffer.
     func lastConfirmed(_ ring: RingID, at now: Instant) -> Instant? {
         guard state == .operational, currentRing == ring else { return nil }
         return ringMembers.count == 1 ? now : token.previouslySeenAt
@@ -98,22 +98,27 @@ extension RingProtocol {
         if !token.isHeld { timers.clear(.tokenHold) }
     }
 
-    /// How long the representative is holding the token, or is assumed to be.
+    /// How long the ring's representative holds the token before forwarding it; zero unless the ring is idle. The other
+    /// members calculate the same value to know when to expect the token.
     ///
-    /// The first holds are short pauses. A token that rotates at full speed takes a significant share of CPU time from
-    /// the resources, whose operations can complete every millisecond. A node that does not know about these pauses,
-    /// such as Corosync, has its messages delayed by at most one pause.
+    /// When the ring first becomes idle, the token is held for at most 2 ms per rotation. After `seqno_unchanged_const`
+    /// idle rotations, it is held for `TotemTimeouts.idleHold`.
+    ///
+    /// The short holds save CPU time. Resource operations can complete every millisecond, and a token that rotated at
+    /// full speed in between would take a significant share of the CPU from them. Corosync nodes do not expect the
+    /// short holds, so their messages can be delayed by one such hold.
     var holdTime: Duration {
         guard state == .operational, token.isHeld else { return .zero }
         let isLong = token.idleVisitCount >= settings.idleRotationsBeforeHold
         return isLong ? settings.timeouts.idleHold : min(.milliseconds(2), settings.timeouts.idleHold)
     }
 
-    /// How often the token must arrive without new or missing messages before the representative starts pausing it. By
-    /// then, every member knows that the ring is idle.
+    /// How many times the token must arrive with no new or missing messages before the ring's representative starts
+    /// holding it briefly (see `holdTime`). By then, every member knows that the ring is idle.
     private static let visitsBeforePause = 1
 
-    /// Retransmits the requested messages that this node has, removes their requests, and returns their number.
+    /// Serves the retransmission requests in the token. Each requested message that this node has is broadcast again,
+    /// up to `limit` messages, and its request is removed from the token. Returns the number of retransmitted messages.
     private mutating func retransmitRequestedMessages(
         in visiting: inout Token, limit: Int, into effects: inout [Effect]
     ) -> Int {
@@ -133,7 +138,8 @@ extension RingProtocol {
         return count
     }
 
-    /// Requests the messages that have been missing for `miss_count_const` visits.
+    /// Adds retransmission requests to the token for the messages that this node is missing. A message is requested
+    /// only after the token has arrived `miss_count_const` times without it.
     private mutating func requestMissing(in visiting: inout Token, into effects: inout [Effect]) {
         var sequence = log.allReceivedUpTo
         guard sequence < visiting.sequence else { return }
@@ -181,8 +187,9 @@ extension RingProtocol {
         return packet
     }
 
-    /// Updates the token's all-received-up-to (aru) number, which is the minimum over all members. Only the node that
-    /// lowered it may raise it.
+    /// Updates the token's `allReceivedUpTo` (Totem's "aru"), the sequence number up to which all members have received
+    /// every message. This node lowers the number if it is missing a message. Only the node that lowered the number may
+    /// raise it again.
     private func lowerAllReceived(in visiting: inout Token) {
         let mine = log.allReceivedUpTo
         guard
@@ -215,10 +222,12 @@ extension RingProtocol {
         watchForOtherRings(into: &effects)
     }
 
-    /// The time after which the representative's predecessor resends a token that should have been released.
+    /// How long the member before the ring's representative waits for an idle token to move on, before it sends its
+    /// copy of the token to the representative again.
     ///
-    /// An idle token is almost always at the representative. If that daemon dies, no node sends it a packet until the
-    /// next ping, and only a packet triggers a refusal. A live representative ignores the duplicate token.
+    /// This detects a crash of the representative's daemon quickly. The token of an idle ring is almost always held by
+    /// the representative, so the other nodes would send it nothing until the next link ping. The extra packet makes
+    /// its host reply with ICMP port unreachable. If the representative is alive, it ignores the duplicate token.
     private var overdueTime: Duration {
         settings.timeouts.idleHold + .milliseconds(10) + (token.shortestRotation ?? .zero) * 2
     }
@@ -266,9 +275,11 @@ extension RingProtocol {
 
     // MARK: Sending and delivering
 
-    /// Queues a complete frame that begins with `framePrefix`. The caller must then send `framesQueued`.
+    /// Queues a complete frame for sending. The frame must begin with the header from `framePrefix`. Afterwards, the
+    /// caller must pass the `framesQueued` event to `receive`.
     ///
-    /// The frame is not part of an event, because it is numbered in place and a second reference would force a copy.
+    /// The frame is passed here rather than in that event to avoid a copy: its sequence number is later written in
+    /// place, which is possible only if the queue holds the only reference.
     mutating func enqueue(_ frame: consuming [UInt8], in lane: PackedRing.Lane) {
         if state != .left { queues.append(frame, to: lane) }
     }
@@ -279,8 +290,9 @@ extension RingProtocol {
         wakeToken(into: &effects)
     }
 
-    /// Gets an idle ring's token moving again if this node has frames to send. The representative releases the token;
-    /// any other node asks it to.
+    /// Makes the token of an idle ring rotate again if this node has frames to send. The idle token is held by the
+    /// ring's representative. If that is this node, it forwards the token; otherwise it asks the representative to do
+    /// so.
     mutating func wakeToken(into effects: inout [Effect]) {
         guard state == .operational, token.isHeld, backlog > 0 else { return }
         if isRepresentative {
@@ -297,7 +309,8 @@ extension RingProtocol {
         }
     }
 
-    /// Passes a message to the upper layers, unless it only encapsulates a message of an old ring.
+    /// Delivers a message to the layer above. Messages that wrap a retransmitted message of an old ring are skipped,
+    /// because the recovery phase has already handled their content.
     func deliver(_ message: RingMessage, _ packet: [UInt8], into effects: inout [Effect]) {
         if message.encapsulation == .encapsulated { return }
         effects.append(.deliver(from: message.sender, packet[RingMessage.headerSize...], message.order))

@@ -23,8 +23,8 @@ package struct RingProtocol: Sendable {
         /// Frames were added with `enqueue`.
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A packet to the node was refused, which suggests that its daemon is not running. Refusals are not
-        /// authenticated, so this only triggers a check.
+        /// The node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not running.
+        /// Such errors can be forged, so the protocol only checks whether the node still answers.
         case daemonMissing(NodeID)
         /// The nodes are reloading their configuration and may change addresses, so `daemonMissing` is ignored for a
         /// while.
@@ -73,7 +73,8 @@ package struct RingProtocol: Sendable {
 
     // Ordering.
     var installed: MessageLog
-    /// All members of the installed ring are known to have received the messages up to this number.
+    /// The sequence number up to which all members of the current ring are known to have received every message.
+    /// Messages with the `safe` guarantee may be delivered up to this number.
     var safeUpTo: SequenceNumber
     var queues = SendQueues()
     var budget: TokenFlowControl
@@ -141,10 +142,12 @@ package struct RingProtocol: Sendable {
     /// Whether the representative is holding the token because the ring is idle. Queuing a frame releases it.
     package var isTokenHeld: Bool { state == .operational && token.isHeld }
 
-    /// Whether fewer frames are queued than this node may send each time that it has the token (`max_messages`).
+    /// Whether the send queue has fewer frames than this node may send with one token (`max_messages`). If so, a partly
+    /// filled frame should be queued too, instead of waiting for more messages.
     package var wantsFrames: Bool { queues.count < settings.messagesPerToken }
 
-    /// Returns whether a packet is a token. Partly filled frames should be queued before a token is processed.
+    /// Returns whether a packet is the Totem token. The caller should queue any partly filled frame before passing in a
+    /// token, so that the frame can be sent with it.
     package static func isToken(_ packet: [UInt8]) -> Bool {
         packet.count > 3 && packet[3] == PacketKind.token.rawValue
     }

@@ -6,36 +6,40 @@ package struct RingSettings: Sendable, Equatable {
     /// The configured nodes other than this one. May be empty.
     package var peers: [NodeID]
     package var timeouts: TotemTimeouts
-    /// The ring sequence number that this node stored last, or one of `newNodeSequences` if it has stored none.
+    /// The ring sequence number that this node last stored on disk. If it has never stored one, pass a random number
+    /// from `newNodeSequences`.
     package var storedRingSequence: UInt64
     /// Whether the transport reports `reachabilityChanged`. If true, each peer counts as unreachable until the
     /// transport reports it. If false, peers always count as reachable, and failures are detected only by timeouts.
     package var reportsReachability: Bool
     /// The maximum number of messages that all nodes together send in one token rotation. `window_size`, default 50.
     package var windowSize: Int
-    /// The maximum number of messages that one node sends in one token visit. `max_messages`, default 17.
+    /// The maximum number of messages that one node sends each time that it has the token (`max_messages` in
+    /// corosync.conf; default 17).
     package var messagesPerToken: Int
-    /// The number of token visits without progress after which a node is considered unable to receive.
-    /// `fail_recv_const`, default 2500.
+    /// How many times in a row the token may arrive while this node is still missing the same message, before this node
+    /// considers itself unable to receive (`fail_recv_const` in corosync.conf; default 2500).
     package var failToReceiveLimit: Int
-    /// The number of rotations without a new message after which the representative holds the token.
-    /// `seqno_unchanged_const`, default 30.
+    /// The number of token rotations without a new message after which the ring's representative holds the token
+    /// instead of forwarding it at once (`seqno_unchanged_const` in corosync.conf; default 30).
     package var idleRotationsBeforeHold: Int
-    /// The number of token visits for which a message may be missing before its retransmission is requested.
-    /// `miss_count_const`, default 5.
+    /// How many times the token must arrive while a message is missing before this node requests its retransmission
+    /// (`miss_count_const` in corosync.conf; default 5).
     package var missCountLimit: Int
-    /// Whether the representative never holds a token with retransmission requests. `cancel_token_hold_on_retransmit`,
-    /// default no.
+    /// Whether the ring counts as busy while the token carries retransmission requests, so that the representative does
+    /// not hold the token (`cancel_token_hold_on_retransmit` in corosync.conf; default no).
     package var cancelsHoldOnRetransmit = false
     /// The maximum packet size in bytes, including the message header: 1000 to 65535. Kronosnet treats a packet of
     /// 65536 bytes as truncated.
     package var packetSizeLimit: Int
-    /// The sequence number before the first message of a ring. 0 except in tests of the wrap-around; all nodes must agree.
+    /// The sequence number that precedes the first message of each ring. All nodes must use the same value. It is 0,
+    /// except in tests of sequence number wrap-around.
     package var firstSequence: UInt32
 
-    /// The range from which a node without a stored ring sequence number picks a random one. With a fixed number, a
-    /// node with a new disk would reuse the ID of its very first ring, and a member that was suspended in the meantime
-    /// would confuse the two rings.
+    /// The range from which a node picks a random ring sequence number if it has none on disk.
+    ///
+    /// With a fixed starting number, a node whose disk was replaced would reuse the ID of its very first ring. A member
+    /// that had been suspended since that first ring would then confuse the two rings.
     package static let newNodeSequences = 0..<RingSequenceGenerator.startCount
     /// The range of stored ring sequence numbers that other nodes accept. No cluster forms enough rings to exceed it.
     package static let plausibleSequences = 1..<WireLimits.ringSequenceBlock

@@ -4,8 +4,9 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     case tokenLoss
     /// The token must be retransmitted, because there is no sign that the next member received it.
     case tokenRetransmit
-    /// The representative must release the idle token that it holds. On the member before the representative, the token
-    /// is overdue and must be resent.
+    /// Ends the hold of the token on an idle ring. On the ring's representative, which holds the token, it means that
+    /// the token must now be forwarded. On the preceding member, it means that the token is overdue and must be sent to
+    /// the representative again.
     case tokenHold
     /// The join message must be repeated.
     case join
@@ -13,7 +14,8 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     case consensus
     /// The ring must be announced, so that other rings can merge with it.
     case mergeDetect
-    /// The members that have still not answered during the gather phase must be marked as failed.
+    /// Marks members as failed if they have still not answered this node's join messages. It fires before the consensus
+    /// timeout.
     case silence
     /// The token is late enough to log a warning.
     case tokenWarning
@@ -23,7 +25,8 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
         .tokenLoss, .tokenRetransmit, .tokenHold, .mergeDetect, .tokenWarning,
     ]
 
-    /// Whether the timer declares other nodes failed, so that pending packets must be read before it is handled.
+    /// Whether this timer can cause other nodes to be marked as failed. If such a timer fires very late because the
+    /// process was paused, the packets that arrived in the meantime must be read first.
     var declaresFailure: Bool {
         switch self {
         case .tokenLoss, .consensus, .silence: true

@@ -11,24 +11,27 @@ struct TokenTracking: Sendable, Equatable {
     var previouslySeenAt = Instant.origin
     /// When this node last forwarded the token; `nil` once the token has returned, or while this node holds it.
     var forwardedAt: Instant?
-    /// The shortest token rotation measured in this ring, or `nil` before the first. A member's answer normally takes
-    /// no longer than this.
+    /// The shortest token rotation time measured in this ring, or `nil` before the first measurement. It serves as an
+    /// estimate of how long a member needs to answer a packet.
     var shortestRotation: Duration?
-    /// When the token was last so late that it must have been lost and retransmitted.
+    /// The last time that the token arrived so late that it must have been lost and retransmitted on the way; `nil` if
+    /// that has not happened.
     var lateAt: Instant?
     /// Whether the representative was expected to hold the token when this node last forwarded it.
     var wasHeld = false
     /// How many times in a row the token has arrived without any new message having been sent.
     var idleVisitCount = 0
-    /// How many times in a row the token's all-received-up-to number has not advanced because this node is missing a
-    /// message.
+    /// How many times in a row the token has arrived while this node was still missing the same message, which keeps
+    /// `Token.allReceivedUpTo` from advancing.
     var stuckVisitCount = 0
-    /// Whether the representative is holding the token, or is assumed to be.
+    /// Whether the ring is idle, so that its representative holds the token instead of forwarding it at once. The other
+    /// members cannot observe this, and infer it from `idleVisitCount`.
     var isHeld = false
     /// The token or commit token as it was forwarded, kept for retransmission.
     var forwarded: [UInt8] = []
     var forwardedTo = NodeID(0)
-    /// The number of messages that this node has sent in all rings. Each message carries it.
+    /// The total number of messages that this node has sent, in this and earlier rings. The count is written into the
+    /// header of each message.
     var sentCount: UInt32 = 0
 
     /// Updates the shortest rotation time when the token returns.
@@ -38,7 +41,7 @@ struct TokenTracking: Sendable, Equatable {
         forwardedAt = nil
     }
 
-    /// Resets the state for a new ring whose first token has the visit number `first`.
+    /// Resets the state for a new ring. `first` is the `Token.visit` counter of that ring's first token.
     mutating func restart(before first: SequenceNumber, now: Instant) {
         self = TokenTracking(lateAt: lateAt, forwarded: forwarded, forwardedTo: forwardedTo, sentCount: sentCount)
         lastVisit = first.previous

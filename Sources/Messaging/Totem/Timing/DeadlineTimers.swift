@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// The ring protocol's timers. Their deadlines move with every token, so they are tracked here and the driver's timers
-/// are rarely touched.
+/// Tracks the deadlines of the ring protocol's timers. Several deadlines move with every token rotation, and re-arming
+/// a real timer in the event loop each time would be expensive.
 ///
-/// Postponing a deadline does not change the driver's timer. When that timer fires early, it is armed again for the
-/// remaining time. As a result, neither a rotating token nor clearing a deadline produces a timer effect.
+/// Postponing or clearing a deadline therefore leaves the real timer unchanged. If the real timer then fires before the
+/// deadline, it is armed again for the remaining time.
 struct DeadlineTimers: Sendable, Equatable {
     private var deadlines: [Instant?]
     private var armed: [Instant?]
@@ -27,8 +27,8 @@ struct DeadlineTimers: Sendable, Equatable {
 
     mutating func clear(_ timer: RingTimer) { deadlines[Int(timer.rawValue)] = nil }
 
-    /// Handles a fired timer. If its deadline has passed, clears it and returns how late it is; otherwise returns
-    /// `nil`.
+    /// Handles a real timer that has fired. If the timer's deadline has passed, the deadline is cleared, and the result
+    /// is the time since then. Returns `nil` if the deadline was cleared or postponed in the meantime.
     mutating func expire(_ timer: RingTimer, now: Instant, into effects: inout [RingProtocol.Effect]) -> Duration? {
         let index = Int(timer.rawValue)
         armed[index] = nil

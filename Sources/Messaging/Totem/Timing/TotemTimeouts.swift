@@ -19,7 +19,7 @@ package struct TotemTimeouts: Sendable, Equatable {
     package var heartbeat: Duration?
     /// The maximum delay before a join message is sent. `send_join`, default 0.
     package var sendJoin: Duration = .zero
-    /// Interval between join messages while gathering. Default 50 ms.
+    /// The interval between join messages while a new ring is forming (`join` in corosync.conf; default 50 ms).
     package var join: Duration
     /// How long to wait for a known node to agree before marking it as failed. Default 1.2 × token.
     package var consensus: Duration

@@ -1,11 +1,13 @@
 internal import ClusterTypes
 
-/// The token that circulates twice around a new ring. In the first rotation, each member writes its old-ring state; in
-/// the second, each reads the state of all members.
+/// The packet that circulates twice among the members of a new ring, after they have agreed on the membership. In the
+/// first rotation, each member records which ring it comes from and how many of that ring's messages it has. In the
+/// second, each member reads the entries of all members.
 ///
 /// - Source: Amir et al. 1995, section 5; `struct memb_commit_token` in Corosync 3.
 struct CommitToken: Sendable, Equatable {
-    /// A member's state in its old ring.
+    /// One member's entry in the commit token: the ring that it comes from, and how far it has received and delivered
+    /// that ring's messages.
     struct Entry: Sendable, Equatable {
         var oldRing = RingID(representative: NodeID(0), sequence: 0)
         var allReceivedUpTo = SequenceNumber(0)

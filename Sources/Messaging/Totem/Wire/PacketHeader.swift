@@ -81,6 +81,7 @@ enum WireLimits {
     static let retransmitRequests = 30
     static let windowSize = 16384
     static let packetSize = 65536
-    /// How far another node's ring sequence number may be ahead: enough for one ring per second for 8,000 years.
+    /// The unit in which ring sequence numbers are compared to reject implausible ones. Another node's number may be at
+    /// most one such block ahead of this node's block. One block is enough for one new ring per second for 8,000 years.
     static let ringSequenceBlock: UInt64 = 1 << 40
 }

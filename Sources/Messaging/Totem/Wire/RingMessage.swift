@@ -36,7 +36,8 @@ struct RingMessage: Sendable, Equatable {
         try self.init(header: header, from: &reader)
     }
 
-    /// Returns a packet without a payload. Its sequence number, count and ring ID are filled in when it is sent.
+    /// Builds the header of a multicast message, with capacity reserved for the payload that the caller appends. The
+    /// sequence number, the sender's message count and the ring ID are filled in later, when the message is sent.
     static func packet(
         from node: NodeID, encapsulation: PacketHeader.Encapsulation, guarantee: Guarantee, payloadCapacity: Int
     ) -> [UInt8] {

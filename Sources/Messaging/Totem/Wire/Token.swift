@@ -18,7 +18,8 @@ struct Token: Sendable, Equatable {
     /// A counter that each node increments when it forwards the token, so that duplicate tokens can be detected.
     var visit: SequenceNumber
     var allReceivedUpTo: SequenceNumber
-    /// The node that lowered `allReceivedUpTo` because it is missing a message; 0 if there is none.
+    /// The node that lowered `allReceivedUpTo` because it is missing a message, or 0 if there is none. Only that node
+    /// may raise the number again.
     var allReceivedNode: NodeID
     var ring: RingID
     /// The number of messages queued on all nodes.

@@ -4,11 +4,12 @@ internal import Glibc
 
 /// Resets the host immediately, without stopping services. No other code in the daemon can do this.
 struct EmergencyReset {
-    /// The path of the kernel's SysRq trigger. A node started with `--root` shares its host, so its trigger is a
-    /// regular file and resets nothing.
+    /// The path of the kernel's SysRq trigger file. For a node started with `--root`, which shares its host with other
+    /// nodes, this is a regular file, so that the host is not really reset.
     let trigger: String
     let action: LockstepSettings.PanicAction
-    /// Whether the node has the host to itself and may fall back to reboot(2). Not every kernel has the SysRq trigger.
+    /// Whether to call reboot(2) if the SysRq trigger fails, since not every kernel has that trigger. It is true only
+    /// if this node does not share its host with other nodes.
     var mayRebootHost = false
 
     /// Resets the host. Returns only on failure, with the reason.

@@ -45,7 +45,8 @@ package struct Log: Sendable {
     private let streams: LogOutput
     private let threshold: Threshold
 
-    /// The least severe level that is logged, shared between threads so that each can skip formatting other messages.
+    /// The least severe level that is logged. All threads share it, so that they can skip formatting messages that
+    /// would be discarded.
     private final class Threshold: Sendable {
         let level: Atomic<Int>
         init(_ level: LogLevel) { self.level = Atomic(level.rawValue) }
@@ -108,10 +109,11 @@ extension Log.Settings {
     }
 }
 
-/// A `LogWriter` on a thread of its own. While it is stuck, entries beyond a limit are dropped and counted.
+/// Runs a `LogWriter` on its own thread. If the writer blocks, up to `backlogLimit` log entries are queued; further
+/// entries are dropped, and their number is logged later.
 private final class LogOutput: Sendable {
-    /// The maximum number of entries waiting to be written. That many take a few megabytes, and exceed the largest
-    /// burst from a transition.
+    /// The maximum number of log entries that may wait to be written. A full queue takes a few megabytes. The limit is
+    /// higher than the largest burst of messages that a transition causes.
     private static let backlogLimit = 50_000
 
     private let queue: WorkQueue

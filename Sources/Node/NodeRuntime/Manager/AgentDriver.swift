@@ -8,10 +8,10 @@ internal import ResourceManager
 internal import Synchronization
 internal import SystemAccess
 
-/// Runs a node's agents and manages their secrets, on its own thread.
+/// Runs a node's agents and manages the secret resource parameters that they need, on its own thread.
 ///
-/// The thread runs fence agents, so it never accesses a disk. Other threads start the programs and read and write the
-/// secrets.
+/// Fence agents run from this thread, so it must never block on a disk. Other threads therefore start the agent
+/// processes, and read and write the secret files.
 final class AgentDriver {
     /// Messages from other threads.
     enum Message: Sendable {
@@ -19,8 +19,11 @@ final class AgentDriver {
         case run(AgentRun, AgentInvocation)
         /// Terminates a running agent. Its outcome is still reported.
         case terminate(AgentRun)
-        /// Stores a secret resource parameter. The client request, if any, is answered once the secret is on disk or
-        /// writing has failed.
+        /// Stores a secret resource parameter on this node.
+        ///
+        /// `isCopy` means that the secret was copied from another node; such a copy does not replace a newer local
+        /// secret. If a `RequestID` is given, that client request is answered once the secret is on disk or writing has
+        /// failed.
         case storeSecret(Secret, isCopy: Bool, RequestID?)
         /// Reads all stored secrets and passes them to the `secretsRead` callback, which is not called if there are
         /// none.
@@ -38,8 +41,10 @@ final class AgentDriver {
         var respond: @Sendable (RequestID, ClientResponse) -> Void
     }
 
-    /// A thread-safe flag that stops new agents from starting once the daemon is shutting down. A mailbox message would
-    /// be too late, because it would queue behind the agents that a fenced node must not start.
+    /// A thread-safe flag that prevents new agents from starting once the daemon is shutting down.
+    ///
+    /// A mailbox message would take effect too late: the requests to run agents that are already in the mailbox would
+    /// be handled first, and a fenced node must not run them.
     final class Ending: Sendable {
         private let flag = Atomic(false)
 
@@ -63,7 +68,8 @@ final class AgentDriver {
         finish($0, $1)
     }
     private var revealed: [AgentRun: RevealedValues] = [:]
-    /// Secrets that are in effect but could not be written, keyed by their descriptions.
+    /// The secrets that are already in use, but could not be written to disk and are waiting for a retry. The key is
+    /// the secret's `description`.
     private var unwritten: [String: Secret] = [:]
 
     init(secrets: SecretDirectory, loop: EventLoop, log: Log, outlets: Callbacks) throws(SystemCallFailure) {

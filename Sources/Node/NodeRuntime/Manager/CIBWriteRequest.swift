@@ -3,15 +3,17 @@ internal import ClusterStore
 internal import EventLoop
 internal import SystemAccess
 
-/// A request to the CIB disk thread. The result is reported to the resource manager under `id`.
+/// A request to write the CIB to disk, handled by the CIB disk thread. The result that is sent to the resource manager
+/// carries the same `id`.
 struct CIBWriteRequest: Sendable {
     var id: CIBStoreID
-    /// The CIB to write, or `nil` to write only the lineage.
+    /// The CIB to write. With `nil`, only `lineage` is written: the number that tells which node has the most recent
+    /// copy of the CIB (see `CIBLineage`).
     var document: CIBDocument?
     var lineage: CIBLineage
 
-    /// Makes the given worker write each request that it receives to disk, and report the result to the resource
-    /// manager.
+    /// Sets up a worker thread as the CIB disk thread. It writes each request to `store`, and reports success or
+    /// failure to `manager`.
     static func serve(
         _ station: LoopWorker<CIBWriteRequest>, in store: CIBFileStore,
         answering manager: Mailbox<ManagerDriver.Message>

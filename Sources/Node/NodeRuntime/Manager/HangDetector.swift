@@ -1,16 +1,19 @@
 internal import ClusterTypes
 internal import EventLoop
 
-/// Detects, on the main thread, that the resource manager's thread has stopped responding.
+/// Detects that the resource manager's thread has stopped responding. It runs on the main thread.
 ///
-/// The other nodes exclude such a node, but its messaging layer would keep voting and pinging the watchdog. The daemon
-/// therefore has to exit, even if systemd does not supervise it. The detector counts probes instead of time, so that a
-/// pause of the whole process does not look like a hang.
+/// The other nodes exclude a node whose resource manager hangs. However, that node's messaging layer would still
+/// contribute its quorum vote and ping the watchdog. The daemon therefore has to exit, even if systemd does not
+/// supervise it.
+///
+/// The detector counts unanswered liveness checks instead of measuring time, so that a pause of the whole process does
+/// not look like a hang.
 final class HangDetector {
     /// The number of liveness checks per `member_timeout`.
     private static let probesPerTimeout = 10
-    /// The number of unanswered liveness checks after which the thread counts as hung. That is 1.5 times
-    /// `member_timeout`, so that the other nodes decide first and can report the reason.
+    /// The number of unanswered liveness checks after which the resource manager's thread counts as hung. This equals
+    /// 1.5 times `member_timeout`, so that the other nodes exclude this node first and can report the reason.
     private static let probeLimit = 15
 
     private let loop: EventLoop

@@ -11,11 +11,13 @@ internal import RemoteExecution
 internal import ResourceManager
 internal import XMLTree
 
-/// Runs a node's resource manager on its own thread and performs its effects in order. It makes no decisions itself.
+/// Runs a node's resource manager on its own thread. The resource manager is a state machine without I/O: this driver
+/// passes events to it and performs the resulting effects in order. The driver makes no decisions itself.
 final class ManagerDriver {
     /// Messages from other threads.
     enum Message: Sendable {
-        /// Starts the resource manager with the stored CIB and its lineage. The CIB is `nil` on a new node.
+        /// Starts the resource manager with the CIB from disk, which is `nil` on a new node. The `CIBLineage` was
+        /// stored with the CIB, and tells how recent this copy is compared with those of other nodes.
         case start(CIBDocument?, CIBLineage)
         case messaging(MessagingEvent)
         case stored(CIBStoreID)
@@ -24,13 +26,14 @@ final class ManagerDriver {
         case secretsRead([Secret])
         case remoteLine(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
-        /// A message to send to a Pacemaker client on the named remote node.
+        /// A reply from the Pacemaker IPC server, to be forwarded to a client on a remote node. `of` is the name of the
+        /// remote node.
         case remoteClientReply(XMLElement, of: String)
-        /// A new ring has formed. Its description, and how long there was no working ring, are added to the event
-        /// timeline.
+        /// A new Totem ring has formed, which is recorded in the event timeline. The string describes the new
+        /// membership, and `interruption` is how long there was no working ring.
         case ringFormed(String, interruption: Duration)
-        /// corosync.conf was reloaded. Carries the configured nodes and the watchdog timeouts, which are `nil` without
-        /// watchdog fencing.
+        /// corosync.conf was reloaded. The payload contains the configured nodes and the timeouts for watchdog fencing.
+        /// `watchdog` is `nil` if watchdog fencing is off.
         case configured([NamedNode], watchdog: WatchdogLimits?)
         /// A liveness check of this thread and the agent thread: the closure is passed on to the agent thread, which
         /// calls it.
@@ -49,7 +52,8 @@ final class ManagerDriver {
     struct Callbacks: Sendable {
         /// Sends a batch of requests to the messaging layer, in order.
         var send: @Sendable ([MessagingRequest]) -> Void
-        /// Writes the CIB (unless `nil`) and its lineage to disk. The result arrives as `.stored` or `.storeFailed`.
+        /// Writes the CIB to disk, together with its `CIBLineage`, which tells how recent this copy is. If the CIB is
+        /// `nil`, only the lineage is written. The result arrives as a `.stored` or `.storeFailed` message.
         var store: @Sendable (CIBStoreID, CIBDocument?, CIBLineage) -> Void
         /// The mailbox of the thread that runs agents and stores secrets. Its results arrive as `.agentFinished` and
         /// `.secretsRead`.
@@ -93,8 +97,8 @@ final class ManagerDriver {
     private var hasEnded = false
     /// The reason why the resource manager exited. It is reported only after the running alert agents have finished.
     private var pendingExit: ExitReason?
-    /// The 15-minute period, counted from 1970, in which the local UTC offset was last looked up; `nil` before the
-    /// first lookup.
+    /// The 15-minute period in which the local UTC offset was last looked up, as the Unix time divided by 900. The
+    /// offset is looked up again in each new period. `nil` before the first lookup.
     private var quarter: Int64?
 
     init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Callbacks) {

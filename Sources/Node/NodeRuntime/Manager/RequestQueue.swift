@@ -2,8 +2,9 @@ internal import ClusterTypes
 
 /// Requests from unprivileged users that are waiting for the resource manager's thread.
 ///
-/// Each request has a work limit, but a flood of them would still delay recovery. After each request the thread is
-/// therefore kept free for as long as the request took, and users are served round-robin.
+/// The work per request is limited, but a flood of requests could still delay recovery. So after serving a request, the
+/// queue waits for as long as that request took, which leaves at least half of the thread's time for other work. Users
+/// are served round-robin.
 struct RequestQueue<Request> {
     /// The maximum number of waiting requests per user.
     static var limit: Int { 256 }
@@ -26,7 +27,8 @@ struct RequestQueue<Request> {
         return true
     }
 
-    /// Returns the next request, or `nil` if none is waiting or `nextTurn` has not been reached.
+    /// Removes and returns the next request to serve. Returns `nil` if no request is waiting, or if the delay after the
+    /// previous request has not ended yet (see `nextTurn`).
     mutating func take(at now: Instant) -> Request? {
         guard !users.isEmpty, now >= nextTurn else { return nil }
         var user = users.removeFirst()
@@ -35,6 +37,7 @@ struct RequestQueue<Request> {
         return request
     }
 
-    /// Records how long the last request occupied the thread.
+    /// Records when the thread started and finished serving a request. The next request is delayed by the same amount
+    /// of time.
     mutating func served(from start: Instant, to end: Instant) { nextTurn = end + (end - start) }
 }

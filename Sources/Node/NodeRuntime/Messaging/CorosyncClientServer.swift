@@ -16,11 +16,12 @@ final class CorosyncClientServer {
     /// A description of another daemon that already serves Corosync clients on this host, or `nil` if there is none.
     private(set) var rival: String?
 
-    /// Opens the sockets. A socket that another daemon holds in this network namespace is reported and skipped.
+    /// Opens the sockets that Corosync clients connect to. If another daemon in this network namespace already holds
+    /// one of them, a warning is logged and that socket is skipped.
     ///
     /// - Parameters:
     ///   - places: where clients look for the sockets.
-    ///   - clusterUser: the ID of `hacluster`, for which connections are reserved.
+    ///   - clusterUser: the user ID of `hacluster`. Some connections are reserved for this user.
     ///   - access: returns whether a user or group other than root may connect.
     ///   - inbox: receives client events in order.
     ///   - requestsPaused: called after the last request of a batch.

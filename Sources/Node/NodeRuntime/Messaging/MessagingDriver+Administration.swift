@@ -23,7 +23,8 @@ extension MessagingDriver {
         }
     }
 
-    /// Exits if the watchdog cannot be armed as configured, because the other nodes rely on it to reset this node.
+    /// Makes the daemon exit if `outcome` shows that the watchdog could not be armed, or that its timeout is longer
+    /// than configured. With watchdog fencing, the other nodes rely on the watchdog to reset this node in time.
     func requireWatchdog(_ outcome: WatchdogOutcome) {
         switch outcome {
         case .failed(let reason): outlets.asked(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
@@ -73,8 +74,11 @@ extension MessagingDriver {
             })
     }
 
-    /// Returns the link status of the local node, because Corosync shows a node's connection to itself as a link.
-    /// Source addresses come from the links to other nodes or, in a single-node cluster, from the configuration.
+    /// Returns the link status to report for the local node. Corosync's tools show a node's connection to itself as a
+    /// link, so this builds an equivalent entry.
+    ///
+    /// Each link's local address is taken from the corresponding link to another node in `links`. If there is none, as
+    /// in a single-node cluster, the configured address is used.
     private func ownNode(_ links: [LinkObservation]) -> TransportObservation.Node {
         let numbers = settings.node(localNode)?.addresses.map(\.link) ?? []
         let own = numbers.compactMap { number -> TransportObservation.Link? in
@@ -112,8 +116,10 @@ extension MessagingDriver {
         if keys == .known { process(.administered(.changeKeys(phase: 1))) }
     }
 
-    /// Applies a changed configuration to the links. Returns the remaining settings, which `MessagingDaemon` must
-    /// apply, and the first error message, if any.
+    /// Applies the link settings of a reloaded configuration to the transport.
+    ///
+    /// - Returns: in `rest`, the settings that `MessagingDaemon` still has to apply; in `complaint`, the first error
+    ///   message, or `nil` if there was no error.
     func adopt(_ changed: Reloaded) -> (rest: MessagingDaemon.Reloaded, complaint: String?) {
         let complaints = reconfigureTransport(changed.transport).map {
             "part of the new configuration could not be applied: \($0)"
@@ -132,8 +138,8 @@ extension MessagingDriver {
         return (rest, complaints.first)
     }
 
-    /// Applies new settings to the transport, replacing it if they require switching between the built-in kronosnet and
-    /// libknet.
+    /// Applies new settings to the transport, and returns any errors. If the settings require a switch between the
+    /// built-in kronosnet implementation and libknet, the transport is closed and a new one is opened.
     private func reconfigureTransport(_ changed: TransportSettings) -> [TransportFailure] {
         guard let transport else { return [] }
         if (transport is KronosnetTransport) == changed.isForKronosnetTransport {
@@ -144,7 +150,10 @@ extension MessagingDriver {
         return []
     }
 
-    /// Advances a key change. In phase 1 all nodes know the new keys, and in phase 2 all nodes use them.
+    /// Performs one step of a cluster key change.
+    ///
+    /// - Phase 1 begins when all nodes have the new keys. This node then starts sending with them.
+    /// - Phase 2 begins when all nodes send with the new keys. This node then discards the old keys.
     private func changeKeys(phase: UInt32) {
         do {
             try transport?.changeKeys(phase: phase)

@@ -28,7 +28,8 @@ final class MessagingDriver {
         case administer(CfgMessage)
         /// The result of a reload. `requester` identifies the waiting client, or is 0 if there is none.
         case reloaded(Result<Reloaded, DaemonFailure>, requester: UInt64)
-        /// The settings after a client's run-time change, or `nil` if the change was rejected.
+        /// The result of changing settings at run time through the configuration map (cmap): the new settings, or `nil`
+        /// if the change was rejected.
         case tuned(Reloaded?)
         /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
@@ -44,7 +45,8 @@ final class MessagingDriver {
         var cluster: ClusterSettings
         var transport: TransportSettings
         var map: ConfigurationMap
-        /// The cmap keys whose changes require a restart, and which therefore keep their current values.
+        /// The cmap keys that were changed in the new configuration, but keep their current values because the change
+        /// requires a restart.
         var keptKeys: Set<String>
     }
 
@@ -52,8 +54,8 @@ final class MessagingDriver {
     struct Callbacks: Sendable {
         /// Delivers membership changes and messages to the resource manager, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
-        /// Called for each new ring. The first argument describes its members and why others left; the second is how
-        /// long there was no working ring.
+        /// Called for each new Totem ring. The string lists the ring's members and explains why any nodes left. The
+        /// duration is how long there was no working ring.
         var ringFormed: @Sendable (String, Duration) -> Void
         /// Writes the ring sequence number to disk. `.ringSequenceStored` arrives once it is durable.
         var storeRingSequence: @Sendable (UInt64) -> Void
@@ -76,9 +78,9 @@ final class MessagingDriver {
     let outlets: Callbacks
     var settings: ClusterSettings
     let localNode: NodeID
-    /// This node's progress through a key change.
+    /// This node's progress in replacing the cluster key; `.settled` if no key change is in progress.
     var keys = KeyState.settled
-    /// The local address of each link, as 4 or 16 bytes.
+    /// The local IP address of each link, by link number. An IPv4 address has 4 bytes, and an IPv6 address 16.
     var ownAddresses: [Int: [UInt8]] = [:]
     let addressWatch: LinkAddressMonitor
     private let roles: Roles
@@ -88,7 +90,8 @@ final class MessagingDriver {
     private var timers: [MessagingNode.Timer: TimerID] = [:]
     private var serviceTimers: [ServiceTimer: TimerID] = [:]
     private var effects: [MessagingDaemon.Effect] = []
-    /// Events that arrived while effects were being performed.
+    /// Events that arrived while the effects of an earlier event were being performed. They are processed afterwards,
+    /// in order.
     private var further: [MessagingDaemon.Event] = []
     private var isPerforming = false
     let watchdogTimeout: Duration
@@ -97,13 +100,15 @@ final class MessagingDriver {
 
     enum KeyState {
         case settled
-        /// The new keys are accepted for receiving.
+        /// This node has loaded the new cluster keys and accepts packets that use them, but still sends with the old
+        /// keys.
         case known
-        /// The new keys are used for sending, and the old ones are still accepted.
+        /// This node sends with the new cluster keys, and still accepts packets that use the old keys.
         case used
     }
 
-    /// The clients of this node's messaging layer.
+    /// Describes which clients the messaging layer serves on this node: the daemon's own resource manager, and Corosync
+    /// clients that connect through sockets.
     struct Roles {
         /// The daemon's process ID, which identifies the resource manager in process groups.
         var processID: UInt32
@@ -242,7 +247,8 @@ final class MessagingDriver {
         }
     }
 
-    /// Finishes a batch of client requests.
+    /// Completes the processing of a batch of client requests: delivers the resulting messages, and then wakes the
+    /// clients that have new ones.
     private func finishRequests() {
         if isPerforming { return }  // The running call will do the same when it finishes.
         isPerforming = true
@@ -256,8 +262,8 @@ final class MessagingDriver {
         performAll()
     }
 
-    /// Processes deliveries from the ring and any queued events. Everything that other nodes are waiting for has
-    /// already been sent.
+    /// Delivers the messages that the Totem ring has received, and then processes the events in `deferredEvents`. This
+    /// work comes last, after the token and any other packets that other nodes are waiting for have been sent.
     private func proceed() {
         deliver()
         while !further.isEmpty {

@@ -8,7 +8,8 @@ struct MessagingHandle: Sendable {
     var send: @Sendable ([MessagingRequest]) -> Void
     /// Passes on the result of a reload, with the ID of the client that requested it.
     var reloaded: @Sendable (Result<MessagingDriver.Reloaded, DaemonFailure>, UInt64) -> Void
-    /// Passes on the settings after a client's run-time change, or `nil` if the change was rejected.
+    /// Passes on the result of changing settings at run time through the configuration map (cmap): the new settings, or
+    /// `nil` if the change was rejected.
     var tuned: @Sendable (MessagingDriver.Reloaded?) -> Void
     /// A liveness check: makes the messaging thread call the given closure.
     var call: @Sendable (@escaping @Sendable () -> Void) -> Void

@@ -59,8 +59,8 @@ struct RingStateStore {
             isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
     }
 
-    /// Makes the given worker write each request that it receives to disk. Calls `stored` once a ring sequence number
-    /// is durable.
+    /// Sets up a worker thread to write this store's files. Each request that the worker receives is written to disk,
+    /// and retried if that fails. `stored` is called with each ring sequence number once it is safely on disk.
     func serve(_ station: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
         let (loop, mailbox) = (station.loop, station.mailbox)
         // A retry can run after a later request, and must not lower the stored number.

@@ -3,8 +3,9 @@ internal import SystemAccess
 
 /// A number that is stored in its own file and survives restarts.
 ///
-/// The file has a fixed length and is written in place. That needs no new block, so a node with a full disk can still
-/// join new rings. The bytes fit in one sector, so a power failure leaves either the old or the new value.
+/// The file has a fixed length and is overwritten in place. This allocates no disk space, so a node with a full disk
+/// can still store its ring sequence number and join the cluster. The content fits in one sector, so a power failure
+/// leaves either the old or the new value.
 struct StoredNumber {
     /// The length of the file in bytes: the digits of the largest value, plus a newline.
     private static let length = String(UInt64.max).utf8.count + 1

@@ -10,8 +10,8 @@ internal import XMLTree
 private enum ElementEncoding: UInt8 {
     /// The element is unchanged from the earlier version.
     case same
-    /// The element has changed. It is written without its children, followed by each child's index in the earlier
-    /// version and that child's own encoding.
+    /// The element has changed. The diff contains the element without its children. Then, for each child, it contains
+    /// the child's index in the earlier version of the element, followed by the diff for that child.
     case changed
     /// The element is new, and is written with all its descendants.
     case new
@@ -65,8 +65,8 @@ extension ByteReader {
 }
 
 extension XMLElement {
-    /// Returns whether this element is an unmodified copy of `other`. This is stricter than `==`, which treats two
-    /// Unicode forms of "é" as equal, although an agent would see them as different paths.
+    /// Returns whether this element is an unmodified copy of `other` that still shares its storage. `==` alone is not
+    /// enough: it treats the two Unicode forms of "é" as equal, although an agent would see them as different paths.
     fileprivate func isUntouchedCopy(of other: XMLElement) -> Bool {
         attributes.sharesStorage(with: other.attributes) && children.sharesStorage(with: other.children)
             && self == other
@@ -80,11 +80,13 @@ extension Array {
     }
 }
 
-/// Finds the most likely earlier version of each child in turn. A wrong guess only makes the diff larger.
+/// Matches each child of a changed element with its likely counterpart in the earlier version of that element. A wrong
+/// match only makes the diff larger.
 private struct ChildMatcher {
     private let children: [XMLElement]
     private var next = 0
-    /// The index of each earlier child, by ID or else by name. It is built only once a child is found out of order.
+    /// The position of each child in the earlier version, keyed by the child's ID, or by its element name if it has no
+    /// ID. The dictionary is built only when a child is not at its expected position.
     private var byID: [String: Int]?
 
     init(_ children: [XMLElement]) { self.children = children }

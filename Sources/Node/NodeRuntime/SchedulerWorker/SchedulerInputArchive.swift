@@ -7,8 +7,8 @@ internal import Synchronization
 internal import SystemAccess
 internal import XMLTree
 
-/// Saves the most recent scheduler inputs, compressed, so that past transitions can be explained. It blocks on the
-/// disk; see `InputArchiver`.
+/// Saves the most recent scheduler inputs as compressed files, so that past transitions can be explained. Its methods
+/// block on the disk, so `InputArchiver` runs them on a separate thread.
 struct SchedulerInputArchive {
     private struct Entry {
         var number: UInt64
@@ -18,13 +18,13 @@ struct SchedulerInputArchive {
 
     private let directory: String
     private let sizeLimit: Int
-    /// The saved inputs of each series, in ascending order.
+    /// The saved scheduler inputs of each series (`pe-input`, `pe-warn` and `pe-error`), in ascending order.
     private var kept: [SchedulerInputSeries: [Entry]] = [:]
 
-    /// Lists the inputs that are already in the directory.
+    /// Opens the archive in `directory`, and finds the scheduler inputs that are already saved there.
     ///
-    /// - Parameter sizeLimit: the maximum disk space per series, in bytes. The newest input is kept even if it alone
-    ///   exceeds this.
+    /// - Parameter sizeLimit: the maximum disk space for each series, such as `pe-input`, in bytes. The newest input is
+    ///   kept even if it alone exceeds this.
     init(directory: String, sizeLimit: Int = 100 << 20) {
         self.directory = directory
         self.sizeLimit = sizeLimit

@@ -145,9 +145,9 @@ final class SchedulerWorker {
 }
 
 extension SchedulerWorker.Settings {
-    /// Settings that run this executable as the worker.
+    /// Creates settings that start the daemon's own executable as the scheduler worker process.
     ///
-    /// - Parameter inputDirectory: where scheduler inputs are saved, or `nil` for nowhere.
+    /// - Parameter inputDirectory: the directory in which to save scheduler inputs, or `nil` to save none.
     init(inputDirectory: String?) {
         self.init(
             program: "/proc/self/exe",

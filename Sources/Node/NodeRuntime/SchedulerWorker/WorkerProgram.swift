@@ -53,7 +53,8 @@ enum WorkerProgram {
         var limit: Int
     }
 
-    /// Returns the reply to a request and, on success, the scheduler's input.
+    /// Runs the scheduler for one request. Returns the reply to send and, if the run succeeded, the scheduler input to
+    /// archive.
     private static func answer(to frame: WorkerFrame, _ copy: inout WorkerCIBCopy) -> (WorkerFrame, Computed?) {
         do {
             let request = try copy.take(frame)

@@ -4,9 +4,11 @@ internal import Glibc
 internal import SystemAccess
 
 extension PacemakerEnvironment {
-    /// The variables that agents inherit from /etc/default/pacemaker and /etc/sysconfig/pacemaker, as under Pacemaker.
-    /// Administrators set proxies for cloud fence agents there. Agents do not get the rest of the daemon's environment,
-    /// such as the service manager's socket.
+    /// The environment variables that agents inherit from /etc/default/pacemaker and /etc/sysconfig/pacemaker, as they
+    /// do under Pacemaker. For example, administrators use these files to set an HTTP proxy for cloud fence agents.
+    ///
+    /// Agents do not inherit the rest of the daemon's environment, such as the address of systemd's notification
+    /// socket.
     var inherited: [AgentInvocation.Variable] {
         let files = ["/etc/default/pacemaker", "/etc/sysconfig/pacemaker"].compactMap {
             try? File.read($0, limit: 1 << 20)

@@ -34,7 +34,7 @@ enum AgentSearchPaths {
         return places.first { access($0, X_OK) == 0 }
     }
 
-    /// The directories that contain the executable, innermost first.
+    /// The directory of the daemon's executable, followed by its parent directories, innermost first.
     private static var ancestors: [String] {
         var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count = readlink("/proc/self/exe", &buffer, buffer.count)

@@ -1,7 +1,6 @@
 internal import Glibc
 
-/// Prevents two daemons from running the same node. It locks a file that contains the process ID until the process
-/// exits.
+/// Prevents two daemons from running as the same node, by locking a PID file. The lock is held until the process exits.
 package final class NodeLock {
     private let descriptor: Int32
 

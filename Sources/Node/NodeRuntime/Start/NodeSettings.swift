@@ -69,10 +69,10 @@ package struct NodeSettings: Sendable {
         self.warnings = warnings
     }
 
-    /// Checks that this host has every address that a reloaded configuration newly assigns to this node.
+    /// Checks, after a reload, that each new link address of this node is assigned to one of the host's interfaces.
     ///
-    /// - Parameter running: the current settings. Their addresses are not checked, so that an interface that is down
-    ///   does not block other changes.
+    /// - Parameter running: the settings before the reload. Addresses that have not changed since then are not checked,
+    ///   so that an interface that is down does not block unrelated changes.
     func checkOwnAddresses(beyond running: NodeSettings) throws(DaemonFailure) {
         for (link, address) in transport?.ownAddresses.sorted(by: { $0.key < $1.key }) ?? []
         where address.addressBytes != running.transport?.ownAddresses[link]?.addressBytes {

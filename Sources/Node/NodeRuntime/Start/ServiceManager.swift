@@ -11,7 +11,8 @@ struct ServiceManager {
     let patience: Duration?
     /// Whether the node has joined its first ring.
     var hasJoinedRing = false
-    /// The number of threads that have not yet answered the last liveness check.
+    /// The number of daemon threads that have not yet answered the last liveness check. The next watchdog keep-alive is
+    /// sent only when this is 0.
     var awaitedAnswers = 0
 
     /// Reads the notification socket and the watchdog timeout from the environment.
@@ -31,7 +32,7 @@ struct ServiceManager {
     func isReady(_ state: String) { send("READY=1\nSTATUS=" + state) }
 
     /// Reports that the daemon is shutting down, which takes as long as its resources need to stop.
-    func isEnding(_ state: String) { send("STOPPING=1\nSTATUS=" + state) }
+    func reportStopping(_ state: String) { send("STOPPING=1\nSTATUS=" + state) }
 
     /// Sends the watchdog keep-alive.
     func isAlive() { send("WATCHDOG=1") }
