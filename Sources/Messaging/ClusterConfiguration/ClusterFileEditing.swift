@@ -21,9 +21,10 @@ extension ClusterSettings {
         return digest.value
     }
 
-    /// Returns the text of a corosync.conf(5) with a change applied. The rest of the file is preserved, except for
-    /// `two_node` and `expected_votes`, which depend on the number of nodes, and `config_version`, which is incremented
-    /// if present. An authkey change leaves the text unchanged.
+    /// Returns the text of a corosync.conf(5) with `change` applied. A change of the authkey returns the text as is.
+    ///
+    /// Any other change also updates `two_node` and `expected_votes` to match the nodes, and increments
+    /// `config_version` if the file has one. The rest of the file is preserved.
     ///
     /// - Throws: if the change was based on a different nodelist, or the result would be an invalid configuration.
     package static func text(
@@ -115,7 +116,8 @@ extension ClusterSettings {
 }
 
 extension ClusterFileChange {
-    /// The number of nodes and votes that this change adds; negative for a removal.
+    /// Returns how many nodes and votes this change adds to the cluster that `present` describes. Both numbers are
+    /// negative if the change removes a node.
     fileprivate func growth(of present: ClusterSettings) -> (nodes: Int, votes: Int) {
         switch step {
         case .add: (1, 1)
@@ -129,7 +131,7 @@ extension ClusterFileChange {
 private struct ConfigurationEditor {
     private struct Section {
         var name: String
-        /// The zero-based line numbers from `name {` to `}`.
+        /// The section's range of lines, from `name {` to `}`. Lines are counted from 0.
         var lines: ClosedRange<Int>
         var depth: Int
     }
@@ -163,8 +165,8 @@ private struct ConfigurationEditor {
 
     private func section(_ name: String) -> Section? { sections.last { $0.name == name && $0.depth == 0 } }
 
-    /// Adds a `node` section after the one that starts at `line` (one-based), or at the top of the nodelist if there is
-    /// no such section.
+    /// Adds a `node` section to the nodelist, after the section that starts at `line` (counted from 1). If no section
+    /// starts there, the node goes at the top of the nodelist.
     mutating func addNode(_ name: String, id: UInt32, _ addresses: [(key: String, value: String)], after line: Int?) {
         let node = Self.node(name, id: id, addresses)
         if let former = sections.first(where: { $0.lines.lowerBound + 1 == line }) {

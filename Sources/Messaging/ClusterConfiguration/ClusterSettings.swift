@@ -39,7 +39,8 @@ package struct ClusterSettings: Sendable, Equatable {
         return (settings, problems)
     }
 
-    /// Parses a file from the `uidgid.d` directory and grants access to the users and groups that it lists.
+    /// Parses the text of a file from the `uidgid.d` directory, and adds its users and groups to those that may use the
+    /// messaging services.
     ///
     /// - Returns: any warnings, in line order.
     /// - Throws: all problems if at least one is an error. In that case, no access is granted.

@@ -6,8 +6,12 @@ package struct LocalNodeFailure: Error, Sendable, Equatable, CustomStringConvert
 }
 
 extension ClusterSettings {
-    /// Identifies the local node. Tries, in order: the name given by the caller or the `lockstep` section, a local IP
-    /// address, the host name, and a host name in the file that resolves to a local address.
+    /// Finds the local node in the nodelist. The following are tried in order:
+    ///
+    /// 1. The node name from `name`, or else from the `lockstep` section.
+    /// 2. A node whose IP address belongs to this host.
+    /// 3. A node whose name or address is this host's name.
+    /// 4. A node whose address is a host name that resolves to one of this host's IP addresses.
     ///
     /// - Parameters:
     ///   - name: the argument of `--node`, if any.

@@ -42,7 +42,7 @@ package struct NodeDirectory: Sendable, Equatable {
     package var agentState: String { place("run/resource-agents", system: "/run/resource-agents") }
     /// The directory for sockets and other files that do not survive a reboot.
     package var run: String { place("run", system: "/run/lockstep") }
-    /// The directory of links to the commands that resource agents call.
+    /// The directory that holds links to the command-line tools that resource agents run.
     package var agentTools: String { run + "/tools" }
     /// The socket of the local API.
     package var socket: String { run + "/lockstep.sock" }
@@ -53,7 +53,8 @@ package struct NodeDirectory: Sendable, Equatable {
     package var sysrqTriggerPath: String { root == nil ? "/proc/sysrq-trigger" : run + "/sysrq-trigger" }
     package var logs: String { place("var/log", system: "/var/log/lockstep") }
     package var logFile: String { logs + "/lockstep.log" }
-    /// The cluster's event timeline, with one event per line. Older events are in the same path with `.old` appended.
+    /// The path of the cluster's event log (the timeline), which has one event per line. Older events are in the same
+    /// path with `.old` appended.
     package var timeline: String { logs + "/timeline" }
 
     /// Directories that must exist before a daemon can run, parents first, with their modes.

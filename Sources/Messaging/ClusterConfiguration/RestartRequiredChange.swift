@@ -7,10 +7,11 @@ package struct RestartRequiredChange: Sendable, Equatable {
 }
 
 extension ClusterSettings {
-    /// Reverts the settings that a running node cannot change, as Corosync does on a reload.
+    /// Resets every newly loaded setting that requires a restart to its value in `running`, as Corosync does on a
+    /// reload.
     ///
     /// - Parameter running: the settings currently in effect.
-    /// - Returns: the settings that were reverted.
+    /// - Returns: the settings that were reset.
     package mutating func revertChangesRequiringRestart(of running: ClusterSettings) -> [RestartRequiredChange] {
         var refusals: [RestartRequiredChange] = []
         func keep<Value: Equatable>(

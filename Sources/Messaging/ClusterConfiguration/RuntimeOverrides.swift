@@ -12,7 +12,7 @@ package struct RuntimeOverrides: Sendable, Equatable, CustomStringConvertible {
 
     package mutating func set(_ key: String, to value: String?) { values[key] = .some(value) }
 
-    /// Returns the changes that differ from those in `earlier`.
+    /// Returns the overrides that are new or have a different value, compared with `earlier`.
     package func changes(since earlier: RuntimeOverrides) -> RuntimeOverrides {
         var changes = RuntimeOverrides()
         changes.values = values.filter { earlier.values[$0.key] != $0.value }
@@ -23,7 +23,7 @@ package struct RuntimeOverrides: Sendable, Equatable, CustomStringConvertible {
         values.sorted { $0.key < $1.key }.map { "\($0.key) = \($0.value ?? "default")" }.joined(separator: ", ")
     }
 
-    /// Returns whether a change to this cmap key takes effect on a running node.
+    /// Returns whether this cmap key is a setting that a client can change on a running node, with immediate effect.
     package static func follows(_ key: String) -> Bool {
         let parts = key.split(separator: ".", omittingEmptySubsequences: false)
         switch (parts.first, parts.count) {

@@ -5,8 +5,8 @@ package import ClusterTypes
 /// The names match Pacemaker's, so that administrators can find them. Each input records when it was evaluated
 /// (`execution-date`), so `crm_simulate -x` reproduces the original decision. All series share one sequence of numbers.
 package enum SchedulerInputName {
-    /// The number of inputs to keep per series unless a cluster option overrides it. One input takes about 3 kB on a
-    /// small cluster.
+    /// The default number of saved scheduler inputs to keep in each series (`pe-input`, `pe-warn` and `pe-error`). A
+    /// cluster option can override it. One input takes about 3 kB on a small cluster.
     package static let kept = 500
 
     package static func path(in directory: String, series: SchedulerInputSeries, number: UInt64) -> String {

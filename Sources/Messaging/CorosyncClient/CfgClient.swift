@@ -94,8 +94,8 @@ package final class CfgClient {
             })
     }
 
-    /// Asks the local daemon to shut down. If `isForced` is true, its other clients are notified but cannot veto the
-    /// shutdown.
+    /// Asks the local daemon to shut down. If `isForced` is true, the daemon's other clients are notified but cannot
+    /// veto the shutdown.
     package func shutDown(isForced: Bool) throws(ServiceError) {
         _ = try connection.demand(ServiceRequest(3) { $0.padded(isForced ? 1 : 0) })
     }

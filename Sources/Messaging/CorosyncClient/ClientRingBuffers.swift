@@ -3,7 +3,8 @@ internal import Glibc
 internal import LocalIPC
 internal import LocalServices
 
-/// A client's mappings of a connection's three shared-memory ring buffers. The daemon owns the files.
+/// The client's side of the three shared-memory ring buffers of an IPC connection: requests, responses and events. The
+/// daemon creates and owns the files; the client only maps them.
 final class ClientRingBuffers {
     let request: SharedRing
     let response: SharedRing
@@ -48,8 +49,10 @@ final class ClientRingBuffers {
 
     deinit { munmap(range, rangeSize) }
 
-    /// Maps `size` bytes of a file at the address `place`. Returns false on failure, or if the file is at least 4 KiB
-    /// shorter than `fileSize`.
+    /// Maps `size` bytes of the file at `path` into memory at the address `place`.
+    ///
+    /// - Parameter fileSize: the expected size of the file. A file that is shorter by 4 KiB or more is rejected.
+    /// - Returns: whether the file was mapped.
     private static func map(
         _ path: String, _ fileSize: Int, at place: UnsafeMutableRawPointer, size: Int
     ) -> Bool {

@@ -31,7 +31,8 @@ package final class QuorumClient {
         try connection.demand(ServiceRequest(0)).read { try $0.uint32() != 0 }
     }
 
-    /// Requests a notification of the current state and, if `follows` is true, of every change.
+    /// Asks the daemon to send the current quorum state as a notification. If `follows` is true, the daemon also sends
+    /// one for every later change.
     package func startTracking(follows: Bool) throws(ServiceError) {
         _ = try connection.demand(ServiceRequest(1) { $0.padded(follows ? 2 : 1) })
     }

@@ -23,6 +23,7 @@ extension ServiceChannel {
 
 /// Sanity limits on a daemon's responses.
 enum ResponseLimit {
-    /// The maximum number of entries to read from a cmap or CPG iterator. Real ones have a few hundred.
+    /// The maximum number of entries to read from a cmap or CPG iterator. In practice, an iterator returns a few
+    /// hundred.
     static let steps = 1_000_000
 }

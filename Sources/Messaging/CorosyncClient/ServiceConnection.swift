@@ -15,7 +15,8 @@ package final class ServiceConnection: ServiceChannel {
     private let rings: ClientRingBuffers
     private let chunkLimit: Int
 
-    /// The maximum message size to request. It easily fits the largest cmap value with its headers.
+    /// The maximum IPC message size, in bytes, that the client asks for when it connects. It easily fits the largest
+    /// cmap value with its headers.
     private static let messageLimit: UInt32 = 64 << 10
     /// How long to wait for a response, in milliseconds. While waiting, the client checks that the daemon is still
     /// connected.

@@ -66,7 +66,8 @@ package final class VoteQuorumClient {
             })
     }
 
-    /// Requests events for the current state and, if `follows` is true, for every change.
+    /// Asks the daemon to send the current membership and quorum state as events. If `follows` is true, the daemon also
+    /// sends events for every later change.
     package func startTracking(follows: Bool) throws(ServiceError) {
         _ = try connection.demand(
             ServiceRequest(3) {

@@ -2,7 +2,8 @@ package import LocalIPC
 package import LocalServices
 
 extension LocalClient {
-    /// Converts an IPC client. Returns `nil` if it is not connected to a Corosync service.
+    /// Creates a local client from a connection that the IPC server has accepted. Returns `nil` if the connection is
+    /// not to one of the Corosync services.
     package init?(_ client: IPCClient) {
         guard let service = LocalServiceKind(rawValue: client.service.number) else { return nil }
         self.init(

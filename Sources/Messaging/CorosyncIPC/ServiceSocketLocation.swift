@@ -1,10 +1,10 @@
 package import LocalIPC
 package import LocalServices
 
-/// The location of the services' sockets.
+/// Where the Unix sockets of the Corosync-compatible services (cmap, cfg, cpg, quorum and votequorum) are.
 package enum ServiceSocketLocation: Sendable, Equatable {
-    /// Abstract Unix sockets, as used by Corosync's libraries. Only one daemon per network namespace can listen on
-    /// them.
+    /// The system-wide abstract Unix sockets, which Corosync's libraries connect to. Only one daemon per network
+    /// namespace can listen on them.
     case machine
     /// Socket files in a node's directory, which lets several nodes run on one host.
     case directory(String)

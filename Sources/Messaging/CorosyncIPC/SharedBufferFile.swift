@@ -29,7 +29,8 @@ package struct SharedBufferFiles {
     package mutating func forget(_ client: ClientID) { files[client] = nil }
 }
 
-/// A client's file that both sides map, so that the client can send messages without copying them: cpg_zcb_alloc(3).
+/// A file that a CPG client and the daemon both map into memory, so that the client can send messages without copying
+/// them. See cpg_zcb_alloc(3).
 ///
 /// The file must belong to the client and be directly inside one of the directories that libcpg uses. The daemon
 /// unlinks it on the client's behalf, so the client must not be able to name any other file.
@@ -42,7 +43,8 @@ final class SharedBufferFile {
     /// The size of the file's header, which contains the buffer's size and its ticket (the ID that the daemon
     /// assigned).
     private static let headerSize = 16
-    /// The size of the request fields that precede the payload. The payload size is at `messageSizeOffset`.
+    /// The size in bytes of a multicast request in the buffer, excluding its payload. The request states its payload
+    /// size at `messageSizeOffset`.
     private static let requestSize = 40
     private static let messageSizeOffset = 32
 
@@ -79,8 +81,8 @@ final class SharedBufferFile {
         munmap(start, size)
     }
 
-    /// Returns a copy of the request that the client wrote after the header, or `nil` if its stated size exceeds the
-    /// file.
+    /// Returns a copy of the multicast request that the client wrote into the buffer, after the file's header. Returns
+    /// `nil` if the request claims a payload that does not fit in the file.
     func content() -> [UInt8]? {
         let request = start + Self.headerSize
         let stated = lockstep_load_word(request + Self.messageSizeOffset)

@@ -22,7 +22,8 @@ final class CorosyncConnection {
         var localNode = NodeID(0)
     }
 
-    /// The reason why libcpg and libquorum could not be loaded, or `nil` if they were. The first use loads them.
+    /// The reason why libcpg and libquorum could not be loaded; `nil` if they were loaded. They are loaded when this
+    /// property is first read.
     static let loadFailure = lockstep_load_corosync().map { reason in
         CorosyncFailure(
             "messaging: corosync requires Corosync's client libraries (packages libcpg4 and libquorum5): "
@@ -78,8 +79,8 @@ final class CorosyncConnection {
         return inbox.notices
     }
 
-    /// Returns the nodes that have a process in a group, or `nil` if corosync is busy. This process need not be a
-    /// member.
+    /// Returns the nodes on which some process has joined `group`, or `nil` if corosync is busy. The calling process
+    /// need not have joined the group.
     func nodes(in group: GroupName) throws(CorosyncFailure) -> [NodeID]? {
         var name = group.corosyncName
         var members = [cpg_address](repeating: cpg_address(), count: Int(CPG_MEMBERS_MAX))
@@ -200,7 +201,8 @@ extension CorosyncConnection {
 extension cpg_address {
     fileprivate var member: GroupMember { GroupMember(node: NodeID(nodeid), processID: pid) }
 
-    /// The membership change. An unknown reason is treated as `processDown`, the least severe one.
+    /// This entry as a group membership change. An unknown reason code is treated as `processDown`, the least severe
+    /// reason.
     fileprivate var change: GroupMembershipChange {
         GroupMembershipChange(member, GroupChangeReason(rawValue: reason) ?? .processDown)
     }

@@ -1,20 +1,21 @@
 package import ClusterTypes
 
-/// Merges the events of libcpg and libquorum into the single order that the messaging interface guarantees.
+/// Merges the events of libcpg and libquorum into one ordered stream.
 ///
-/// Each library has its own connection, so either may be several rings ahead. For every new ring, the output is: the
-/// messages of the old ring, the quorum of the new ring, the group changes, and then the messages of the new ring.
+/// Each library has its own connection, so one may already report a new ring (membership) while the other is several
+/// rings behind. For every new ring, the output is: the messages of the old ring, the quorum of the new ring, the group
+/// changes, and then the messages of the new ring.
 ///
 /// - Source: corosync's cpg.c: when a ring is synchronised, every group's changes come first, then the ring itself.
 struct CorosyncEventOrdering: Sendable {
     private let group: GroupName
-    /// The vote counts to display. Corosync itself decides quorum.
+    /// The configured votes. They are used only to display vote counts, because Corosync itself decides quorum.
     private let votes: VoteTable
     private var ring: RingID?
     /// The CPG events that have not been passed on yet.
     private var waiting: [CorosyncNotice] = []
     private var start = 0
-    /// The quorum decisions for rings that CPG has not entered yet, in ring order.
+    /// The quorum decisions that libquorum has reported for rings that libcpg has not reported yet, oldest first.
     private var ahead: [QuorumView] = []
     /// Whether corosync has a quorum provider. If not, every partition is quorate, and no event waits for a quorum
     /// decision.
@@ -49,8 +50,8 @@ struct CorosyncEventOrdering: Sendable {
         return events
     }
 
-    /// Returns the events to deliver for the oldest queued CPG notification, or `nil` if it must wait for its ring or
-    /// that ring's quorum decision.
+    /// Processes the oldest queued libcpg notification and returns the events to deliver. Returns `nil` if the
+    /// notification belongs to a new ring, and either that ring or its quorum decision has not been reported yet.
     private mutating func passNext() -> [MessagingEvent]? {
         if let ring, !waiting[start].isOfNewRing {
             defer { start += 1 }
@@ -70,8 +71,10 @@ struct CorosyncEventOrdering: Sendable {
         return nil
     }
 
-    /// Returns the quorum events to deliver before entering the ring `next`. The result is empty if they were already
-    /// delivered, and `nil` if corosync has not decided quorum for that ring yet.
+    /// Returns the quorum events that must be delivered before any other event of the ring `next`.
+    ///
+    /// - Returns: an empty array if they were already delivered; `nil` if corosync has not decided quorum for that ring
+    ///   yet.
     private mutating func quorum(of next: RingID, members: [NodeID]) -> [MessagingEvent]? {
         if next == ring { return [] }
         guard hasQuorum else {
@@ -102,7 +105,7 @@ struct CorosyncEventOrdering: Sendable {
 }
 
 extension CorosyncNotice {
-    /// Whether this is a new ring, or a group change caused by one.
+    /// Whether this notification announces a new ring, or a group change caused by a node joining or leaving the ring.
     fileprivate var isOfNewRing: Bool {
         switch self {
         case .ringEntered: true

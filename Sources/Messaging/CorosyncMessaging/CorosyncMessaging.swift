@@ -44,8 +44,8 @@ package final class CorosyncMessaging {
     private static let retryInterval: Duration = .milliseconds(2)
     private static let connectInterval: Duration = .milliseconds(250)
 
-    /// How often to check which nodes run Pacemaker. Its process groups must be polled, because libcpg reports changes
-    /// only for groups that this process has joined.
+    /// How often to check which nodes run Pacemaker. This polls the members of Pacemaker's process groups, because
+    /// libcpg reports changes only for groups that this process has joined.
     private static let pacemakerInterval: Duration = .seconds(1)
 
     private let settings: Settings
@@ -75,7 +75,7 @@ package final class CorosyncMessaging {
         sendRequests()
     }
 
-    /// Leaves the group by closing the connections. No events follow.
+    /// Closes the connections to corosync, which also removes this process from its process group. No events follow.
     package func stop() {
         hasEnded = true
         guard let connection else { return }
@@ -118,7 +118,7 @@ package final class CorosyncMessaging {
         }
     }
 
-    /// Whether the libraries are missing, which makes retrying pointless.
+    /// Whether libcpg or libquorum could not be loaded, in which case it is pointless to retry connecting.
     private var isFinal: Bool { CorosyncConnection.loadFailure != nil }
 
     private func dispatch() {

@@ -2,7 +2,8 @@ internal import ClusterTypes
 
 /// An event that libcpg or libquorum reported through a callback.
 enum CorosyncNotice: Sendable, Equatable {
-    /// CPG has entered a new ring. The resulting group changes were delivered before this.
+    /// libcpg reported a new ring (membership). The group changes that the new ring caused were reported before this
+    /// notice.
     case ringEntered(RingID, members: [NodeID])
     case groupChanged(members: [GroupMember], joined: [GroupMembershipChange], left: [GroupMembershipChange])
     case delivered(GroupMember, [UInt8])

@@ -16,7 +16,8 @@ package struct CryptoOverhead: Sendable, Equatable {
         self.digestSize = digestSize
     }
 
-    /// Returns a packet's length on the wire, in bytes. A block cipher always adds at least one byte of padding.
+    /// Returns the length on the wire, in bytes, of a packet whose plaintext is `length` bytes long. A block cipher
+    /// always adds at least one byte of padding.
     package func encryptedLength(_ length: Int) -> Int {
         let padding = blockSize == 0 ? 0 : blockSize - length % blockSize
         return length + padding + saltSize + digestSize

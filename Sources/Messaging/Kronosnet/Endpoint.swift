@@ -1,7 +1,7 @@
 /// An IP address and port, stored as integers for fast comparison.
 package struct Endpoint: Hashable, Sendable {
-    /// The first 8 bytes of an IPv6 address, in network byte order. `low` has the last 8 bytes, or the whole of an IPv4
-    /// address.
+    /// The first 8 bytes of an IPv6 address, in network byte order; 0 for IPv4. The last 8 bytes, or the whole IPv4
+    /// address, are in `low`.
     package var high: UInt64
     package var low: UInt64
     package var port: UInt16

@@ -7,7 +7,8 @@ extension KronosnetProtocol {
     /// - Parameters:
     ///   - length: the packet's length on the wire, for the counters.
     ///   - place: the local endpoint that received it; `nil` if there is only one.
-    /// - Returns: the sender's next deadline, if it may have changed. ``deadline(now:)`` is no later than that.
+    /// - Returns: the time at which the next timer for the sending peer is due, or `nil` if that time cannot have
+    ///   changed. Call ``advance(now:into:)`` no later than that.
     @discardableResult package mutating func receive(
         _ bytes: UnsafeRawBufferPointer, length: Int, from source: Endpoint, at place: Endpoint? = nil, now: Instant,
         into effects: inout [Effect]
@@ -70,16 +71,18 @@ extension KronosnetProtocol {
         }
     }
 
-    /// Records that a packet arrived from a peer over this link. A peer that was unreachable because of its silence
-    /// becomes reachable again if a link to it is still up.
+    /// Records that a packet arrived over the link `index`. If the peer had been marked unreachable for being silent,
+    /// it becomes reachable again, provided that one of its links is still up.
     private mutating func heard(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         peers[index.peer].heard(over: index.link, now: now)
         if !peers[index.peer].isReachable { updateRoutes(index.peer, now: now, into: &effects) }
     }
 
-    /// Returns the link that a control packet refers to. Both ends use the same link number. If an address change left
-    /// several links with that number, prefers the one that the packet arrived on, so that each link's health depends
-    /// on its own pongs.
+    /// Finds the link that a ping, pong or path MTU packet from `node` belongs to, by the link number in the packet.
+    ///
+    /// Both ends use the same link number. After an address change, the old and the new link can share a number. The
+    /// link with the packet's `source` and local endpoint (`place`) is then preferred, so that each link's health
+    /// depends on its own pongs.
     private func index(_ node: UInt16, _ number: UInt8, _ source: Endpoint, _ place: Endpoint?) -> LinkIndex? {
         guard let peer = places[node] else { return nil }
         let exact = peers[peer].links.firstIndex {
@@ -130,7 +133,8 @@ extension KronosnetProtocol {
         return peers[place].reassembly.take(header, content)
     }
 
-    /// Detects from a ping that a node has restarted and reset its sequence numbers.
+    /// Checks the sequence number in a ping to see whether the peer has restarted. If so, clears the record of packets
+    /// received from the peer, because its sequence numbers start again. `place` is the peer's index in `peers`.
     private mutating func noteSequence(of ping: Packet.Ping, _ place: Int) {
         if ping.isTimed {
             if ping.sequence == 0, !peers[place].arrived.isEmpty || !peers[place].begun.isEmpty {

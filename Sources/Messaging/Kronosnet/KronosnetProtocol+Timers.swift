@@ -2,10 +2,11 @@ package import ClusterTypes
 
 // Timers and link state changes.
 extension KronosnetProtocol {
-    /// The interval between packet loss checks, chosen to be out of step with pings.
+    /// The interval at which links are checked for packet loss. The odd value keeps the checks out of step with the
+    /// pings.
     static let lossCheckInterval: Duration = .milliseconds(730)
-    /// How long to keep using a link that was removed from the configuration after its replacement starts working, in
-    /// case the peer is about to be reconfigured too.
+    /// How long an old link, which was removed from the configuration, is kept after the new link starts working. The
+    /// delay allows for a peer that is about to be reconfigured too.
     static let oldLinkRetention: Duration = .seconds(10)
 
     /// Returns the time at which ``advance(now:into:)`` must be called if no packet arrives first.
@@ -135,7 +136,7 @@ extension KronosnetProtocol {
             assuming: Self.smallestFragment(settings.envelope), path, now: now)
     }
 
-    /// Continues path MTU discovery on a link.
+    /// Advances path MTU discovery on a link, and sends a probe if one is due.
     mutating func search(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         guard peers[index.peer].links[index.link].health.isConnected else { return }
         let path = path(of: index)
@@ -156,7 +157,8 @@ extension KronosnetProtocol {
         updateRoutes(index.peer, now: now, into: &effects)
     }
 
-    /// Updates a peer's active links, fragment size and reachability from the state of its links.
+    /// Recomputes which links carry a peer's data, the fragment size, and whether the peer is reachable. `place` is the
+    /// peer's index in `peers`.
     mutating func updateRoutes(_ place: Int, now: Instant, into effects: inout [Effect]) {
         let (wasReachable, formerLimit) = (peers[place].isReachable, peers[place].fragmentLimit)
         peers[place].update(settings.linkMode, settings.silenceLimit, now: now)

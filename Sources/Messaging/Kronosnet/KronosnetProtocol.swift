@@ -35,7 +35,8 @@ package struct KronosnetProtocol {
         }
     }
 
-    /// Identifies a link by its indices in ``Settings/peers``. It is valid until the settings change.
+    /// Identifies a link by two indices: the peer's position in ``Settings/peers``, and the link's position among that
+    /// peer's links. It is valid until the settings change.
     package struct LinkIndex: Sendable, Hashable {
         package var peer: Int
         package var link: Int
@@ -47,16 +48,19 @@ package struct KronosnetProtocol {
     }
 
     package enum Effect: Equatable {
-        /// Encrypts and sends a control packet.
+        /// Asks the transport to encrypt these bytes and send them over a link. They are a ping, a pong or a path MTU
+        /// packet.
         case transmit([UInt8], ControlKind, over: LinkIndex)
         /// Delivers a complete Totem packet.
         case deliver([UInt8])
         /// A node became reachable because a link to it came up, or unreachable because it has been silent for
         /// ``Settings/silenceLimit``.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A link came up or went down. Any resulting reachability change was reported first.
+        /// A link came up or went down. If that changed a node's reachability, `reachabilityChanged` precedes this
+        /// effect.
         case linkChanged
-        /// A newly configured link to the node has worked for long enough that the links it replaced can be removed.
+        /// The node's old links, which are no longer configured, can be removed, because a new link has worked for long
+        /// enough.
         case oldLinksUnneeded(NodeID)
         /// The MTU changed. The value is the largest fragment payload that reaches every node, in bytes.
         case mtuChanged(Int)
@@ -72,8 +76,8 @@ package struct KronosnetProtocol {
     var places: [UInt16: Int]
     /// The sequence number of the last data packet. It runs from 1 to 65535 and then wraps.
     var sequence: UInt16 = 0
-    /// This node's lap counter, which is incremented whenever `sequence` wraps so that receivers can detect replayed
-    /// packets (see ``ReplayFilter``); `nil` if none is sent.
+    /// This node's anti-replay counter. It is incremented whenever `sequence` wraps around (completes a "lap"), so that
+    /// receivers can detect replayed packets; see ``ReplayFilter``. If `nil`, packets carry no such counter.
     var lap: UInt16?
     /// The payload size of a fragment, in bytes. It is a safe minimum until a link's MTU is known.
     package internal(set) var fragmentLength: Int
@@ -97,12 +101,13 @@ package struct KronosnetProtocol {
         Dictionary(peers.indices.map { (peers[$0].node, $0) }) { first, _ in first }
     }
 
-    /// Returns the payload size that works on any IP network: a 576-byte datagram minus the longest headers.
+    /// Returns a fragment payload size that works on any IP network: 576 bytes minus the longest headers and the
+    /// encryption overhead.
     static func smallestFragment(_ envelope: CryptoOverhead) -> Int { envelope.contentLength(inDatagram: 576 - 60) }
 
     // MARK: Sending
 
-    /// The links and fragmentation for an outgoing packet.
+    /// How to send one outgoing packet: over which links, with which knet header, and in fragments of which size.
     package struct Dispatch {
         /// The links to use. Every fragment is sent over each of them.
         package var links: [LinkIndex]

@@ -11,7 +11,7 @@ package struct LinkCounters: Sendable, Equatable {
         }
     }
 
-    /// The counters for one kind of packet.
+    /// The sent, received and error counts for one kind of packet: data, ping, pong or path MTU.
     package struct Kind: Sendable, Equatable {
         package var sent = Flow()
         package var received = Flow()

@@ -10,16 +10,18 @@ internal import ClusterTypes
 ///   - gives a new link a longer timeout only while no other link works;
 ///   - keeps a link up without pongs for up to `lossyPingTimeout` (if set), as long as other traffic arrives.
 struct LinkHealth: Equatable {
-    /// The factor by which the ping timeout is multiplied for a link that is new or has just failed. It decreases by
-    /// one each second until it reaches 1.
+    /// A link that is new or has just failed gets a longer ping timeout at first. This is the initial multiplier. It
+    /// decreases by one each second until it reaches 1.
     static let initialTimeoutFactor = 10
-    /// If the ping timer fires more than this much too late, this node is assumed to have been paused.
+    /// The threshold for detecting that the local node was paused. If the ping timer fires later than scheduled by more
+    /// than this, the delay counts as a local pause rather than as the peer's silence.
     static let oversleep: Duration = .milliseconds(100)
 
     private(set) var isConnected = false
     /// When the link last came up; `nil` while it is down.
     private(set) var connectedSince: Instant?
-    /// Whether another link to the node is working. If so, this link must fail quickly so that the other can take over.
+    /// Whether another link to the same node is working. If so, this link's timeout is not extended, so that the other
+    /// link can take over quickly.
     var isBackedUp = false
     /// The average round-trip time of recent pings.
     private(set) var latency: Duration = .zero
@@ -31,12 +33,12 @@ struct LinkHealth: Equatable {
     private var lastHeard: Instant?
     /// The number of consecutive pongs since the link failed.
     private var answers = 0
-    /// The time by which a pong must arrive after an ICMP error, or the link goes down; `nil` if no error is being
-    /// verified.
+    /// The deadline for a pong after an ICMP error. Such errors can be forged, so the link goes down only if a ping is
+    /// not answered by this time. It is `nil` if no error is being verified.
     private var doubt: Instant?
-    /// The number of extra pings that may still be sent ahead of schedule. Until the link first comes up, the peer is
-    /// pinged as soon as a packet from it arrives, and again after each pong. Otherwise, cluster startup would take
-    /// three ping intervals.
+    /// The number of extra pings that may still be sent ahead of schedule. They speed up cluster startup, which would
+    /// otherwise take three ping intervals. Until the link first comes up, an extra ping is sent as soon as a packet
+    /// arrives from the peer, and after each pong.
     private var eagerPings = 10
     private var isEager = false
 
@@ -54,8 +56,8 @@ struct LinkHealth: Equatable {
         return parameters.effectiveTimeout * Double(factor) + latency * 2
     }
 
-    /// Returns how long this node was paused, based on how overdue the next ping is. A delay of up to 100 ms counts as
-    /// zero.
+    /// Returns how long the local node was paused (not running), based on how overdue the next ping is. A delay of up
+    /// to 100 ms counts as zero.
     func oversleep(now: Instant) -> Duration {
         let late = now - pingDue
         return late > Self.oversleep ? late : .zero
@@ -69,7 +71,8 @@ struct LinkHealth: Equatable {
         return deadline
     }
 
-    /// Advances the clock. Returns whether to send a ping, and whether the link went down.
+    /// Handles the timers that are due at `now`. In the result, `pings` is true if a ping must be sent, and `change` is
+    /// `.wentDown` if the link has just timed out.
     mutating func advance(_ parameters: LinkParameters, now: Instant) -> (pings: Bool, change: Change?) {
         let late = oversleep(now: now)
         if late > .zero {
@@ -119,7 +122,8 @@ struct LinkHealth: Equatable {
         return .wentDown
     }
 
-    /// Records a pong with the given round-trip time.
+    /// Records a pong with the given round-trip time. Returns `.cameUp` if this brings the link up, and otherwise
+    /// `nil`.
     mutating func answered(after roundTrip: Duration, _ parameters: LinkParameters, now: Instant) -> Change? {
         lastPong = now
         doubt = nil

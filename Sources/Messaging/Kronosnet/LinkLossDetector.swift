@@ -8,7 +8,7 @@ package import ClusterTypes
 /// link, where it merely delays an early sign of node failure. With multiple links, it must stay short so that the next
 /// link takes over in time.
 package struct LinkLossDetector {
-    /// A link's ping counters and state.
+    /// The input to a packet loss check: a link's total pings sent, pongs received and failures, and whether it is up.
     package struct Count: Equatable {
         package var sent: UInt64
         package var answered: UInt64
@@ -27,24 +27,27 @@ package struct LinkLossDetector {
     private struct Entry {
         let node: NodeID
         var downs: UInt64
-        /// The number of unanswered pings, whether lost or in flight, at each recent check since the link came up.
+        /// The number of unanswered pings at each of the most recent packet loss checks. An unanswered ping may be lost
+        /// or still in flight. The list is cleared when the link goes down.
         var recent: [Int64] = []
         /// The number of pings known to be lost.
         var lost: Int64?
         var longTimeoutUntil: Instant?
     }
 
-    /// The number of recent checks that are compared to tell lost pings from pings in flight. Checks are out of step
-    /// with pings, so at least one of them sees the minimum number in flight.
+    /// The number of recent packet loss checks whose counts of unanswered pings are compared. The lowest count is taken
+    /// as the number of lost pings, which excludes pings that were merely in flight. This works because the checks are
+    /// out of step with the pings.
     private static let recentCheckCount = 5
     static let memory: Duration = .seconds(1800)
     private var entries: [Entry] = []
 
     package init() {}
 
-    /// Returns the log message for a change in a link's ping timeout. `isPatient` is true if the timeout was raised.
-    package static func report(_ isPatient: Bool, _ link: Int, _ node: NodeID, _ timeout: Duration) -> String {
-        "link \(link) to node \(node) is \(isPatient ? "losing" : "no longer losing") packets; "
+    /// Returns the log message for a change in the ping timeout of link number `link` to `node`. `isLossy` is true if
+    /// the link started losing packets and its timeout was raised, and false if the timeout is back to normal.
+    package static func report(_ isLossy: Bool, _ link: Int, _ node: NodeID, _ timeout: Duration) -> String {
+        "link \(link) to node \(node) is \(isLossy ? "losing" : "no longer losing") packets; "
             + "its ping timeout is now \(timeout.milliseconds) ms"
     }
 
@@ -73,6 +76,7 @@ package struct LinkLossDetector {
         return isPatient == wasPatient ? nil : isPatient
     }
 
-    /// Resets a link's history after it is reconfigured, so that it uses the normal timeout.
+    /// Discards the packet loss history of the link to `node`, so that the link uses the normal ping timeout. Call this
+    /// when the link is reconfigured.
     package mutating func forget(_ node: NodeID) { entries.removeAll { $0.node == node } }
 }

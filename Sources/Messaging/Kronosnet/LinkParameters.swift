@@ -13,13 +13,13 @@ package struct LinkParameters: Sendable, Equatable {
     package var lossyPingTimeout: Duration?
     /// The number of pings over which the latency is averaged.
     package var pingPrecision: UInt32 = 2048
-    /// The number of pongs that must arrive while the link is down. The next pong after those brings it up.
+    /// `knet_pong_count`: a link that is down comes up after this many pongs plus one.
     package var pongCount: UInt8 = 2
-    /// Whether the link is no longer configured. If so, it carries data only while no configured link to the node
-    /// works.
+    /// Whether the link has been removed from the configuration. Such a link carries data only while no configured link
+    /// to the node works.
     package var isFormer = false
 
-    /// Whether the link is currently losing packets.
+    /// Whether the link is currently losing packets, so that the longer `lossyPingTimeout` applies.
     var isPatient = false
     var effectiveTimeout: Duration { isPatient ? lossyPingTimeout ?? pingTimeout : pingTimeout }
 
@@ -33,7 +33,8 @@ package struct LinkParameters: Sendable, Equatable {
         self.pingTimeout = pingTimeout
     }
 
-    /// Returns whether a packet from `source`, received at `place`, arrived over this link.
+    /// Returns whether a packet arrived over this link, given its `source` and the local endpoint that received it
+    /// (`place`).
     func carries(from source: Endpoint, at place: Endpoint?) -> Bool {
         remote == source && (place == nil || local == nil || place == local)
     }

@@ -2,8 +2,8 @@ internal import ClusterTypes
 
 /// Path MTU discovery: finds the largest datagram that reaches the other end of a link without fragmentation.
 ///
-/// It starts with the largest possible size, which the kernel rejects with the interface's MTU. If a probe of that size
-/// gets no reply, the path MTU is smaller than the interface's, and a binary search finds it.
+/// The first probe has the largest possible size. The kernel rejects it and reports the interface's MTU, which becomes
+/// the size of the next probe. If that probe gets no reply, the path MTU is smaller, and a binary search finds it.
 ///
 /// - Source: threads_pmtud.c of kronosnet 1.25; RFC 1191. A lost probe is retried before its size is ruled out.
 struct PathMTUDiscovery: Equatable {
@@ -13,16 +13,18 @@ struct PathMTUDiscovery: Equatable {
     static let stepLimit = 30
     static let tries = 3
     static let shortestWait: Duration = .milliseconds(250)
-    /// The delay before retrying after a failed search.
+    /// The delay before path MTU discovery is retried after it found no working size.
     static let pause: Duration = .seconds(1)
 
     struct Probe: Equatable {
         /// The probe size, including the IP and UDP headers.
         var size: Int
-        /// The largest size known to work. `bad` is the smallest size known to fail.
+        /// The lower bound of the binary search: the largest datagram size known to work. The upper bound is `bad`, the
+        /// smallest size known to fail.
         var good: Int
         var bad: Int?
-        /// Whether a probe has confirmed `good`, which starts as the size of a ping.
+        /// Whether the peer has answered a probe in this search. Until then, `good` is only an assumption (the size of
+        /// a ping).
         var isAnswered = false
         var triesLeft: Int
         var stepsLeft: Int
@@ -32,7 +34,7 @@ struct PathMTUDiscovery: Equatable {
     /// The payload size that fits in one packet; `nil` until it has been discovered.
     private(set) var mtu: Int?
     private(set) var probe: Probe?
-    /// The start time of the next search.
+    /// The time at which path MTU discovery runs next; `nil` if it is running or stopped.
     private var nextStart: Instant?
     /// Whether the last search found no working size, which makes the link unusable.
     private(set) var hasFailed = false
@@ -55,7 +57,8 @@ struct PathMTUDiscovery: Equatable {
         choose(Self.largestPacket, path)
     }
 
-    /// Starts a search because the known MTU may be outdated. A safe minimum is used until the search finishes.
+    /// Restarts path MTU discovery because the known MTU may be outdated. Until the discovery finishes, the known MTU
+    /// is replaced with `length`, which should be a safe minimum.
     mutating func restart(assuming length: Int, _ path: Path, now: Instant) {
         if mtu != nil { mtu = length }
         start(path, now: now)
@@ -134,7 +137,8 @@ struct PathMTUDiscovery: Equatable {
         choose(size, path)
     }
 
-    /// Sets the probe to the largest size up to `size` that an encrypted packet can have.
+    /// Sets the size of the next probe to `size`, rounded down to a length that is possible after the cipher's block
+    /// padding.
     private mutating func choose(_ size: Int, _ path: Path) {
         let content = path.envelope.contentLength(inDatagram: size - path.overhead)
         probe?.size = path.envelope.encryptedLength(content + WireFormat.longestHeader) + path.overhead
@@ -150,7 +154,7 @@ struct PathMTUDiscovery: Equatable {
         nextStart = now + (mtu == nil ? Self.pause : path.interval)
     }
 
-    /// The link properties that a search needs.
+    /// The properties of a link that path MTU discovery needs.
     struct Path {
         var envelope: CryptoOverhead
         /// The size of the IP and UDP headers.

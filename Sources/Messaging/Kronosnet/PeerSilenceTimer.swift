@@ -2,13 +2,14 @@ internal import ClusterTypes
 
 /// Decides when a peer has been silent for so long that it is unreachable.
 ///
-/// This is separate from link state because a brief pause takes all of a peer's links down, yet the packets that it
-/// sends when it resumes (especially the token) must not be dropped. A peer that still sends but answers no pings,
-/// because it cannot receive from this node, becomes unreachable too. That case has a longer timeout, because the cause
-/// may be packet loss.
+/// This is separate from link state. If a peer pauses briefly, all its links go down, but the packets that it sends
+/// afterwards (especially the token) must not be dropped.
+///
+/// A peer also becomes unreachable if it keeps sending but answers no pings, which means that it cannot receive from
+/// this node. That case has a longer timeout, because the cause may be packet loss.
 struct PeerSilenceTimer: Equatable {
-    /// How long a peer that is still sending but has no working link may leave pings unanswered, as a multiple of the
-    /// time for which it may be completely silent.
+    /// The timeout for a peer that keeps sending packets but answers no pings on any link, as a multiple of the timeout
+    /// for a completely silent peer.
     static let unansweredFactor = 3
 
     private var heardAt: Instant
@@ -23,7 +24,8 @@ struct PeerSilenceTimer: Equatable {
 
     mutating func answered(now: Instant) { answeredAt = now }
 
-    /// Discounts time during which this node was paused, so that it does not count as the peer's silence.
+    /// Extends the peer's timeouts by `duration`, the time for which the local node was paused. That time must not
+    /// count as the peer's silence.
     mutating func overslept(by duration: Duration, now: Instant) {
         heardAt = min(now, heardAt + duration)
         answeredAt = min(now, answeredAt + duration)

@@ -5,16 +5,16 @@ internal import ClusterTypes
 struct PeerState {
     var node: UInt16
     var links: [LinkState]
-    /// The indices of the links that carry data, chosen by the link mode. If no link works but the node is still
-    /// reachable, these are all links that have ever worked, because packets may still get through.
+    /// The indices of the links that carry data to this peer, as chosen by `link_mode`. If all links are down but the
+    /// peer still counts as reachable, every link that has ever worked is used, because packets may still get through.
     var active: [Int] = []
-    /// The indices of all working links, or the same as `active` if there are none.
+    /// The indices of all working links, regardless of `link_mode`. If no link works, this equals `active`.
     private var working: [Int] = []
     var isReachable = false
     /// The largest fragment payload that all working links can carry, in bytes; `nil` if no link works.
     private(set) var fragmentLimit: Int?
     private var silence: PeerSilenceTimer
-    /// The current position in round-robin mode.
+    /// The index into `active` of the link that was used last, with `link_mode: rr` (round robin).
     private var turn = 0
 
     /// The sequence numbers of the packets received completely.
@@ -24,11 +24,11 @@ struct PeerState {
     var reassembly = Reassembly()
     var fingerprints = PacketFingerprints()
     var replays = ReplayFilter()
-    /// Whether the peer has sent data since its last untimed ping. (knet sends untimed pings to announce its sequence
-    /// number.)
+    /// Whether the peer has sent data since it last announced its sequence number. knet makes that announcement in a
+    /// special ping, which it calls untimed.
     var hasSentData = false
-    /// The sequence number in the peer's last untimed ping. That ping arrives on every link, and this ensures that it
-    /// is processed only once.
+    /// The sequence number that the peer last announced in an untimed ping (knet's term for such an announcement). The
+    /// ping arrives once on every link, so the number is remembered in order to process it only once.
     var untimedSequence: UInt16 = 0
 
     init(_ peer: KronosnetProtocol.Peer, now: Instant) {
@@ -49,7 +49,8 @@ struct PeerState {
     /// Records that the local node was paused for `duration`.
     mutating func overslept(by duration: Duration, now: Instant) { silence.overslept(by: duration, now: now) }
 
-    /// Returns the time at which the node becomes unreachable if nothing arrives, or `nil` if it already is.
+    /// Returns the time at which the peer becomes unreachable unless a packet arrives, or `nil` if it is already
+    /// unreachable. `limit` is how long it may be silent.
     func silenceEnd(_ limit: Duration) -> Instant? {
         isReachable ? silence.end(patience(limit), isLinked: links.contains(where: \.isUsable)) : nil
     }
@@ -60,7 +61,7 @@ struct PeerState {
         max(limit, (links.map(\.parameters.pingInterval).min() ?? .zero) * 2)
     }
 
-    /// Updates the active links and the node's reachability.
+    /// Recomputes which links carry data and whether the peer is reachable. `limit` is how long the peer may be silent.
     mutating func update(_ mode: TotemSettings.LinkMode, _ limit: Duration, now: Instant) {
         let usable = links.indices.filter { links[$0].isUsable }
         for link in links.indices { links[link].health.isBackedUp = usable.contains { $0 != link } }
@@ -92,7 +93,8 @@ struct PeerState {
         links.append(.init(peer: place, link: active[turn]))
     }
 
-    /// Returns whether a configured link has worked for long enough that the old links are no longer needed.
+    /// Returns whether the links that were removed from the configuration can be closed. They must have been
+    /// unconfigured for at least `time`, and a configured link must have been up for at least as long.
     func canRemoveOldLinks(after time: Duration, now: Instant) -> Bool {
         guard links.contains(where: \.parameters.isFormer) else { return false }
         return links.allSatisfy { link in link.unconfiguredSince.map { now - $0 >= time } ?? true }
@@ -101,8 +103,9 @@ struct PeerState {
             }
     }
 
-    /// Returns the links to use. Passive mode picks the first link with the highest priority. Old links are used only
-    /// if no configured link works.
+    /// Chooses which of the `working` links carry data. Passive mode picks the first link with the highest priority;
+    /// the other modes use all links. Links that were removed from the configuration are used only if no configured
+    /// link works.
     private func chosen(of working: [Int], _ mode: TotemSettings.LinkMode) -> [Int] {
         let configured = working.filter { !links[$0].parameters.isFormer }
         let usable = configured.isEmpty ? working : configured

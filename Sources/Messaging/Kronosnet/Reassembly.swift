@@ -24,9 +24,9 @@ struct Reassembly {
     /// The number of packets in progress.
     var count: Int { partials.count }
 
-    /// Adds one fragment, and returns the complete packet if it was the last one missing.
+    /// Adds one fragment. Returns the reassembled packet if this fragment completes it, and otherwise `nil`.
     ///
-    /// Duplicates, fragments that contradict earlier ones, and those that would make the packet too large are dropped.
+    /// A fragment is dropped if it is a duplicate, contradicts earlier fragments, or would make the packet too large.
     mutating func take(_ header: DataHeader, _ content: UnsafeRawBufferPointer) -> [UInt8]? {
         guard header.fragment >= 1, header.fragment <= header.fragmentCount, !content.isEmpty else { return nil }
         let index = place(of: header, expecting: content.count)
@@ -49,7 +49,7 @@ struct Reassembly {
         return partials[index].next > header.fragmentCount ? partials.remove(at: index).content : nil
     }
 
-    /// Returns whether this packet is partly reassembled.
+    /// Returns whether the packet with this sequence number is partly reassembled.
     func isUnderWay(_ sequence: UInt16) -> Bool { partials.contains { $0.sequence == sequence } }
 
     /// Discards a partial packet because a different first fragment has arrived with the same sequence number.

@@ -7,16 +7,19 @@ internal import ClusterTypes
 /// wraps. A node includes its lap in every pong. A pong cannot be replayed, because it must echo the timestamp of a
 /// ping that is still unanswered. libknet sends no lap, so its packets are not filtered.
 struct ReplayFilter {
-    /// How far the lap counter in a data packet may be ahead of the one in the peer's last pong. A busy peer's sequence
-    /// numbers can wrap between pongs.
+    /// The tolerance for the anti-replay counter (lap), which a peer increments whenever its sequence number wraps. A
+    /// data packet is accepted if its lap is at most this far ahead of the lap in the peer's last pong. A busy peer can
+    /// wrap between two pongs.
     private static let lapsAhead: UInt16 = 3
-    /// The number of unanswered pings remembered per peer. The lap counter in a pong for an older ping is ignored.
+    /// The number of unanswered pings remembered per peer. A pong for an older ping is not trusted to update the peer's
+    /// anti-replay counter (`lap`).
     private static let pingLimit = 32
-    /// The minimum time between the extra pings that are sent when a data packet has an unexpected lap counter.
+    /// The minimum time between extra pings. An extra ping fetches the peer's current anti-replay counter (`lap`) after
+    /// a data packet arrived with an unexpected one.
     private static let extraPingInterval: Duration = .milliseconds(20)
 
-    /// The peer's lap counter (which counts wraps of its sequence number) from its last pong; `nil` if it has not sent
-    /// one.
+    /// The peer's anti-replay counter, as stated in its last pong. The peer increments it whenever its sequence number
+    /// wraps. It is `nil` if the peer has not sent a counter.
     private(set) var lap: UInt16?
     /// The send times of the unanswered pings, oldest first.
     private var unansweredPings: [Instant] = []
@@ -30,7 +33,8 @@ struct ReplayFilter {
         unansweredPings.append(now)
     }
 
-    /// Takes the peer's lap counter from a pong, if that pong answers an outstanding ping.
+    /// Records a pong and adopts the anti-replay counter (`lap`) that the peer stated in it. The pong is ignored unless
+    /// it answers an outstanding ping.
     ///
     /// - Returns: whether the counter shows that the peer has restarted.
     mutating func answered(pingSentAt moment: Instant, lap stated: UInt16?) -> Bool {
@@ -40,7 +44,8 @@ struct ReplayFilter {
         return lap != nil && !(stated.map(admits(lap:)) ?? false)
     }
 
-    /// Returns whether to send an extra ping to a node that may have restarted.
+    /// Returns whether an extra ping may be sent now, to find out whether the peer has restarted. Extra pings are
+    /// rate-limited, and a result of true counts toward that limit.
     mutating func shouldSendExtraPing(at now: Instant) -> Bool {
         guard nextExtraPing ?? now <= now else { return false }
         // Limit extra pings, so that they do not evict pings whose pongs are still in flight.
@@ -50,11 +55,11 @@ struct ReplayFilter {
     }
 }
 
-/// Hashes of the first bytes of recent packets. With them, a packet counts as a duplicate only if both its sequence
-/// number and its content match an earlier one.
+/// Hashes of the first bytes of recently received packets, for duplicate detection. A packet counts as a duplicate only
+/// if both its sequence number and its hash match an earlier packet.
 ///
-/// Otherwise, a replayed packet that gets past the ``ReplayFilter`` would block the real packet that later has the same
-/// number.
+/// Without the hash, a replayed packet that gets past the ``ReplayFilter`` would block a later, real packet with the
+/// same sequence number.
 struct PacketFingerprints {
     /// The number of bytes hashed per packet. They cover the Totem headers, including the ring ID and the message or
     /// token sequence number.

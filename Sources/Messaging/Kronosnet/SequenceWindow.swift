@@ -10,7 +10,8 @@ struct SequenceWindow: Equatable {
     private var newest: UInt16?
     private var seen = [UInt64](repeating: 0, count: length / 64)
 
-    /// Advances the window to `number` if necessary, and returns whether that number was seen before.
+    /// Returns whether the sequence number `number` was seen before. As a side effect, slides the window of remembered
+    /// numbers forward to include it.
     mutating func contains(_ number: UInt16) -> Bool {
         guard let newest else {
             self.newest = number

@@ -23,8 +23,8 @@ package enum WireFormat {
     /// The smallest fragment payload, in bytes, with which the largest packet can still be sent.
     static let shortestFragment = (contentLimit + fragmentLimit - 1) / fragmentLimit
 
-    /// The value that marks a pong whose sequence field contains the sender's anti-replay lap counter (see
-    /// ``ReplayFilter``). It replaces the `timed` flag (0 or 1) echoed from the ping.
+    /// Marks a pong that carries the sender's anti-replay counter (the lap; see ``ReplayFilter``). Such a pong has this
+    /// value in place of knet's `timed` flag (0 or 1), and the counter in its sequence number field.
     static let lapMarker: UInt8 = 0x4C
 
     enum Kind: UInt8 {
@@ -48,8 +48,8 @@ package struct DataHeader: Equatable {
     package var fragment: Int
     /// The knet channel number. Corosync uses only channel 0.
     var channel: UInt8 = 0
-    /// The sender's anti-replay lap counter, which extends the sequence number by 16 upper bits. It is stored in two
-    /// padding bytes, and is meaningless in packets from libknet.
+    /// The sender's anti-replay counter, which counts how often its 16-bit sequence number has wrapped. It is stored in
+    /// two of knet's padding bytes, so it is meaningless in packets from libknet.
     var lap: UInt16 = 0
 
     /// Writes the header. `bytes` must have room for ``WireFormat/dataHeaderLength`` bytes.
@@ -87,12 +87,13 @@ enum Packet: Equatable {
         var node: UInt16
         /// The sender's link number, which the pong preserves.
         var link: UInt8
-        /// The sender's timestamp, which only the sender interprets.
+        /// The seconds part of the time at which the ping was sent. Only the node that sent the ping interprets it.
         var seconds: UInt64
         var nanoseconds: UInt64
         /// The sequence number of the last data packet; 0 if the sender has just started.
         var sequence: UInt16
-        /// True for a regular timed ping; false for one sent to synchronize sequence numbers.
+        /// knet's `timed` flag. It is true for a regular ping, and false for an extra ping that only announces the
+        /// sender's sequence number.
         var isTimed: Bool
     }
 

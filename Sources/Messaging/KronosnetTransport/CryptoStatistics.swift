@@ -30,8 +30,8 @@ struct CryptoStatistics {
     /// The total bytes sent as salts, padding and digests.
     var overhead: UInt64 = 0
 
-    /// The statistics under Corosync's key names. The compression counters are unused, because this transport never
-    /// compresses.
+    /// The encryption statistics as cmap entries, with Corosync's key names. The compression keys are present but never
+    /// change, because this transport does not compress.
     var entries: [ConfigurationMap.Entry] {
         func entry(_ key: String, _ value: UInt64) -> ConfigurationMap.Entry { .init(key: key, value: .uint64(value)) }
         let compression = [

@@ -2,7 +2,8 @@ internal import Glibc
 
 // Socket features that only the udp and udpu transports need: IP fragmentation, multicast and broadcast.
 extension DatagramSocket {
-    /// Lets IP fragment datagrams that exceed the MTU, as the membership messages of a large cluster do.
+    /// Allows the kernel to fragment datagrams that exceed the MTU. The membership messages of a large cluster need
+    /// this.
     func allowFragments() {
         let isSix = local.family == AF_INET6
         _ = set(
@@ -11,6 +12,7 @@ extension DatagramSocket {
     }
 
     /// Enables sending to multicast and broadcast addresses through the interface that has this socket's address.
+    /// `hops` is the multicast TTL.
     func sendToGroups(hops: Int) throws(TransportFailure) {
         var interface = in_addr(s_addr: number)
         let isSet =

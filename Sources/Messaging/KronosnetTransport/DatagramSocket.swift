@@ -9,7 +9,8 @@ internal import Kronosnet
 final class DatagramSocket {
     /// The socket buffer size that libknet requests: KNET_RING_RCVBUFF.
     private static let bufferSize: Int32 = 8 << 20
-    /// The maximum UDP payload over IPv4. `segmentLimit` is the number of segments per call that all kernels support.
+    /// The maximum number of bytes to send in one system call, which is the maximum UDP payload over IPv4. A call is
+    /// also limited to `segmentLimit` datagrams, a number that all kernels support.
     private static let callLimit = 65507
     private static let segmentLimit = 64
     /// The maximum number of bytes queued while the socket buffer is full. Further packets are dropped, and Totem
@@ -105,8 +106,8 @@ final class DatagramSocket {
 
     private struct CallFailure: Error { var code: Int32 }
 
-    /// Sends as much as one system call allows, and returns the number of bytes sent. The call is retried if it fails
-    /// with an error that an earlier datagram may have caused.
+    /// Sends as much as one system call allows, and returns the number of bytes sent. The kernel can fail a call with
+    /// an ICMP error that an earlier datagram caused, so the call is retried after such errors.
     private func sendSome(
         _ bytes: UnsafeRawBufferPointer, _ segment: Int, _ destination: SocketAddress
     ) -> Result<Int, CallFailure> {

@@ -12,7 +12,8 @@ internal import SystemAccess
 ///
 /// - Source: corosync.conf(5); the packets that corosync 3.1.7 sends.
 package final class DatagramTransport: PacketTransport {
-    /// The maximum number of receive calls before yielding to timers and other descriptors.
+    /// The maximum number of consecutive receive calls on a socket, after which the event loop gets to handle timers
+    /// and other descriptors.
     private static let batchLimit = 8
 
     private var settings: TransportSettings
@@ -126,8 +127,8 @@ package final class DatagramTransport: PacketTransport {
         }
     }
 
-    /// Reads the socket's ICMP errors, and reports a peer's daemon as missing on "port unreachable". Only errors sent
-    /// by the peer itself count, not those from a router or firewall.
+    /// Reads the socket's ICMP errors. A "port unreachable" error is reported as `daemonMissing`, but only if the peer
+    /// itself sent it rather than a router or firewall.
     private func takeErrors(of socket: DatagramSocket) {
         for error in socket.takeErrors() where error.code == ECONNREFUSED {
             if error.reporter.addressBytes == error.destination.addressBytes, let host = error.destination.host,

@@ -4,7 +4,8 @@ internal import PacketCryptography
 
 /// The buffer in which a packet is fragmented and encrypted. The fragments are stored back to back, ready to send.
 final class FragmentBuffer {
-    /// Enough for the largest packet in the smallest fragments, including the encryption overhead.
+    /// The buffer size in bytes. It fits the largest packet even when that is split into the smallest fragments,
+    /// including the encryption overhead.
     private static let size = WireFormat.contentLimit + 256 * 128
 
     private let memory: UnsafeMutableRawBufferPointer
@@ -22,7 +23,8 @@ final class FragmentBuffer {
         var overhead: Int
     }
 
-    /// Fragments and encrypts a packet. The result is valid until the next call.
+    /// Splits a packet into fragments and encrypts each one. The result points into this buffer, so it is valid only
+    /// until the next call.
     ///
     /// - Parameter target: the destination node, which is written into the packet's header.
     /// - Returns: `nil` if the packet is shorter than a header or does not fit.

@@ -6,7 +6,8 @@ internal import PacketCryptography
 struct Keyring {
     private enum Staged {
         case nothing
-        /// The new key is accepted for receiving but not yet used for sending.
+        /// The new key (the associated value) is accepted for receiving but not yet used for sending. `nil` means that
+        /// encryption is being turned off.
         case cipher(PacketCipher?)
         /// The new key is used for sending, and the old key (the associated value) is still accepted for receiving.
         case old(PacketCipher?)
@@ -32,7 +33,8 @@ struct Keyring {
 
     // MARK: Changing
 
-    /// Starts accepting packets with a new key, or unencrypted packets if `protection` is `nil`.
+    /// Begins a key change. Packets encrypted with the new key in `protection` are accepted from now on, but this node
+    /// still sends with the old key. If `protection` is `nil`, unencrypted packets are accepted instead.
     mutating func stage(_ protection: TransportSettings.Protection?) throws(TransportFailure) {
         staged = .cipher(try Self.cipher(protection))
     }

@@ -39,7 +39,8 @@ extension KronosnetTransport {
         return failures
     }
 
-    /// Removes the old links to a node that now uses the new ones.
+    /// Removes the links to `node` that are no longer configured. Call this once the newly configured links to that
+    /// node work.
     func removeOldLinks(to node: NodeID) {
         guard let place = settings.peers.firstIndex(where: { $0.node == node }) else { return }
         var changed = settings
@@ -69,8 +70,8 @@ extension KronosnetTransport {
 }
 
 extension TransportSettings {
-    /// Returns these settings plus any links in `running` that they no longer contain. Those links are marked
-    /// `isFormer`.
+    /// Returns a copy of these settings that also keeps the old links: those that are in `running` but no longer
+    /// configured. The old links are marked `isUnconfigured`.
     func keepingLinks(of running: TransportSettings) -> TransportSettings {
         var result = self
         for index in result.peers.indices {
@@ -83,7 +84,7 @@ extension TransportSettings {
         return result
     }
 
-    /// Returns the settings that the protocol core needs.
+    /// Converts these settings to the form that `KronosnetProtocol` takes, adding the given encryption overhead.
     func protocolSettings(_ envelope: CryptoOverhead) throws(TransportFailure) -> KronosnetProtocol.Settings {
         var result = KronosnetProtocol.Settings(node: try Self.knetHostID(node))
         for peer in peers {

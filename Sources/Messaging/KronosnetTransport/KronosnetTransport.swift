@@ -9,7 +9,8 @@ internal import SystemAccess
 /// Packets are encrypted and sent on the calling thread, without blocking. Each packet is encrypted once for all
 /// destinations, and all its fragments are sent in one system call.
 package final class KronosnetTransport: PacketTransport {
-    /// The maximum number of receive calls before yielding to timers and other descriptors.
+    /// The maximum number of consecutive receive calls on a socket, after which the event loop gets to handle timers
+    /// and other descriptors.
     private static let batchLimit = 8
 
     var settings: TransportSettings
@@ -20,7 +21,8 @@ package final class KronosnetTransport: PacketTransport {
     var statistics = CryptoStatistics()
     /// One socket per local address, keyed by the address bytes.
     var sockets: [[UInt8]: DatagramSocket] = [:]
-    /// The socket and remote address of each link, indexed like the protocol's peers and links.
+    /// The socket and remote address of each link. The two indices are the `peer` and `link` of a
+    /// `KronosnetProtocol.LinkIndex`.
     var routes: [[Route]] = []
     /// The peers' IP addresses from the nodelist. With `block_unlisted_ips`, packets from any other address are
     /// dropped.
@@ -183,8 +185,9 @@ package final class KronosnetTransport: PacketTransport {
         return isMore
     }
 
-    /// Decrypts and processes datagrams from one sender. Returns the time at which that sender's link timers are next
-    /// due, or `nil` if it is unchanged.
+    /// Decrypts and processes a batch of datagrams from one sender.
+    ///
+    /// - Returns: the time at which the next timer for that sender's links is due, or `nil` if that time is unchanged.
     private func take(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Instant? {
         let source = Endpoint(group.source)
         if settings.blocksUnlistedAddresses {
@@ -233,7 +236,8 @@ package final class KronosnetTransport: PacketTransport {
 
     // MARK: Effects
 
-    /// Performs the protocol's pending effects. The owner may send packets and change settings during the callbacks.
+    /// Performs the effects that `KronosnetProtocol` has queued. Some of them call the transport's event handler, which
+    /// may in turn send packets or change settings.
     func perform() {
         while !effects.isEmpty {
             var batch = spare

@@ -12,7 +12,7 @@ package struct LinkObservation: Sendable, Equatable {
     package var mtu: UInt32
     /// The average round-trip time.
     package var latency: Duration
-    /// The local address: 4 or 16 bytes. `destination` is the remote address.
+    /// The link's local IP address: 4 bytes for IPv4, or 16 for IPv6.
     package var source: [UInt8]
     package var destination: [UInt8]
     /// The counters under Corosync's key names, without the node and link prefix.

@@ -29,7 +29,7 @@ package protocol PacketTransport: AnyObject {
     /// Returns the status and counters of all links, sorted by node and link.
     func observeLinks() -> [LinkObservation]
 
-    /// Returns the node-wide counters under Corosync's key names.
+    /// Returns the counters of the transport as a whole (what libknet calls the handle), with Corosync's key names.
     func observeHandle() -> [ConfigurationMap.Entry]
 
     /// Resets all counters.
@@ -62,7 +62,7 @@ package enum PacketTarget {
     }
 }
 
-/// Delivers events to the transport's owner, and drops those that are still in flight after the transport closes.
+/// Passes a transport's events to its event handler. Events that arrive after the transport has closed are dropped.
 package final class Receiver {
     package var isOpen = true
     private let receive: (TransportEvent) -> Void

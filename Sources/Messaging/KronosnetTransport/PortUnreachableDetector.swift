@@ -3,9 +3,9 @@ internal import Kronosnet
 
 /// Uses ICMP "port unreachable" errors to detect that a node's daemon has exited, long before a timeout would.
 ///
-/// A daemon is considered gone only if errors arrive for all its endpoints within one second. Reconfiguration therefore
-/// causes no false alarm: a daemon keeps listening on an old address or port, and on its unchanged links. Errors for an
-/// endpoint that several nodes share are ambiguous and are ignored.
+/// A daemon is considered gone only if all its endpoints (address and port) return errors within one second. Changing
+/// an address or port therefore causes no false alarm, because the daemon keeps listening on the old endpoint and on
+/// its unchanged links. Errors for an endpoint that several nodes share are ambiguous and are ignored.
 package struct PortUnreachableDetector {
     private struct Entry {
         let node: NodeID

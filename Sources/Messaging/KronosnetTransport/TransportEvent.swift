@@ -4,17 +4,18 @@ package import ClusterTypes
 package enum TransportEvent: Sendable, Equatable {
     /// A complete packet, authenticated if there is a key. Its content must still be validated.
     case packetReceived([UInt8])
-    /// No more packets are waiting at the moment.
+    /// The transport has delivered a batch of received packets, and there are no more for the moment.
     case packetsPaused
     /// A node became reachable because its first link came up, or unreachable because it has been silent for too long.
     case reachabilityChanged(NodeID, isReachable: Bool)
-    /// A link came up or went down. Any resulting reachability change was delivered first. libknet reports only a
-    /// node's first and last link.
+    /// A link came up or went down. If that changed a node's reachability, `reachabilityChanged` precedes this event.
+    /// With libknet, this event occurs only when a node's first link comes up or its last link goes down.
     case linkChanged
     /// A node's daemon is not running, according to ICMP "port unreachable" errors on every link. These errors are not
     /// authenticated and can be forged.
     case daemonMissing(NodeID)
-    /// A configured node is using a different key or crypto settings. Reported at most once a minute.
+    /// Packets from this node cannot be decrypted, because it uses a different key or different crypto settings. This
+    /// is reported at most once a minute.
     case packetsUnreadable(from: NodeID)
     /// The MTU changed. The value is the size in bytes of the largest packet that reaches every node without
     /// fragmentation.

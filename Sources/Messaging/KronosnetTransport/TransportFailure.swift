@@ -6,7 +6,8 @@ package struct TransportFailure: Error, Sendable, Equatable, CustomStringConvert
 
     package init(_ description: String) { self.description = description }
 
-    /// Returns a failure that combines `attempt` with the description of the current `errno`.
+    /// Returns a failure for the system call that has just failed. Its text is `attempt` (such as "cannot bind to …"),
+    /// followed by the description of `errno`.
     package static func latest(_ attempt: String) -> TransportFailure {
         TransportFailure("\(attempt): \(String(cString: strerror(errno)))")
     }

@@ -24,8 +24,8 @@ package struct TransportSettings: Sendable, Equatable {
         package var pingPrecision: UInt32
         package var pongCount: UInt8
         package var protocolName: LinkSettings.TransportProtocol
-        /// Whether this link was removed from this node's configuration and is kept only because the peer may not have
-        /// reloaded yet.
+        /// Whether this link has been removed from the local node's configuration. It is kept for now, because the peer
+        /// may not have reloaded its own configuration yet.
         package var isFormer = false
 
         /// Returns whether both links have the same number and addresses, ignoring their timers.
@@ -62,17 +62,19 @@ package struct TransportSettings: Sendable, Equatable {
     package var node: NodeID
     /// The settings for `transport: udp` or `udpu`; `nil` if the transport is knet.
     package var datagrams: Datagrams?
-    /// This node's addresses by link number, even if there are no peers.
+    /// The local node's address on each link, by link number. Unlike the links in `peers`, these are also known in a
+    /// single-node cluster.
     package var ownAddresses: [Int: SocketAddress] = [:]
     package var peers: [Peer] = []
     package var linkMode = TotemSettings.LinkMode.passive
-    /// How long a peer may be silent before it is considered unreachable, even if its links went down earlier. This is
-    /// set to the token timeout. Not used with libknet.
+    /// How long a peer may be silent before it is considered unreachable. Its links may go down sooner without making
+    /// it unreachable. This is set to the token timeout. The libknet transport ignores it.
     package var silenceLimit: Duration = .seconds(1)
     package var protection: Protection?
     package var compression: TotemSettings.CompressionSettings?
     package var blocksUnlistedAddresses = true
-    /// The DSCP of packets, 0 to 63. As in libknet, 0 means low delay. Not used with libknet.
+    /// The DSCP value of outgoing packets (`ip_dscp`), from 0 to 63. The value 0 selects IPTOS_LOWDELAY, which is what
+    /// libknet uses. The libknet transport ignores this setting.
     package var serviceClass = 0
     package var pathMTUInterval: Duration = .seconds(30)
     /// A fixed MTU in bytes; 0 enables path MTU discovery.

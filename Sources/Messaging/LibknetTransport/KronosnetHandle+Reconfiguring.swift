@@ -22,7 +22,8 @@ extension KronosnetHandle {
         _ = knet_link_clear_config(handle, node, link)
     }
 
-    /// Loads a second key configuration, or prepares to disable encryption. Outgoing packets are not affected yet.
+    /// Begins a key change by loading the new key into libknet's unused key slot. If `protection` is `nil`, this
+    /// prepares to disable encryption instead. Outgoing packets are not affected yet.
     func stage(_ protection: TransportSettings.Protection?) throws(TransportFailure) {
         let next: UInt8 = activeKeys == 1 ? 2 : 1
         stagedKeys = protection == nil ? StagedKeys.none : .configuration(next)

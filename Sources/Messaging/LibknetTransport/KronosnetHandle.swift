@@ -6,16 +6,19 @@ internal import KronosnetTransport
 
 /// Owns a libknet handle and makes all the calls that configure it, in the same order as Corosync.
 ///
-/// - Source: libknet.h, and Corosync's use of it, so that both can share a ring: channel 0, the node ID as the host ID,
-///   and the key file's contents as the private key.
+/// To be able to join a ring with Corosync nodes, it follows Corosync's conventions: it uses channel 0, the node ID is
+/// the knet host ID, and the key file's contents are the private key.
+///
+/// - Source: libknet.h, and Corosync's use of it.
 final class KronosnetHandle {
     let handle: knet_handle_t
     /// The non-blocking socket through which packets are exchanged with libknet.
     private(set) var dataDescriptor: Int32 = 0
     private let log: KronosnetLog
-    /// Which of libknet's two key configurations is active; `nil` if encryption is off.
+    /// The number (1 or 2) of the libknet key slot that is used for sending; `nil` if encryption is off.
     var activeKeys: UInt8?
-    /// The key configuration that a key change in progress is switching to; `nil` if no change is in progress.
+    /// The target of the key change in progress: the other libknet key slot, or no encryption. It is `nil` if no change
+    /// is in progress.
     var stagedKeys: StagedKeys?
 
     enum StagedKeys: Equatable { case none, configuration(UInt8) }
@@ -82,8 +85,8 @@ final class KronosnetHandle {
     /// libknet's crypto libraries, in order of preference. OpenSSL uses up to 15% less CPU than NSS for large packets.
     private static let preferredModels: [CryptoSettings.Model] = [.openssl, .nss]
 
-    /// Loads a key into one of libknet's two key configurations, using the configured library or the best one
-    /// available.
+    /// Loads a key into libknet's key slot `number` (1 or 2). Uses the configured crypto library or, if none is
+    /// configured, the first of `preferredModels` that works.
     func load(_ protection: TransportSettings.Protection, as number: UInt8) throws(TransportFailure) {
         let choice = protection.choice
         let models = choice.model.map { [$0] } ?? Self.preferredModels
@@ -219,8 +222,8 @@ final class KronosnetHandle {
         throw TransportFailure("libknet could not \(attempt): \(reason)")
     }
 
-    /// Copies text or a key into a zeroed C array, which Swift imports as a tuple. Shorter text therefore stays
-    /// NUL-terminated.
+    /// Copies text or a key into a fixed-size C array, which Swift imports as a tuple. Excess bytes are dropped. The
+    /// array must be zeroed beforehand, so that shorter text ends up NUL-terminated.
     static func copy<Field>(_ source: some Collection<UInt8>, to field: inout Field) {
         withUnsafeMutableBytes(of: &field) { $0.copyBytes(from: source.prefix($0.count)) }
     }

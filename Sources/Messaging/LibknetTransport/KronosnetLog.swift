@@ -49,9 +49,11 @@ final class KronosnetLog {
         return lines
     }
 
-    /// Extracts the host from a "connection refused" log line, which is the only way that libknet reports one. The line
-    /// gives the ICMP sender, the error and the packet's destination. Both hosts must match, because a router or
-    /// firewall cannot know whether the daemon is listening.
+    /// Returns the host whose daemon is not listening, if `text` is libknet's log line for an ICMP "connection refused"
+    /// error. libknet reports these errors only in its log.
+    ///
+    /// The line names both the sender of the error and the destination of the refused packet. If they differ, the
+    /// result is `nil`, because a router or firewall cannot know whether the daemon is listening.
     static func refusedHost(in text: String) -> String? {
         let start = "Received ICMP error from "
         guard text.hasPrefix(start), text.contains(": Connection refused "), let host = text.split(separator: " ").last,
@@ -60,7 +62,8 @@ final class KronosnetLog {
         return String(host)
     }
 
-    /// Rewrites a libknet message to say what the administrator can do about it. Returns `nil` for other messages.
+    /// Returns a more helpful text for libknet's "Unable to decrypt packet" message, which names the settings to check.
+    /// Returns `nil` for any other message.
     private func explanation(of text: String) -> String? {
         let start = "Unable to decrypt packet from "
         guard text.hasPrefix(start) else { return nil }
@@ -68,9 +71,9 @@ final class KronosnetLog {
         return "packets from \(sender) cannot be decrypted: all nodes must have the same authkey and crypto settings"
     }
 
-    /// Returns the level at which to log a libknet message. Errors stay errors and link changes are informational.
-    /// Everything else is logged only at debug level, including the warning that a node has no links left, which the
-    /// transport reports itself.
+    /// Returns the level at which to log a libknet message. Errors are logged as errors, link changes as info, and
+    /// everything else as debug. That includes libknet's warning that a node has no links left, because the transport
+    /// reports this itself.
     private func severity(_ message: knet_log_msg) -> LogLevel {
         switch Int32(message.msglevel) {
         case KNET_LOG_ERR: .error

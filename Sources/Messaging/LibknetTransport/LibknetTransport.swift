@@ -10,7 +10,8 @@ internal import SystemAccess
 /// libknet starts its own threads, which inherit the scheduling class of the thread that creates the transport. It may
 /// lose packets, which Totem then retransmits.
 package final class LibknetTransport: PacketTransport {
-    /// The maximum number of packets to read before yielding to timers and other descriptors.
+    /// The maximum number of packets to read in a row, after which the event loop gets to handle timers and other
+    /// descriptors.
     private static let batchLimit = 64
 
     var settings: TransportSettings
@@ -151,11 +152,12 @@ package final class LibknetTransport: PacketTransport {
 }
 
 extension TransportSettings {
-    /// These settings with the longer ping timeout for peers that have a single link.
+    /// A copy of these settings in which each link always uses its longer `lossyPingTimeout`, if it has one. Only a
+    /// peer with a single link has one.
     ///
-    /// libknet drops all traffic for a node whose links are down until it answers several pings, so a pause shorter
-    /// than the token timeout would otherwise exclude the node. With multiple links, the timeout stays short so that
-    /// the next link takes over in time.
+    /// Once a node's links are down, libknet drops all its traffic until it has answered several pings. With the normal
+    /// ping timeout, even a pause shorter than the token timeout would thus exclude the node from the ring. With
+    /// multiple links, the timeout stays short so that the next link takes over in time.
     var patient: TransportSettings {
         var result = self
         for peer in peers.indices {

@@ -9,14 +9,15 @@ internal import Glibc
 /// which is invisible to libknet.
 enum PageDeduplication {
     private static let pageSize = 4096
-    /// The number of pages in the shared in-memory file (1 MB in total). A smaller file would need more mappings, and a
-    /// larger one more memory.
+    /// The number of pages (1 MB in total) in the in-memory file that is mapped repeatedly over the identical pages. A
+    /// smaller file would need more mappings, and a larger one more memory.
     private static let shared = 256
 
-    /// Shares the longest run of identical pages in a malloc(3) block, if it is long enough to matter.
+    /// Finds the longest run of identical pages in a malloc(3) block, and replaces them with copy-on-write mappings of
+    /// one shared file. Does nothing if the run is short.
     ///
-    /// Call this before locking memory, and while no thread is writing to the block's tables. A failure only costs
-    /// memory.
+    /// Call this before locking memory, and while no thread is writing to those pages. If it fails, the only
+    /// consequence is that no memory is saved.
     static func share(in block: UnsafeMutableRawPointer) {
         let offset = (pageSize - Int(bitPattern: block) % pageSize) % pageSize
         let start = block + offset

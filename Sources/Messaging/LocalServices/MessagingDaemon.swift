@@ -10,10 +10,10 @@ package import Totem
 package struct MessagingDaemon: Sendable {
     package enum Event: Sendable {
         case messaging(MessagingNode.Event)
-        /// A batch of requests from an in-process client, such as the resource manager, in order.
+        /// A batch of requests, in order, from a client that runs inside this daemon, such as the resource manager.
         case inProcessClientRequested([MessagingRequest], processID: UInt32)
         case clientConnected(LocalClient)
-        /// A batch of requests from a local client, in order.
+        /// A batch of encoded requests, in order, from another process on this host that is connected through IPC.
         case clientRequested(ByteStrings, by: LocalClient)
         case clientDisconnected(LocalClient)
         case timerFired(ServiceTimer)
@@ -22,11 +22,12 @@ package struct MessagingDaemon: Sendable {
         case linkChanged
         /// The transport's link status and counters, as requested by `DaemonRequest.observeTransport`.
         case transportObserved(TransportObservation)
-        /// A reload of corosync.conf has finished. The settings are `nil` if the file was invalid and nothing changed.
-        /// `complaint` tells the requester why the reload failed, or which settings did not take effect.
+        /// A reload of corosync.conf has finished. The first value holds the new settings; it is `nil` if the file was
+        /// invalid and nothing changed. `requester` is the ID of the waiting client. `complaint` explains why the
+        /// reload failed, or which settings did not take effect.
         case reloaded(Reloaded?, requester: UInt64, complaint: String? = nil)
-        /// A setting change made through the cmap (`DaemonRequest.tune`) has been tried. The value is the new settings,
-        /// or `nil` if the change was rejected.
+        /// The daemon has tried to apply a setting that a client changed through the cmap (see `DaemonRequest.tune`).
+        /// The value holds the new settings, or is `nil` if the change was rejected.
         case tuned(Reloaded?)
         /// A reading of memory use or load, as requested by `DaemonRequest.readSystem`; `nil` if it is unavailable.
         case systemRead(SystemResource, Double?)
@@ -37,7 +38,8 @@ package struct MessagingDaemon: Sendable {
     /// A configuration that was reloaded at runtime.
     package struct Reloaded: Sendable {
         package var map: ConfigurationMap
-        /// The cmap keys that keep their values until a restart.
+        /// The cmap keys whose settings changed in the file but require a restart. They keep their old values until
+        /// then.
         package var keptKeys: Set<String>
         package var ring: RingSettings
         package var quorum: QuorumRules
@@ -58,11 +60,11 @@ package struct MessagingDaemon: Sendable {
     }
 
     package enum Effect: Sendable, Equatable {
-        /// An effect of the messaging layer that concerns the network, the disk, the membership or in-process clients.
-        /// Its other effects are consumed by the local services.
+        /// An effect of `MessagingNode` that the caller must handle, because it concerns the network, the disk, the
+        /// membership or in-process clients. The local services consume all other effects of `MessagingNode`.
         case messaging(MessagingNode.Effect)
-        /// An effect of a local service, for the driver to perform. `ServiceEffect.messaging` never appears here,
-        /// because it is handled internally.
+        /// An effect of a local service such as cpg or cmap, which the caller must perform. `ServiceEffect.messaging`
+        /// never appears here, because it is handled internally.
         case service(ServiceEffect)
     }
 
@@ -103,8 +105,8 @@ package struct MessagingDaemon: Sendable {
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Processes the next frame (a packed group of messages) that the ring has delivered but ``begin(_:at:into:)``
-    /// deferred. Returns false if there was nothing left.
+    /// Continues the work that ``begin(_:at:into:)`` deferred, by processing the next frame (a packed group of
+    /// messages) that the ring has delivered. Returns false if there was nothing left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         var isProceeding = false
         drive(at: now, into: &effects) { node, nodeEffects in
@@ -114,11 +116,11 @@ package struct MessagingDaemon: Sendable {
         return isProceeding
     }
 
-    /// Processes one event, but leaves the messages that it delivers to `proceed`. The caller can thus first send the
-    /// packets that other nodes are waiting for.
+    /// Processes one event like `receive`, except that any messages that the ring delivers as a result stay queued. The
+    /// caller can thus first send the packets that other nodes are waiting for.
     ///
-    /// Afterwards, call `proceed` until it returns false. For a batch of client requests, doing so once after the last
-    /// request is enough.
+    /// Afterwards, call `proceed` until it returns false, to process the queued messages. For a batch of client
+    /// requests, doing so once after the last request is enough.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .messaging(let event):
@@ -172,7 +174,8 @@ package struct MessagingDaemon: Sendable {
         asked.append(.messaging(.quorumRulesChanged(settings.quorum)))
     }
 
-    /// Processes the services' pending effects, including any that they produce.
+    /// Processes the effects that the local services have queued, until none are left. Processing one effect can queue
+    /// more.
     private mutating func settle(at now: Instant, into effects: inout [Effect]) {
         var next = 0
         resources.follow(&configurationMap, at: now, into: &asked)
@@ -206,7 +209,8 @@ package struct MessagingDaemon: Sendable {
         drive(at: now, into: &effects) { node, nodeEffects in node.begin(event, at: now, into: &nodeEffects) }
     }
 
-    /// Runs `work` on the node and dispatches the resulting effects.
+    /// Runs `work` on the `MessagingNode`. Each resulting effect is passed to the local services, appended to
+    /// `effects`, or both.
     private mutating func drive(
         at now: Instant, into effects: inout [Effect],
         _ work: (inout MessagingNode, inout [MessagingNode.Effect]) -> Void
@@ -265,7 +269,8 @@ package struct MessagingDaemon: Sendable {
         voteQuorum.received(notice, node: node, at: now, into: &asked)
     }
 
-    /// Starts recording the traffic between the ring and the services, until `takeObservations` collects it.
+    /// Starts recording the messages that the services send to the ring and receive from it, for tests.
+    /// `takeObservations` returns the recording.
     package mutating func observeRing() { node.observeRing() }
 
     package mutating func takeObservations() -> [RingObservation] { node.takeObservations() }

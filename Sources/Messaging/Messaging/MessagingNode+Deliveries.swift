@@ -3,8 +3,10 @@ internal import Totem
 
 // Delivery of the ring's messages to services and processes.
 extension MessagingNode {
-    /// Processes the messages that `sender` packed into one frame. Of consecutive messages from one process to one
-    /// group, only the first is fully decoded, and all are delivered with a single effect.
+    /// Processes a frame that the ring has delivered: a group of messages that the node `sender` packed together.
+    ///
+    /// Consecutive messages from one process to one process group take a fast path. Only the first is fully decoded,
+    /// and all of them are delivered with a single effect.
     mutating func delivered(
         _ messages: ByteStrings, from sender: NodeID, at now: Instant, into effects: inout [Effect]
     ) {
@@ -25,8 +27,10 @@ extension MessagingNode {
         if let delivery = ended.delivery { deliver(delivery, to: ended.processIDs, into: &effects) }
     }
 
-    /// Processes the message at `range` in `block`. Returns a batch to which the following messages may be added, or
-    /// `nil` if the message has been fully handled.
+    /// Processes one received message, which occupies `range` in the frame's bytes (`block`).
+    ///
+    /// - Returns: a new batch if this is a process group message, so that the caller can add the following messages and
+    ///   deliver them together; `nil` if the message has been fully handled.
     private mutating func delivered(
         _ range: Range<Int>, in block: ArraySlice<UInt8>, from sender: NodeID, at now: Instant,
         into effects: inout [Effect]
@@ -59,7 +63,8 @@ extension MessagingNode {
         return nil
     }
 
-    /// Delivers messages individually to in-process clients, and as one batch to all other processes.
+    /// Delivers process group messages to the local processes `processIDs`. Clients inside this daemon, such as the
+    /// resource manager, get one effect per message. All other processes get the whole batch in one effect.
     mutating func deliver(_ messages: GroupDelivery, to processIDs: [UInt32], into effects: inout [Effect]) {
         let own = clients.filter { processIDs.contains($0) }
         if !own.isEmpty {
@@ -75,9 +80,11 @@ extension MessagingNode {
         if !others.isEmpty { deliver(.deliverMessages(messages, processIDs: others), to: nil, into: &effects) }
     }
 
-    /// Appends a delivery to `effects`, or postpones it while the quorum of a new ring is not known yet.
+    /// Appends a delivery to `effects`. While quorum is still being decided for a new ring, the delivery is postponed
+    /// instead.
     ///
-    /// - Parameter processID: the recipient, if there is only one. A postponed delivery is discarded if it disconnects.
+    /// - Parameter processID: the recipient, if there is only one. If that process disconnects, its postponed
+    ///   deliveries are discarded.
     mutating func deliver(_ effect: Effect, to processID: UInt32?, into effects: inout [Effect]) {
         if isHolding {
             held.append((processID, effect))

@@ -11,34 +11,36 @@ extension MessagingNode {
         case timerFired(Timer)
         /// A node's reachability changed. It is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A node's host reported that no daemon is listening.
+        /// A node's daemon is not running, according to ICMP "port unreachable" errors from its host.
         case daemonMissing(NodeID)
-        /// An in-process client connected. It receives the current quorum state, once there is a ring, and every
-        /// change.
+        /// A client inside this daemon, such as the resource manager, connected. It is sent the current quorum state as
+        /// soon as there is a ring, and then every change.
         case clientConnected(processID: UInt32)
         case clientDisconnected(processID: UInt32)
         /// A group request from an in-process client or a libcpg client.
         case groupRequested(GroupRequest)
-        /// An administrative message to send to all nodes. It is delivered as `administration` on every node, including
-        /// this one.
+        /// A request to send a cfg service message, such as a reload or shutdown, to all nodes. Every node, including
+        /// this one, delivers it as an `administration` effect.
         case administered(CfgMessage)
         /// The configuration was reloaded, with these ring settings and this `config_version`.
         case reconfigured(RingSettings, version: UInt64)
-        /// Multicasts a test message that no service reads, for tests that observe the ring. This is the only way to
-        /// request Totem's safe delivery, which Corosync's services never use.
+        /// Multicasts a message that no service reads, for tests that observe the ring. It is the only way to request
+        /// Totem's safe delivery guarantee; the services, like Corosync's, use only agreed delivery.
         case probeRequested([UInt8], Guarantee)
         /// Forces a new ring to form even though the membership has not changed.
         case newRingRequested
-        /// The sequence number from `storeRingSequence` is now on stable storage.
+        /// The ring sequence number from a `storeRingSequence` effect has been written to disk.
         case ringSequenceStored(UInt64)
-        /// An administrator changes votes for this whole partition. Check `refusal(of:)` first.
+        /// An administrator asked to change the votes or expected votes, or to cancel `wait_for_all`. Call
+        /// `refusal(of:)` first to check that the change is allowed.
         case quorumChangeRequested(QuorumChange)
-        /// A request from the quorum device's client. Check `refusal(of:)` first.
+        /// A request from the quorum device's client, such as corosync-qdevice. Call `refusal(of:)` first to check that
+        /// the request is allowed.
         case quorumDeviceRequested(QuorumDeviceRequest)
         /// The quorum settings were reloaded.
         case quorumRulesChanged(QuorumRules)
-        /// Leaves the ring after notifying the other nodes. Nothing is sent or delivered once `hasLeft` is true. A
-        /// second request leaves immediately.
+        /// Asks this node to leave the ring. It may first have to notify the other nodes; a second request skips that
+        /// wait. Once `hasLeft` is true, nothing more is sent or delivered.
         case leaveRequested
     }
 
@@ -50,25 +52,30 @@ extension MessagingNode {
         case arm(Timer, after: Duration)
         case cancel(Timer)
         case deliver(MessagingEvent, processID: UInt32)
-        /// Delivers messages to local processes other than in-process clients.
+        /// Delivers a batch of process group messages to the libcpg clients with these process IDs. Clients inside this
+        /// daemon get `deliver` effects instead.
         case deliverMessages(GroupDelivery, processIDs: [UInt32])
-        /// Delivers a fragment of a message that exceeds the atomic size limit. The client reassembles it.
+        /// Delivers one fragment of a message that was too large for libcpg to send in one piece. The client
+        /// reassembles the message.
         case deliverFragment(GroupMessageFragment, processID: UInt32)
-        /// All services have synchronised the new ring, and the resulting group changes have been delivered.
+        /// A new ring is ready for use: its members have exchanged the state of all services, and the resulting process
+        /// group changes have been delivered.
         case synchronised(NodeMembership)
         /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
         case votingBegan(RingID, members: [NodeID])
-        /// The quorum state changed. This effect is for external clients; each in-process client gets its own `deliver`
-        /// effect.
+        /// The quorum state changed. This effect is meant for the services that notify IPC clients. Each client inside
+        /// this daemon gets its own `deliver` effect.
         case quorumChanged(QuorumView)
-        /// The send queue became full or has room again. In-process clients also get their own event.
+        /// The send queue became full (`isBlocked` is true) or has room again. Each client inside this daemon also gets
+        /// its own `deliver` effect.
         case flowControlChanged(isBlocked: Bool)
-        /// Writes this number to stable storage and then reports `ringSequenceStored`. A starting node waits for the
-        /// first write.
+        /// Asks the caller to write this ring sequence number to disk, and then to send the event `ringSequenceStored`.
+        /// A starting node waits for the first write.
         case storeRingSequence(UInt64)
         /// Stores these expected votes for the next start (`QuorumRules.trackedExpectedVotes`).
         case storeExpectedVotes(UInt32)
-        /// An administrative message from node `from`, in agreed order.
+        /// Delivers a cfg service message, such as a reload or shutdown request, from the node `from`. All nodes
+        /// deliver these messages in the same order.
         case administration(CfgMessage, from: NodeID)
         /// A node announced its `config_version`.
         case configurationVersion(UInt64, of: NodeID)

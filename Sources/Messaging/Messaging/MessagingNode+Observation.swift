@@ -3,7 +3,8 @@ internal import Totem
 
 // Support for checkers that verify the ring's delivery guarantees.
 extension MessagingNode {
-    /// Starts recording the traffic between the ring and the services, until `takeObservations` collects it.
+    /// Starts recording the messages that the services send to the ring and receive from it, for tests.
+    /// `takeObservations` returns the recording.
     package mutating func observeRing() { observations = [] }
 
     package mutating func takeObservations() -> [RingObservation] {
@@ -12,7 +13,8 @@ extension MessagingNode {
         return taken
     }
 
-    /// Builds a message addressed to a stream name that no service uses.
+    /// Builds a test message that all services ignore, because it is addressed to a Totem group name that none of them
+    /// uses.
     static func probe(_ payload: [UInt8]) -> [UInt8] {
         GroupAddress.prefix(for: Array("lockstep.probe".utf8)) + payload
     }

@@ -1,11 +1,14 @@
 package import ClusterTypes
 package import Totem
 
-/// The messaging layer of one node: the ring, member synchronisation, process groups and quorum.
+/// The messaging layer of one node: the Totem ring, the exchange of state after a membership change, process groups and
+/// quorum.
 ///
-/// It is a pure value that takes events and returns effects. The driver owns the sockets, clock, disk and local
-/// clients; it supplies events and performs effects in order. Clients see virtual synchrony: all messages of the old
-/// configuration, then the quorum of the new one, then its group changes, and then its messages.
+/// It is a pure value that takes events and returns effects. The caller owns the sockets, clock, disk and local
+/// clients; it supplies the events and performs the effects in order.
+///
+/// Across a membership change, clients receive events in this order (virtual synchrony): all messages of the old ring,
+/// the quorum state of the new ring, its process group changes, and then its messages.
 ///
 /// - Source: extended virtual synchrony (Moser et al. 1994); corosync's main.c for how the services share the ring.
 /// - Deviation: quorum is delivered before the group changes of the same ring, so that no client reacts to a lost
@@ -30,11 +33,11 @@ package struct MessagingNode: Sendable {
     private var announcedQuorum: QuorumView?
     /// The membership of the most recently synchronised ring.
     package private(set) var membership: NodeMembership?
-    /// The members of the last synchronised ring that have since left, even if they have rejoined.
+    /// The members of the last fully synchronised ring that have left since, even if they have already rejoined.
     private var lostNodes: [NodeID] = []
     private var nextMembers: [NodeID] = []
-    /// The barrier message that ends a new ring's exchange of votes, if it is waiting to be sent until the quorum
-    /// device has responded.
+    /// This node's barrier message for the votequorum service, which tells the other members of a new ring that it has
+    /// sent all its votes. It is held here until the quorum device has responded, and is `nil` at other times.
     private var heldBarrier: SynchronisationMessage?
     /// Whether the node has left the ring. If so, nothing more is sent or delivered.
     package private(set) var hasLeft = false
@@ -63,9 +66,8 @@ package struct MessagingNode: Sendable {
     /// The quorum state last reported to clients; `nil` before the first ring.
     package var quorumView: QuorumView? { announcedQuorum }
 
-    /// Returns the latest time at which this node is known to have been in a quorate ring with all its members present.
-    ///
-    /// Returns `nil` without quorum, and while a new ring is forming or waiting for the quorum device.
+    /// Returns the latest time at which this node is known to have been in a quorate ring with no member missing.
+    /// Returns `nil` if the node has no quorum, or if a new ring is forming or waiting for the quorum device.
     package func quorumLastConfirmed(at now: Instant) -> Instant? {
         guard announcedQuorum?.isQuorate == true, let membership else { return nil }
         return ring.lastConfirmed(membership.ring, at: now)
@@ -74,7 +76,7 @@ package struct MessagingNode: Sendable {
     /// Returns whether a process is an in-process client, such as the resource manager.
     package func isClient(_ processID: UInt32) -> Bool { clients.contains(processID) }
 
-    /// The ring and members that messages are currently delivered in; `nil` until this node joins its first ring.
+    /// The ID and members of the ring that currently delivers messages; `nil` until this node joins its first ring.
     package var configuration: RingConfiguration? { ring.configuration }
 
     /// Whether a quorum provider is configured. If not, every partition is quorate.
@@ -97,11 +99,12 @@ package struct MessagingNode: Sendable {
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Processes one event like `receive`, but leaves the messages that it delivers to `proceed`. This lets the token
-    /// move on before they are processed, and lets a lone node pack a batch of messages together.
+    /// Processes one event like `receive`, except that any messages that the ring delivers as a result stay queued. The
+    /// token can thus be passed on before they are processed, and a node that is alone in its ring can pack several
+    /// messages together.
     ///
-    /// Afterwards, call `proceed` until it returns false. For a batch of requests, doing so once after the last request
-    /// is enough.
+    /// Afterwards, call `proceed` until it returns false, to process the queued messages. For a batch of requests,
+    /// doing so once after the last request is enough.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .started: ring.begin(.started, at: now, into: &pending)
@@ -156,8 +159,8 @@ package struct MessagingNode: Sendable {
     /// Tells the ring that nodes are reloading their configuration and may change addresses.
     mutating func expectAddressChanges(at now: Instant) { ring.begin(.addressesMayChange, at: now, into: &pending) }
 
-    /// Processes the next frame (a packed group of messages) or membership change that `begin` deferred. Returns false
-    /// if there was nothing left.
+    /// Continues the work that `begin` deferred, by processing the next frame (a packed group of messages) or
+    /// membership change. Returns false if there was nothing left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         guard ring.proceed(at: now, into: &pending) else { return false }
         settle(at: now, into: &effects)
@@ -176,8 +179,8 @@ extension MessagingNode {
     /// Returns the reason why a quorum device request would be rejected, or `nil` if it is allowed.
     package func refusal(of request: QuorumDeviceRequest) -> QuorumDeviceRefusal? { quorum.refusal(of: request) }
 
-    /// The send queue for the quorum device's vote. Ordinary messages wait until a new ring is synchronised, so a vote
-    /// that the synchronisation itself is waiting for must use the synchronisation queue.
+    /// The send queue for announcing the quorum device's vote. The application queue is paused while a new ring is
+    /// being synchronised, so the synchronisation queue is used if that ring is waiting for the vote.
     private var deviceVoteLane: PackedRing.Lane { quorum.device.isAwaited ? .synchronisation : .application }
 
     private mutating func request(_ change: QuorumChange, at now: Instant, into effects: inout [Effect]) {
@@ -206,7 +209,7 @@ extension MessagingNode {
 
 // Dispatch between the ring and the services.
 extension MessagingNode {
-    /// Processes the ring's pending effects, including any that they produce.
+    /// Processes the effects that the ring has queued, until none are left. Processing one effect can queue more.
     private mutating func settle(at now: Instant, into effects: inout [Effect]) {
         var next = 0
         while next < pending.count {
@@ -322,8 +325,9 @@ extension MessagingNode {
         for client in clients { effects.append(.deliver(.quorumChanged(view), processID: client)) }
     }
 
-    /// Sends a message. A synchronisation message is dropped if its ring has already been replaced, because the next
-    /// synchronisation sends its own.
+    /// Multicasts `message`, followed by `tail`, through the ring's send queue `lane`. A message for the
+    /// synchronisation queue is dropped if a newer ring has formed in the meantime, because that ring's synchronisation
+    /// sends its own messages.
     private mutating func send(
         _ message: [UInt8], tail: ArraySlice<UInt8> = [], _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane,
         at now: Instant

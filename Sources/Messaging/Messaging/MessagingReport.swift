@@ -5,8 +5,8 @@ internal import Totem
 package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
     package let level: LogLevel
     package let text: String
-    /// How long there was no working ring, if this message reports a membership change. It is `nil` for all other
-    /// messages, which are not recorded in the cluster's timeline.
+    /// For a message that reports a membership change, how long the node was without a working ring. It is `nil` for
+    /// any other message. Only messages that have this value are recorded in the cluster's timeline.
     package let interruption: Duration?
 
     package init(_ level: LogLevel, _ text: String, interruption: Duration? = nil) {

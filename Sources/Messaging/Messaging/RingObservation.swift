@@ -1,7 +1,8 @@
 package import ClusterTypes
 package import Totem
 
-/// Traffic between the ring and a node's services, recorded for checkers that verify the ring's delivery guarantees.
+/// A record of a message sent or delivered on the ring, or of a membership change. Tests use these records to verify
+/// the ring's delivery guarantees.
 package enum RingObservation: Sendable, Equatable {
     /// A service submitted a message to the ring.
     case sent(digest: UInt64, Guarantee, PackedRing.Lane)

@@ -5,7 +5,8 @@ package import Totem
 extension RingSettings {
     /// Corosync's default `netmtu` for udp and udpu, in bytes: the standard Ethernet MTU.
     private static let usualMTU = 1500
-    /// The size of the IPv6 and UDP headers, which `netmtu` includes.
+    /// The combined size of the IPv6 and UDP headers, in bytes. It is subtracted from `netmtu` to get the maximum
+    /// packet size for udp and udpu.
     private static let datagramHeaders = 48
 
     /// Creates the ring settings for one node.

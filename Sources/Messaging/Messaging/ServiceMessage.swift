@@ -5,7 +5,8 @@ enum ServiceMessage: Equatable, Sendable {
     case voteQuorum(VoteQuorumMessage)
     case configurationMap(CmapMessage, isSwapped: Bool)
     case administration(CfgMessage)
-    /// A message for a service that this node does not run, or a message stream that it does not use. It is ignored.
+    /// A message that this node ignores, because it is for a service that this node does not run or a Totem group name
+    /// that it does not use.
     case foreign
 
     /// Decodes a message from Lockstep or Corosync.

@@ -35,7 +35,7 @@ package struct ServiceTraffic: Sendable, Equatable {
     }
 
     /// Returns the index in `counts` for an encoded message, or `nil` if it is not a known service message. The message
-    /// type and service ID follow the 5-byte envelope.
+    /// type and service ID are read from the bytes after the 5-byte `GroupEnvelope` prefix.
     private static func index(_ message: ArraySlice<UInt8>) -> Int? {
         let start = message.startIndex + 5
         guard message.count >= 9, message[start - 1] == UInt8(ascii: "a"), message[start - 3] == 1 else { return nil }

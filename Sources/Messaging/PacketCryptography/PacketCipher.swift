@@ -84,10 +84,10 @@ package final class PacketCipher {
 
     // MARK: Packets
 
-    /// Encrypts and authenticates a packet in place. The plaintext starts ``saltSize`` bytes into `buffer`, and the
-    /// result starts at its beginning.
+    /// Encrypts and authenticates a packet in place. `buffer` must start with ``saltSize`` spare bytes, followed by
+    /// `length` bytes of plaintext. The encrypted packet is written from the start of `buffer`.
     ///
-    /// - Returns: the length of the result; `nil` if the buffer is too small or libcrypto fails.
+    /// - Returns: the length of the encrypted packet; `nil` if the buffer is too small or libcrypto fails.
     package func seal(_ buffer: UnsafeMutableRawBufferPointer, length: Int) -> Int? {
         let padded = blockSize == 0 ? length : length + blockSize - length % blockSize
         guard length >= 0, saltSize + padded + digestSize <= buffer.count,

@@ -6,7 +6,8 @@ package import Messaging
 /// - Source: corosync-vqsim(8) and its `help`. `leave`, `wait`, `votes`, `expected` and `cancel-wait` are Lockstep
 ///   extensions.
 package enum VoteCommand: Sendable, Equatable {
-    /// Nodes in a partition, written `[PARTITION:]NODE[,NODE …]`. The partition defaults to 0.
+    /// A command argument that names a network partition and some nodes, such as `1:2,3` for nodes 2 and 3 in partition
+    /// 1. The partition number and colon are optional; the default is partition 0.
     package struct Place: Sendable, Equatable {
         package var partition: Int
         package var nodes: [NodeID]
@@ -21,12 +22,12 @@ package enum VoteCommand: Sendable, Equatable {
     case down([NodeID])
     case leave([NodeID])
     case move([Place])
-    /// Merges the other partitions into the first.
+    /// Merges network partitions. The nodes of all listed partitions move into the first one in the list.
     case join([Int])
     case autofence(Bool)
     /// Whether to print the quorum states after each command (true) or as they change (false).
     case sync(Bool)
-    /// Grants or denies the quorum device's votes on these nodes.
+    /// Makes the quorum device grant (true) or deny (false) its votes to these nodes.
     case device(Bool, [NodeID])
     case wait(Duration)
     case change(QuorumChange, on: NodeID)

@@ -21,7 +21,8 @@ package struct VoteSession: Sendable {
     private var simulation: VoteSimulation
     private var printsAtOnce: Bool
     private var fences = false
-    /// With autofence on, whether inquorate nodes should be fenced as soon as any node has quorum.
+    /// Whether partitions have been split or joined since the last automatic fencing. If so and `autofence` is on, the
+    /// inquorate nodes are fenced as soon as any node has quorum.
     private var isFencingDue = false
     private var output: [Output] = []
 
@@ -150,7 +151,8 @@ package struct VoteSession: Sendable {
         finish()
     }
 
-    /// Processes the consequences of a change and shows the state of all nodes.
+    /// Completes a command that changed the cluster. Fences inquorate nodes if `autofence` requires it, and outputs the
+    /// resulting quorum states.
     private mutating func finish() {
         settle()
         if !printsAtOnce { show() }

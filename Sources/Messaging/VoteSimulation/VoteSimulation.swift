@@ -5,8 +5,8 @@ package import Messaging
 /// Simulates a cluster's quorum without a network. Nodes use the daemon's real quorum logic, partitions can be split
 /// and joined at will, and the clock advances only on request.
 ///
-/// Every change to a partition forms a new ring that is synchronised immediately, so queries always see a settled
-/// state.
+/// Every change to a partition forms a new ring, whose members exchange their votes immediately. Queries therefore
+/// never see an intermediate state.
 ///
 /// - Source: corosync-vqsim(8) for the operations, and for increasing a partition's ring sequence number by 4 each
 ///   time.

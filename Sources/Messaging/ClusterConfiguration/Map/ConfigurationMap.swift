@@ -112,7 +112,7 @@ package enum MapFailure: Error, Sendable, Equatable {
     case tooManyKeys
 }
 
-/// One change to the map: an addition (no old value), a modification, or a removal (no new value).
+/// One change to a cmap key. `old` is `nil` if the key was added, and `new` is `nil` if it was removed.
 package struct MapChange: Sendable, Equatable {
     package var key: String
     package var old: MapValue?
@@ -126,7 +126,7 @@ package struct MapChange: Sendable, Equatable {
 }
 
 extension ConfigurationMap {
-    /// Replaces the keys that have the given prefixes with those of another map.
+    /// Makes all keys that start with one of `prefixes` match `other`, by adding, changing or removing them.
     ///
     /// - Parameter kept: keys to leave unchanged.
     /// - Returns: the changes, with removals before additions and modifications.

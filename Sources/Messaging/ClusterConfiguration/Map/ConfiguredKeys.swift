@@ -51,7 +51,8 @@ private struct ConfiguredKeyReader {
         for entry in section.entries { set("\(path).\(name).\(entry.key)", .string(entry.value)) }
     }
 
-    /// Corosync treats the `logging_daemon` section named `corosync` as its own logging settings.
+    /// Converts a `logging_daemon` section to cmap keys. As in Corosync, the section for the daemon named `corosync`
+    /// sets the main `logging.` keys; other daemons get keys under `logging.logging_daemon.`.
     private mutating func readLoggingDaemon(_ section: ConfigurationSection) {
         guard let daemon = section.entries.last(where: { $0.key == "name" })?.value else { return }
         let part = section.entries.last { $0.key == "subsys" }?.value

@@ -1,6 +1,7 @@
 /// Records which clients are tracking which cmap keys.
 package struct MapTracking<Tracker: Sendable & Hashable>: Sendable {
-    /// The kinds of change to track, and whether the key is a prefix: `CMAP_TRACK_…` in cmap.h.
+    /// Flags that select which changes to a key are reported: deletions, modifications or additions. The `prefix` flag
+    /// extends this to all keys that start with the given key. These are the `CMAP_TRACK_…` flags of cmap.h.
     package struct Events: OptionSet, Sendable, Hashable {
         package let rawValue: Int32
         package init(rawValue: Int32) { self.rawValue = rawValue }

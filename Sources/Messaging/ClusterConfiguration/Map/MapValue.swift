@@ -9,7 +9,8 @@ package struct MapValue: Sendable, Hashable {
         case int8 = 1
         case uint8, int16, uint16, int32, uint32, int64, uint64, float, double, string, binary
 
-        /// The length of a number in bytes; `nil` for strings and binary values.
+        /// The length in bytes of a value of this numeric type; `nil` for strings and binary values, whose length
+        /// varies.
         package var fixedLength: Int? {
             switch self {
             case .int8, .uint8: 1
@@ -109,10 +110,10 @@ extension MapValue {
         }
     }
 
-    /// The value as a string, with invalid UTF-8 replaced; `nil` for other kinds.
+    /// The value as a string, with invalid UTF-8 replaced; `nil` if its type is not string.
     package var text: String? { kind == .string ? String(decoding: bytes.dropLast(), as: UTF8.self) : nil }
 
-    /// The value as a floating-point number; `nil` for other kinds.
+    /// The value as a floating-point number; `nil` if its type is neither float nor double.
     package var floating: Double? {
         switch kind {
         case .float: Double(Float(bitPattern: number(as: UInt32.self)))

@@ -8,11 +8,12 @@ extension ConfigurationMap {
             SelfMonitoringSettings.deviceKey, SelfMonitoringSettings.timeoutKey,
         ] + SystemResource.allCases.flatMap { ["max", "poll_period", "recovery"].map($0.key) }
 
-    /// Returns a node's map at startup, before it has contacted any other node.
+    /// Returns a node's configuration map (cmap) at startup, before it has contacted any other node.
     ///
     /// - Parameters:
-    ///   - text: the contents of the file that `settings` was parsed from.
-    ///   - users: the UIDs that `uidgid` sections allow to use the services. `groups` contains the GIDs.
+    ///   - text: the contents of the corosync.conf that `settings` was parsed from.
+    ///   - users: the UIDs of the users in the `uidgid` sections, who may use the messaging services.
+    ///   - groups: the GIDs of the groups in the `uidgid` sections.
     package static func initial(
         _ settings: ClusterSettings, text: String, localNode: NodeID, users: [UInt32] = [], groups: [UInt32] = []
     ) -> ConfigurationMap {
@@ -33,7 +34,8 @@ extension ConfigurationMap {
         return map
     }
 
-    /// Returns the keys derived from the file: its explicit settings, the defaults, and the identity of the local node.
+    /// Returns the cmap keys that follow from corosync.conf, whose contents are `text`. They cover the file's explicit
+    /// settings, the defaults in effect, and the local node's position and addresses in the nodelist.
     package static func configuration(
         _ settings: ClusterSettings, text: String, localNode: NodeID, users: [UInt32] = [], groups: [UInt32] = []
     ) -> ConfigurationMap {

@@ -1,7 +1,8 @@
 /// An error or warning about a configuration file, with its location.
 package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertible {
     package enum Severity: Sendable, Equatable {
-        /// The node must not start or, on a reload, must keep its current settings.
+        /// The configuration is unusable. A node refuses to start with it, and a running node keeps its current
+        /// settings.
         case error
         /// The line has no effect, or not the effect that it appears to have.
         case warning

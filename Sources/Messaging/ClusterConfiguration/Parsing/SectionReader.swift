@@ -30,15 +30,15 @@ struct SectionReader {
         return value
     }
 
-    /// Reads a number for which 0 means "use the default", as in Corosync. Returns `nil` if it is 0, missing or
-    /// invalid.
+    /// Reads the integer setting `key`. Returns `nil` if it is missing, invalid or 0, so that the caller applies its
+    /// default. (Corosync also treats 0 as "use the default".)
     mutating func integerOrDefault(_ key: String, in range: ClosedRange<Int>) -> Int? {
         if text(key).flatMap({ Int($0) }) == 0 { return nil }
         return integer(key, in: range)
     }
 
-    /// Reads a duration in milliseconds for which 0 means "use the default", as in Corosync. Returns `nil` if it is 0,
-    /// missing or invalid.
+    /// Reads the setting `key` as a duration in milliseconds. Returns `nil` if it is missing, invalid or 0, so that the
+    /// caller applies its default. (Corosync also treats 0 as "use the default".)
     mutating func millisecondsOrDefault(_ key: String, in range: ClosedRange<Int> = 1...3_600_000) -> Duration? {
         integerOrDefault(key, in: range).map { .milliseconds($0) }
     }
@@ -60,7 +60,8 @@ struct SectionReader {
         }
     }
 
-    /// Reads one of the raw values of an enumeration.
+    /// Reads a setting whose value must be one of the raw values of the enum `type`. Returns `nil` if the setting is
+    /// missing. Any other value is reported as an error and also returns `nil`.
     mutating func choice<Value: RawRepresentable & CaseIterable>(_ key: String, of type: Value.Type) -> Value?
     where Value.RawValue == String {
         guard let entry = entry(key) else { return nil }

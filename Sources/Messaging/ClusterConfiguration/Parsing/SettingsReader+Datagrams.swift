@@ -34,7 +34,10 @@ extension SettingsReader {
         return nil
     }
 
-    /// Returns the ID that Corosync gives a node without a `nodeid`: its IPv4 address.
+    /// Returns the ID that Corosync gives a node without a `nodeid`: its IPv4 address as a 32-bit number.
+    ///
+    /// - Parameter hasHighBit: false to clear the top bit of the ID (`clear_node_high_bit`).
+    /// - Returns: `nil` if `address` does not resolve to an IPv4 address, or if the ID would be 0.
     func derivedID(_ address: String, hasHighBit: Bool) -> NodeID? {
         let numbers = ([address] + lookUp(address)).compactMap { NetworkAddress.number($0) }
         return numbers.first.map { NodeID(hasHighBit ? $0 : $0 & 0x7FFF_FFFF) }.flatMap { $0 == NodeID(0) ? nil : $0 }

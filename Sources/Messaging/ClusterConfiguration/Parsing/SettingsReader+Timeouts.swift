@@ -4,8 +4,8 @@ internal import ClusterTypes
 extension SettingsReader {
     /// The shortest timeout that Corosync accepts: three ticks of a 100 Hz kernel.
     private static let shortest = Duration.milliseconds(30)
-    /// The shortest token hold time allowed: 0.8 × the shortest retransmit timeout (30 ms), minus one 10 ms kernel
-    /// tick.
+    /// The shortest allowed `hold`, the time for which an idle ring delays the token. This is the default formula
+    /// applied to the shortest retransmit timeout: 0.8 × 30 ms, minus one 10 ms kernel tick.
     private static let shortestHold = Duration.milliseconds(14)
 
     /// Reports totem timeouts that are too short or conflict with each other.

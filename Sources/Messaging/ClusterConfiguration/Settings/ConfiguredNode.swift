@@ -20,8 +20,8 @@ package struct ConfiguredNode: Sendable, Equatable {
     package var id: NodeID
     /// The node's `name`, or its first link address if it has none.
     package var name: String
-    /// Whether the node has a real name. If false, `name` is just its numeric address, and the node uses its host name
-    /// instead, which is not in the file.
+    /// Whether corosync.conf gives the node a name, either in `name` or by using a host name as its address. If false,
+    /// `name` is the node's numeric address. The node replaces that with its own host name at runtime.
     package var isNamed = true
     /// The node's address on each link, sorted by link number.
     package var addresses: [LinkAddress]

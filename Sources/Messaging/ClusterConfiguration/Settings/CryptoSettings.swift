@@ -4,7 +4,8 @@ package struct CryptoSettings: Sendable, Equatable {
     package enum Hash: String, Sendable, CaseIterable { case none, md5, sha1, sha256, sha384, sha512 }
     package enum Model: String, Sendable, CaseIterable { case nss, openssl }
 
-    /// The value of `secauth`; `nil` if the file does not set it.
+    /// Whether corosync.conf turns encryption and authentication on or off with `secauth`; `nil` if it does not set
+    /// `secauth`.
     package var isRequired: Bool?
     package var cipher: Cipher?
     package var hash: Hash?
@@ -21,7 +22,7 @@ package struct CryptoSettings: Sendable, Equatable {
         (isRequired ?? false) || cipher.map { $0 != .none } ?? false || hash.map { $0 != .none } ?? false
     }
 
-    /// The algorithms that the transport must use.
+    /// The cipher, hash and crypto library in effect, after defaults have been applied.
     package struct Choice: Sendable, Equatable {
         /// The crypto library; `nil` lets the transport choose. All libraries produce the same packets, so nodes need
         /// not use the same one.

@@ -15,9 +15,9 @@ package struct LinkSettings: Sendable, Equatable {
     package var pingInterval: Duration?
     /// The time without a pong after which the link is down; derived from the token timeout if `nil`.
     package var pingTimeout: Duration?
-    /// The number of samples in the average latency. Default 2048.
+    /// The number of pings over which the link's latency is averaged (`knet_ping_precision`). Default 2048.
     package var pingPrecision: UInt32 = 2048
-    /// The number of pongs required before the link is considered up. Default 2.
+    /// The number of ping replies (pongs) required before the link is considered up. Default 2.
     package var pongCount: UInt8 = 2
     package var protocolName = TransportProtocol.udp
 

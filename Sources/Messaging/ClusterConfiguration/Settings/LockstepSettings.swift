@@ -13,13 +13,13 @@ package struct LockstepSettings: Sendable, Equatable {
     /// Whether lockstepd runs its own resource manager (`resource_manager: lockstep`, the default). With `none`, it
     /// provides only the messaging layer, so that another resource manager such as Pacemaker can run on top.
     package var runsResourceManager = true
-    /// `panic_action`: how the node is reset with `fencing-reaction=panic`. Defaults to `PCMK_panic_action`, or else
-    /// `reboot`.
+    /// `panic_action`: how the node resets itself when it learns that it has been fenced and the cluster option
+    /// `fencing-reaction` is `panic`. If `nil`, `PCMK_panic_action` applies, or else `reboot`.
     package var panicAction: PanicAction?
     /// `member_timeout`, in milliseconds (at least 1000): how long a reachable node's resource manager may be unresponsive before
     /// the node is treated as failed. Default 30 s.
     package var memberTimeout = Duration.seconds(30)
-    /// `uidgid` sections: users and groups, by name or number, that may use the messaging services.
+    /// The users, by name or UID, who may use the messaging services. They come from the `uidgid` sections.
     package var allowedUsers: [String] = []
     package var allowedGroups: [String] = []
 
@@ -30,7 +30,8 @@ package struct LockstepSettings: Sendable, Equatable {
         /// Crashes the kernel, so that a crash dump is written if one is configured.
         case crash
         case off
-        /// Like `reboot`, but flushes all disks first, which can block indefinitely. So do the other `sync-` actions.
+        /// Like `reboot`, but first flushes all disks, which can block indefinitely. The other `sync-` actions also
+        /// flush first.
         case syncedReboot = "sync-reboot"
         case syncedCrash = "sync-crash"
         case syncedOff = "sync-off"

@@ -1,7 +1,7 @@
 /// The `quorum.device` section: extra votes that an external arbitrator gives to one partition.
 ///
-/// lockstepd counts the votes. corosync-qdevice(8), which runs on each node, requests them and reads the rest of the
-/// section.
+/// corosync-qdevice(8) runs on each node and requests the votes from the arbitrator. lockstepd only counts them, so
+/// this type omits the settings that only corosync-qdevice needs.
 /// - Source: votequorum(5), corosync-qdevice(8).
 package struct QuorumDeviceSettings: Sendable, Equatable {
     /// The number of votes that the device contributes; `nil` selects the default, which is the number of nodes minus
@@ -9,7 +9,7 @@ package struct QuorumDeviceSettings: Sendable, Equatable {
     package var votes: Int?
     /// The device is considered lost if corosync-qdevice has not polled for this long. Default 10 s.
     package var timeout: Duration = .seconds(10)
-    /// How long a new ring waits for the device's vote. Default 30 s.
+    /// `sync_timeout`: how long to wait for the device's vote after a membership change. Default 30 s.
     package var synchronisationTimeout: Duration = .seconds(30)
     /// `net.algorithm`: how the arbitrator chooses a partition.
     package var algorithm: Algorithm?

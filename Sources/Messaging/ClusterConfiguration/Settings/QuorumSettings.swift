@@ -7,17 +7,18 @@ package struct QuorumSettings: Sendable, Equatable {
     /// Decides which partition keeps quorum in an even split.
     package enum TieBreaker: Sendable, Equatable {
         case none, lowestNode, highestNode
-        /// The partition that keeps quorum is the one with the first of these nodes that was alive before the split.
+        /// A list of nodes in order of priority. The first listed node that was alive before the split decides: its
+        /// partition keeps quorum.
         case listed([NodeID])
     }
 
     /// The quorum provider; `nil` if there is none, in which case every partition is quorate, as in Corosync.
     package var provider: Provider?
-    /// The value of `expected_votes`; `nil` if it is not set, in which case the votes of all nodes and the quorum
-    /// device are added up.
+    /// The value of `expected_votes`; `nil` if it is not set. The default is the total votes of all nodes and the
+    /// quorum device.
     package var expectedVotes: Int?
     package var isTwoNode = false
-    /// The value of `wait_for_all`; `nil` if it is not set, in which case it is on exactly when `two_node` is.
+    /// The value of `wait_for_all`; `nil` if it is not set. By default, it is on if `two_node` is on.
     package var waitForAll: Bool?
     package var tieBreaker = TieBreaker.none
     package var lastManStanding = false

@@ -1,11 +1,12 @@
-/// The `resources` section of corosync.conf(5): the hardware watchdog, and the self-monitoring that can trigger it.
+/// The `resources` section of corosync.conf(5). It configures the hardware watchdog, and the memory and load monitors
+/// that can make the watchdog reset the node. It has nothing to do with cluster resources.
 ///
 /// - Source: wd.c and mon.c of corosync 3.1.7 for keys, defaults and ranges; cmap_keys(7).
 package struct SelfMonitoringSettings: Sendable, Equatable {
     /// The path of the watchdog device (`watchdog_device`); `nil` if the setting is missing, empty or `off`.
     package var watchdogDevice: String?
-    /// `watchdog_fencing`: whether the watchdog also resets this node when it loses quorum or its daemon fails, so that
-    /// other nodes can rely on the reset. Default no.
+    /// `watchdog_fencing`: whether the watchdog resets this node if the node loses quorum or its daemon fails. The
+    /// other nodes can then rely on that reset to fence it. Default no.
     package var fencesByWatchdog = false
     /// `watchdog_timeout`: the node is reset if the watchdog is not pinged for this long. corosync.conf and the cmap
     /// give it in seconds.
@@ -37,13 +38,14 @@ package enum SystemResource: String, Sendable, CaseIterable, Hashable {
     /// The load average of the last 15 minutes.
     case load15Minutes = "load_15min"
 
-    /// The default `poll_period`.
+    /// The default interval between readings of memory use or load (`poll_period`).
     package static let pollPeriod: Duration = .seconds(3)
 
-    /// Returns the full cmap key of a property such as `max` or `state`, for example `resources.system.load_15min.max`.
+    /// Returns the full cmap key of one of this monitor's properties, such as `max` or `state`. An example is
+    /// `resources.system.load_15min.max`.
     package func key(_ name: String) -> String { "resources.system.\(rawValue).\(name)" }
 
-    /// The value of this measurement's `current` cmap key before the first reading.
+    /// The value that the cmap key `resources.system.NAME.current` has before the first reading.
     package var initialValue: MapValue {
         switch self {
         case .memoryUsed: .int32(0)
@@ -59,7 +61,8 @@ package enum SystemResource: String, Sendable, CaseIterable, Hashable {
         }
     }
 
-    /// Parses a `max` value: a number, or a string that starts with one. Returns `nil` for anything else.
+    /// Parses the limit of a memory or load monitor from its `max` cmap key. The value may be a number, or a string
+    /// that starts with a number. Returns `nil` for anything else.
     package static func limit(_ value: MapValue?) -> Double? {
         guard let value else { return nil }
         if let number = value.integer { return Double(number) }

@@ -6,7 +6,8 @@ package struct TotemSettings: Sendable, Equatable {
     package var clusterName: String?
     package var configVersion: UInt64 = 0
     package var transport = Transport.knet
-    /// The address to which packets for all nodes are sent with `transport: udp`; `nil` with any other transport.
+    /// The multicast or broadcast address that `transport: udp` uses to reach all nodes; `nil` with any other
+    /// transport.
     package var multicastAddress: MulticastAddress?
     /// `clear_node_high_bit`: whether to clear the top bit of node IDs derived from IPv4 addresses.
     package var clearsHighBit = false
@@ -23,8 +24,8 @@ package struct TotemSettings: Sendable, Equatable {
     package var tokenWarningPercent = 75
     /// The time after which a token is retransmitted; derived from `token` if `nil`.
     package var tokenRetransmit: Duration?
-    /// How long the ring's representative (its lowest node) keeps the token before passing it on while the ring is
-    /// idle; derived from `tokenRetransmit` if `nil`.
+    /// How long an idle ring delays the token on each rotation. The ring's representative (the node with the lowest ID)
+    /// holds it for this long. If `nil`, the time is derived from `tokenRetransmit`.
     package var hold: Duration?
     /// The number of token retransmissions before the token is considered lost. Default 4.
     package var tokenRetransmitsBeforeLoss = 4
@@ -39,10 +40,11 @@ package struct TotemSettings: Sendable, Equatable {
     package var merge: Duration = .milliseconds(200)
     /// Time between checks of a failed network interface. Default 1000 ms.
     package var downcheck: Duration = .milliseconds(1000)
-    /// The number of token rotations without receiving an expected message before a new ring is formed. Default 2500.
+    /// `fail_recv_const`: a new ring is formed if a node still lacks an expected message after this many token
+    /// rotations. Default 2500.
     package var failReceiveCount = 2500
-    /// The number of token rotations without multicasts after which the ring is idle and the token is slowed down (see
-    /// `hold`). Default 30.
+    /// `seqno_unchanged_const`: the ring counts as idle after this many token rotations without a new message. The
+    /// token is then slowed down (see `hold`). Default 30.
     package var sequenceUnchangedCount = 30
     /// The number of heartbeats that may be missed before a node is considered failed. The default of 0 disables
     /// heartbeat failure detection.
@@ -54,7 +56,8 @@ package struct TotemSettings: Sendable, Equatable {
     package var windowSize = 50
     /// The maximum number of messages that one node may send each time it has the token. Default 17.
     package var maxMessages = 17
-    /// The number of rotations for which a message may be missing before its retransmission is requested. Default 5.
+    /// `miss_count_const`: a node requests retransmission of a message once it has been missing for this many token
+    /// rotations. Default 5.
     package var missCount = 5
     package var cancelsTokenHoldOnRetransmit = false
     /// The maximum Totem packet size, in bytes; the transport's maximum if `nil`.

@@ -1,7 +1,8 @@
 /// The timeouts that make `watchdog_fencing` safe: how long an isolated node may keep pinging its watchdog, and
 /// therefore how long the other nodes must wait before they consider it fenced.
 ///
-/// Both sides derive them from the same corosync.conf. The reasoning is in docs/fencing.md, "Fencing by watchdog".
+/// All nodes derive these timeouts from the same corosync.conf. The reasoning is in docs/fencing.md, "Fencing by
+/// watchdog".
 package struct WatchdogTimeouts: Sendable, Equatable {
     /// How long the watchdog waits for a ping before it resets the node (`watchdog_timeout`).
     package let timeout: Duration
@@ -10,8 +11,8 @@ package struct WatchdogTimeouts: Sendable, Equatable {
     package let grace: Duration
     /// The lowest `stonith-watchdog-timeout` that is accepted.
     package let shortestSetting: Duration
-    /// How long the other nodes must wait, after forming a membership without a node, before that node is guaranteed to
-    /// have been reset.
+    /// The time after which a lost node is guaranteed to have been reset by its watchdog. It counts from the moment
+    /// when the other nodes form a membership without that node.
     package let shortestWait: Duration
 
     /// Derives the timeouts from the cluster's settings.

@@ -131,7 +131,8 @@ enum CfgResponse {
         return writer.bytes
     }
 
-    /// Encodes the legacy link status: one line per local link, with one digit per node.
+    /// Encodes the response to the legacy link status request. It has one string per link, with one character per node:
+    /// `n` for the local node, or else a digit that adds 1 if the link is enabled and 2 if it is connected.
     static func linkStatus(_ transport: TransportObservation, localNode: NodeID) -> [UInt8] {
         let numbers = transport.linkNumbers.prefix(interfaceLimit)
         let size = 8 + interfaceLimit * (nameLength + statusLength)

@@ -113,7 +113,8 @@ package struct CfgService: LocalService {
         }
     }
 
-    /// Sends the result of this node's reload to the client that requested it.
+    /// Sends the result of this node's configuration reload to the local client with the ID `requester`. Does nothing
+    /// if that client is not waiting for a reload.
     package mutating func reloaded(
         requester: UInt64, isSuccessful: Bool, into effects: inout [ServiceEffect]
     ) {

@@ -1,7 +1,9 @@
 internal import ClusterTypes
 
-/// Tracks each node's progress through a key change. No node may send with a key that another does not have yet, or
-/// discard a key that another still uses. All nodes see the same messages in agreed order, so they take each step at
+/// Tracks each node's progress while the cluster changes its authkey.
+///
+/// A node may send with the new key only when all members have loaded it. It may discard the old key only when all
+/// members send with the new one. All nodes receive the progress messages in the same order, so they take each step at
 /// the same point.
 ///
 /// - Source: the phases in cfg.c of corosync 3.1.7, where each node takes a step when its own message is delivered.
@@ -30,7 +32,8 @@ struct KeyRotation: Sendable, Equatable {
         }
     }
 
-    /// Returns the next step that can be taken. Call this repeatedly until it returns `nil`.
+    /// Returns the next step of the key change that this node can safely take now, or `nil` if there is none. Call this
+    /// repeatedly until it returns `nil`.
     mutating func next(members: [NodeID], localNode: NodeID) -> Step? {
         if knowing.contains(localNode), members.allSatisfy(knowing.contains) {
             knowing = []
@@ -43,7 +46,8 @@ struct KeyRotation: Sendable, Equatable {
         return nil
     }
 
-    /// Returns the members that this node is waiting for before it uses its new key.
+    /// Returns the members that have not loaded the new key yet. The result is empty unless this node has loaded the
+    /// new key and is waiting to use it.
     func missing(of members: [NodeID], localNode: NodeID) -> [NodeID] {
         knowing.contains(localNode) ? members.filter { !knowing.contains($0) } : []
     }

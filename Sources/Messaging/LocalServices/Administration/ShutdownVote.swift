@@ -1,4 +1,5 @@
-/// Collects the answers of the cfg service's tracking clients on whether the node may shut down.
+/// Collects the clients' answers to the question whether the daemon may shut down. The clients that are asked are those
+/// that have subscribed to the cfg service's notifications.
 ///
 /// - Source: corosync_cfg_try_shutdown(3) and its callback; cfg.c.
 struct ShutdownVote: Sendable, Equatable {
@@ -18,7 +19,8 @@ struct ShutdownVote: Sendable, Equatable {
         undecided = asked
     }
 
-    /// Adds a client that started tracking during the vote.
+    /// Adds a client whose answer must be awaited, because it subscribed to shutdown notifications while the vote was
+    /// running.
     mutating func ask(_ client: ClientID) { undecided.append(client) }
 
     mutating func answered(_ client: ClientID, isAgreed: Bool) {

@@ -9,8 +9,8 @@ struct ClientTable<Value: Sendable>: Sendable {
     }
 
     private var entries: [Entry] = []
-    /// The slots, each holding an index into `entries` or -1 if empty. The count is a power of two, and at most half
-    /// are in use. Collisions are resolved by linear probing.
+    /// The hash table's slots. Each holds an index into `entries`, or -1 if it is empty. The number of slots is a power
+    /// of two, and at most half are in use. Collisions are resolved by linear probing.
     private var places = [Int32](repeating: -1, count: 16)
 
     var count: Int { entries.count }
@@ -58,7 +58,8 @@ struct ClientTable<Value: Sendable>: Sendable {
     private func home(_ id: ClientID) -> Int { Int(truncatingIfNeeded: id.rawValue) & (places.count - 1) }
     private func next(_ place: Int) -> Int { (place + 1) & (places.count - 1) }
 
-    /// Returns the slot that a connection occupies, or would occupy.
+    /// Returns the index of the hash table slot that holds this client ID, or of the free slot where it would be
+    /// inserted.
     private func place(of id: ClientID) -> Int {
         var place = home(id)
         while places[place] >= 0, entries[index(atPlace: place)].id != id { place = next(place) }
@@ -74,7 +75,8 @@ struct ClientTable<Value: Sendable>: Sendable {
         }
     }
 
-    /// Removes an entry by moving the last entry into its position.
+    /// Removes `entries[index]`, which the hash table slot `place` refers to. The last entry moves into the freed
+    /// position.
     private mutating func remove(_ index: Int, at place: Int) {
         let last = entries.count - 1
         if index < last {

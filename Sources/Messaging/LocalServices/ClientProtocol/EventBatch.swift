@@ -8,6 +8,8 @@ package struct EventBatch: Sendable, Equatable {
     /// The offset of the payload size within the header.
     private let countField: Int
 
+    /// Creates a batch with one event for each of `payloads`.
+    ///
     /// - Parameters:
     ///   - header: a header template that starts with a ``ResponseHeader``.
     ///   - countField: the offset of the 32-bit payload size within the header.
@@ -17,7 +19,7 @@ package struct EventBatch: Sendable, Equatable {
         self.payloads = payloads
     }
 
-    /// Updates the header's size fields for a payload.
+    /// Prepares `header` for the event with this payload, by writing the payload size and the total size into it.
     package mutating func describe(_ payload: Range<Int>) {
         let size = UInt32(clamping: header.count + payload.count)
         let count = UInt32(clamping: payload.count)

@@ -26,14 +26,16 @@ package protocol LocalService: Sendable {
 
     mutating func disconnected(_ client: LocalClient, into effects: inout [ServiceEffect])
 
-    /// Handles a change in the cluster or the daemon. Every service receives every notice, in the same order.
+    /// Handles a notification about the cluster or the daemon, such as a membership change. Notifications about process
+    /// groups go only to the cpg service. All others go to every service, in the same order.
     mutating func received(
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect])
 }
 
 /// A notification for the local services.
 package enum ServiceNotice: Sendable {
-    /// A ring has been synchronised, with these members and these changes since the previous ring.
+    /// A new ring has formed and its members have exchanged their services' state. The value lists the members, and the
+    /// nodes that joined or left.
     case synchronised(NodeMembership)
     /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
     case votingBegan(RingID, members: [NodeID])
@@ -41,11 +43,12 @@ package enum ServiceNotice: Sendable {
     case quorumChanged(QuorumView)
     /// The send queue became full or has room again.
     case flowControlChanged(isBlocked: Bool)
-    /// A group change for the local member `processID`.
+    /// A process group's membership changed. The event is for the local client with this process ID.
     case groupEvent(MessagingEvent, processID: UInt32)
     case groupMessages(GroupDelivery, processIDs: [UInt32])
     case groupFragment(GroupMessageFragment, processID: UInt32)
-    /// An administrative message from a node, in agreed order.
+    /// A cfg service message, such as a reload or shutdown request, arrived from a node. All nodes receive these
+    /// messages in the same order.
     case administration(CfgMessage, from: NodeID)
     /// A node announced its `config_version`.
     case configurationVersion(UInt64, of: NodeID)
@@ -71,8 +74,8 @@ package enum ServiceEffect: Sendable, Equatable {
     /// Pauses (true) or resumes (false) reading a service's requests. Paused requests wait in the clients' ring
     /// buffers.
     case holdRequests(LocalServiceKind, Bool)
-    /// Maps a client's file as a zero-copy buffer, and writes the buffer's ID (the first value) at offset 8. The result
-    /// arrives as `bufferRead`.
+    /// Maps a CPG client's file as a zero-copy buffer. The first value is the ID assigned to the buffer, which is
+    /// written into the file at offset 8. The result arrives as `bufferRead`.
     case shareBuffer(UInt64, path: [UInt8], size: UInt64, with: ClientID)
     case unshareBuffer(UInt64, of: ClientID)
     /// Reads the request that a client wrote into the zero-copy buffer with this ID, after its 16-byte header. The
@@ -82,7 +85,7 @@ package enum ServiceEffect: Sendable, Equatable {
     case arm(ServiceTimer, after: Duration)
     case cancel(ServiceTimer)
     case report(MessagingReport)
-    /// A request that only the daemon can perform.
+    /// A request for an action outside the local services, such as reloading the configuration or pinging the watchdog.
     case daemon(DaemonRequest)
 }
 
@@ -90,7 +93,7 @@ package enum ServiceEffect: Sendable, Equatable {
 package enum ServiceTimer: Hashable, Sendable {
     /// The cached statistics have expired.
     case statisticsAge
-    /// Statistics trackers are due for an update.
+    /// It is time to gather statistics again for the clients that are tracking statistics keys.
     case statisticsTracking
     /// The time for clients to respond to a shutdown request is over.
     case shutdownVote
@@ -107,8 +110,8 @@ package enum DaemonRequest: Sendable, Equatable {
     /// Collects the link status, and then reports `MessagingDaemon.Event.transportObserved`.
     case observeTransport
     case resetStatistics(StatisticsPart)
-    /// Reloads the configuration, and then reports `MessagingDaemon.Event.reloaded`. `requester` is 0 if no local
-    /// client is waiting.
+    /// Reloads corosync.conf, and then reports `MessagingDaemon.Event.reloaded`. `requester` is the ID of the local
+    /// client that is waiting for the result, or 0 if there is none.
     case reload(requester: UInt64)
     /// Applies settings that a client changed through the cmap, if they are valid. The result arrives as
     /// `MessagingDaemon.Event.tuned`.
@@ -116,7 +119,7 @@ package enum DaemonRequest: Sendable, Equatable {
     /// Advances a key change. Phase 1 starts encrypting with the new key, and phase 2 discards the old one.
     case changeKeys(phase: UInt32)
     case reopenLogs
-    /// Reads a system resource's current value, and then reports `MessagingDaemon.Event.systemRead`.
+    /// Reads the host's current memory use or load, and then reports `MessagingDaemon.Event.systemRead`.
     case readSystem(SystemResource)
     /// Controls the watchdog. Any result arrives as `MessagingDaemon.Event.watchdog`.
     case watchdog(WatchdogRequest)

@@ -70,7 +70,7 @@ enum CmapRequest: Equatable, Sendable {
 }
 
 extension WireReader {
-    /// Reads a `mar_name_t` as a string.
+    /// Reads a cmap key name, which is encoded as Corosync's length-prefixed `mar_name_t`.
     mutating func mapKey() throws(MessageFailure) -> String {
         String(decoding: try mapName().prefix { $0 != 0 }, as: UTF8.self)
     }

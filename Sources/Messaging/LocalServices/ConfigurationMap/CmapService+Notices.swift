@@ -91,8 +91,9 @@ extension CmapService {
         }
     }
 
-    /// Refreshes the message counters in `runtime.services.` if a client is about to read keys under `prefix` that may
-    /// include them. They change with every message, so they are updated only on demand.
+    /// Refreshes the message counters under `runtime.services.` before a client reads keys that start with `prefix`.
+    /// Does nothing if no counter can have that prefix. The counters change with every message, so they are updated
+    /// only on demand.
     mutating func updateTraffic(of node: borrowing MessagingNode, for prefix: String) {
         let place = "runtime.services."
         guard place.utf8.starts(with: prefix.utf8) || prefix.utf8.starts(with: place.utf8) else { return }
@@ -124,7 +125,8 @@ extension CmapService {
         }
     }
 
-    /// Stores the last reload's error message in the key that corosync-cfgtool 3.1.8 and later reads.
+    /// Stores the error message of a reload (`complaint`) in the key `config.reload_error_message`, or removes that key
+    /// if there was no error. corosync-cfgtool reads the key since version 3.1.8.
     mutating func noteReload(complaint: String?, into effects: inout [ServiceEffect]) {
         let key = "config.reload_error_message"
         if let complaint {
@@ -137,7 +139,7 @@ extension CmapService {
     /// How long clients have to respond to a shutdown request.
     var shutdownTimeout: Duration { map["cfg.shutdown_timeout"]?.integer.map { .milliseconds($0) } ?? .seconds(5) }
 
-    /// Sets a key on the daemon's behalf.
+    /// Sets a cmap key for the daemon itself, so even a key that is read-only for clients can be set.
     package mutating func put(_ key: String, _ value: MapValue, into effects: inout [ServiceEffect]) {
         update(key, value, into: &effects)
     }
@@ -152,12 +154,14 @@ extension CmapService {
         effects.append(.daemon(.observeTransport))
     }
 
-    /// Gathers statistics immediately, so that trackers also see a link failure that ends before the next regular poll.
+    /// Handles a link going up or down. If clients are tracking statistics keys, statistics are gathered immediately,
+    /// so that those clients see even a link failure that ends before the next regular update.
     mutating func linkChanged(into effects: inout [ServiceEffect]) {
         if !statisticsTracking.isEmpty { gatherStatistics(into: &effects) }
     }
 
-    /// Notifies statistics trackers of a new connection immediately, because it may close before the next poll.
+    /// Handles a new client connection. Clients that are tracking statistics keys are notified of its `stats.ipcs.`
+    /// keys immediately, because the connection may close before the next regular update.
     mutating func opened(_ connection: ClientStatistics.Connection, into effects: inout [ServiceEffect]) {
         if statisticsTracking.isEmpty { return }
         for (key, value) in StatisticsKeys.figures(connection) {
@@ -202,7 +206,8 @@ extension CmapService {
         return ResponseHeader.status(function, .ok)
     }
 
-    /// Reacts to a change of a cmap key that triggers an action, such as `runtime.force_gather`.
+    /// Performs the action that a cmap change triggers, if any. For example, setting `runtime.force_gather` forms a new
+    /// ring.
     mutating func obey(_ change: MapChange, into effects: inout [ServiceEffect]) {
         switch change.key {
         case "runtime.force_gather":
@@ -220,7 +225,7 @@ extension CmapService {
         }
     }
 
-    /// Returns and clears the changes under `resources.` since the last call.
+    /// Returns the changes to `resources.…` keys (watchdog and system monitors) since the last call, and clears them.
     mutating func takeSelfMonitoringChanges() -> [MapChange] {
         if selfMonitoringChanges.isEmpty { return [] }
         defer { selfMonitoringChanges = [] }

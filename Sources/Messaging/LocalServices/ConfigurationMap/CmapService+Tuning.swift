@@ -3,7 +3,7 @@ package import ClusterConfiguration
 // Runtime setting changes that clients make through the map. Each change is applied first, and stored only if it
 // succeeds.
 extension CmapService {
-    /// A requested change to a setting that takes effect at runtime.
+    /// A client's request to change, through the cmap, a setting that takes effect at runtime, such as `totem.token`.
     struct Tuning: Sendable {
         var client: ClientID
         var key: String
@@ -41,7 +41,8 @@ extension CmapService {
         effects.append(.daemon(.tune(changes)))
     }
 
-    /// Completes the first pending change after the daemon has tried to apply it.
+    /// Finishes the oldest queued setting change after the daemon has tried to apply it. Stores the new value if it was
+    /// accepted, responds to the client, and starts the next change.
     ///
     /// - Parameter configured: the map for the new settings; `nil` if they were rejected.
     package mutating func tuned(_ configured: ConfigurationMap?, into effects: inout [ServiceEffect]) {

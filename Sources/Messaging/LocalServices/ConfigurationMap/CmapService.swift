@@ -9,7 +9,7 @@ package import Messaging
 ///
 /// - Source: cmap_overview(3), cmap_keys(8); cmap.c for the response to each request.
 package struct CmapService: LocalService {
-    /// The map that a client has selected.
+    /// Which of the two maps a client's requests refer to: the configuration or the statistics.
     enum Chosen: UInt32 { case configuration = 0, statistics = 1 }
 
     struct Session {
@@ -26,11 +26,11 @@ package struct CmapService: LocalService {
         var instance: UInt64
     }
 
-    /// The maximum number of iterators and trackers per connection.
+    /// The maximum number of open key iterators and change subscriptions (trackers) per connection, combined.
     static let handleLimit = 1024
     /// How long gathered statistics are cached.
     static let statisticsAge: Duration = .milliseconds(100)
-    /// The interval at which statistics trackers are updated.
+    /// How often statistics are gathered while any client is tracking statistics keys.
     static let trackingInterval: Duration = .seconds(1)
 
     package internal(set) var map: ConfigurationMap
@@ -40,14 +40,15 @@ package struct CmapService: LocalService {
     /// The cached statistics; `nil` if they must be gathered first.
     var statistics: ConfigurationMap?
     var isGathering = false
-    /// The statistics as last reported to trackers.
+    /// The statistics as last reported to the clients that track them. New statistics are compared with these to find
+    /// the changes.
     var trackedStatistics = ConfigurationMap()
     private var lastHandle: UInt64 = 0
     /// The settings that clients have changed since the configuration was last loaded.
     var runtimeOverrides = RuntimeOverrides()
     /// The queue of requested setting changes. The first one is being applied.
     var tunings: [Tuning] = []
-    /// The unprocessed changes to `resources.…` keys.
+    /// The changes to `resources.…` keys that have not been passed to the watchdog service and the system monitors yet.
     var selfMonitoringChanges: [MapChange] = []
 
     let localNode: NodeID
@@ -58,8 +59,8 @@ package struct CmapService: LocalService {
         self.map = map
     }
 
-    /// Returns whether a user or group may use the services. Access is granted by setting the u8 key `uidgid.uid.N` or
-    /// `uidgid.gid.N` to 1, or the same key under `uidgid.config.`.
+    /// Returns whether a client with this UID and GID may use the services. It may if one of these cmap keys has the u8
+    /// value 1: `uidgid.uid.UID`, `uidgid.gid.GID`, `uidgid.config.uid.UID` or `uidgid.config.gid.GID`.
     package func permits(user: UInt32, group: UInt32) -> Bool {
         ["uidgid.", "uidgid.config."].contains { prefix in
             map["\(prefix)uid.\(user)"] == .uint8(1) || map["\(prefix)gid.\(group)"] == .uint8(1)
@@ -189,12 +190,12 @@ extension CmapService {
         return ResponseHeader.status(function, .ok)
     }
 
-    /// Sets a key on the daemon's behalf and notifies its trackers.
+    /// Sets a cmap key, even if it is read-only for clients, and notifies the clients that track it.
     mutating func update(_ key: String, _ value: MapValue, into effects: inout [ServiceEffect]) {
         if let change = try? map.set(key, to: value) { publish(change, into: &effects) }
     }
 
-    /// Notifies the key's trackers and performs any side effects of the change.
+    /// Notifies the clients that track the changed key, and performs any action that the change triggers.
     mutating func publish(_ change: MapChange, into effects: inout [ServiceEffect]) {
         for tracker in tracking.trackers(of: change) {
             effects.append(.sendEvent(CmapResponse.changed(change, instance: tracker.instance), to: tracker.client))

@@ -18,8 +18,8 @@ enum CPGIteration {
 }
 
 extension CPGService {
-    /// The maximum number of open iterations per connection, so that clients that never finish theirs cannot exhaust
-    /// memory.
+    /// The maximum number of open iterations per connection. It keeps a client that never closes its iterations from
+    /// exhausting the daemon's memory.
     private static let iterationLimit = 64
 
     mutating func beginIteration(

@@ -16,7 +16,7 @@ enum CPGRequest: Equatable {
     /// Asks the daemon to map a client's file as a zero-copy buffer.
     case shareBuffer(path: [UInt8], size: UInt64)
     case unshareBuffer(UInt64)
-    /// Multicasts the message in a zero-copy buffer.
+    /// Multicasts the message that the client wrote into the zero-copy buffer with this ID.
     case multicastBuffer(UInt64)
     case multicastFragment(GroupMessageFragment.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 

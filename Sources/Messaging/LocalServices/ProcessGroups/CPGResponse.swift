@@ -12,9 +12,11 @@ enum CPGResponse {
     static let fragmentSent: UInt32 = 18
     static let bufferSent: UInt32 = 2
 
-    /// `CPG_MEMBERS_MAX` in cpg.h: the size of the library's member arrays.
+    /// The maximum number of members that are reported in one list, because libcpg's arrays hold no more:
+    /// `CPG_MEMBERS_MAX` in cpg.h.
     private static let memberLimit = 128
-    /// `PROCESSOR_COUNT_MAX` in corodefs.h: the size of the member array in the response.
+    /// The fixed number of slots in the member array of a membership response: `PROCESSOR_COUNT_MAX` in corodefs.h.
+    /// Unused slots are filled with zeros.
     private static let membershipRoom = 384
     private static let memberSize = 24
     private static let nameSize = 8 + GroupName.lengthLimit

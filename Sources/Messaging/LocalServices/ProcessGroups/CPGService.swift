@@ -16,11 +16,12 @@ package struct CPGService: LocalService {
         var state = State.unjoined
         var group: GroupName?
         var processID: UInt32 = 0
-        /// Whether the client wants the current ring as soon as it has joined.
+        /// Whether the client asked to be sent the current ring membership as soon as it has joined its group.
         var wantsRing = false
         /// The number of group changes delivered to this handle.
         var changeCount = 0
-        /// The value of `changeCount` when the client sent the first fragment of its current message.
+        /// The value of `changeCount` when the client sent the first fragment of its current message. If the group
+        /// changes before the last fragment, the client must start the message again.
         var changeCountAtFirstFragment = 0
         /// The remaining items of each open iteration, by iteration handle.
         var iterations: [UInt64: [CPGIteration.Item]] = [:]
@@ -32,7 +33,8 @@ package struct CPGService: LocalService {
     var handles = ClientTable<Handle>()
     /// All connections, oldest first. Events are sent in this order.
     private var order: [ClientID] = []
-    /// The connections that are joining, belong to, or are leaving a group, by the client's PID.
+    /// For each client PID, the connections that are in a process group, including those that are still joining or
+    /// leaving it.
     private var handlesOfProcess: [UInt32: [ClientID]] = [:]
     var lastIteration: UInt64 = 0
 

@@ -8,7 +8,7 @@ internal import Messaging
 struct SharedBuffers {
     private(set) var tickets: [UInt64] = []
 
-    /// The maximum number of buffers per handle.
+    /// The maximum number of zero-copy buffers per CPG connection.
     static let limit = 64
     /// The maximum buffer size in bytes, which fits the largest message and its headers.
     static let sizeLimit: UInt64 = 4 << 20

@@ -3,14 +3,16 @@ package import Messaging
 
 /// The quorum service, which tells libquorum clients whether this partition is quorate.
 ///
-/// Model 0 clients receive the quorum state and the members. Model 1 clients also receive the nodes that joined and
-/// left, and the full ring ID.
+/// A client chooses one of two API versions, which libquorum calls models. With model 0, it receives the quorum state
+/// and the members. With model 1, it also receives the nodes that joined and left, and the full ring ID.
 ///
 /// - Source: quorum_overview(3), quorum_model_initialize(3); corosync's vsf_quorum.c; ipc_quorum.h of corosync 3.1.7.
 package struct QuorumService: LocalService {
-    /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`, which request the current state immediately.
+    /// The tracking flags with which a client asks to be sent the current state immediately: `CS_TRACK_CURRENT` or
+    /// `CS_TRACK_CHANGES`.
     private static let trackCurrentFlags: UInt32 = 1 | 2
-    /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`, which request future changes.
+    /// The tracking flags with which a client subscribes to future changes: `CS_TRACK_CHANGES` or
+    /// `CS_TRACK_CHANGES_ONLY`.
     private static let trackChangesFlags: UInt32 = 2 | 4
 
     private enum Function {
@@ -40,7 +42,7 @@ package struct QuorumService: LocalService {
     private var models: [ClientID: Model] = [:]
     /// The clients that are tracking changes, in order of subscription.
     private var trackers: [ClientID] = []
-    /// The state last reported to the trackers.
+    /// The ring and quorum state that were last reported to the clients that track changes.
     private var decided: (ring: RingID, isQuorate: Bool)?
 
     package init() {}
@@ -171,8 +173,8 @@ package struct QuorumService: LocalService {
 }
 
 extension WireWriter {
-    /// Writes a count and a node list at the end of a C structure. The list starts directly after the count, in the
-    /// structure's trailing padding, so that padding is added after the list.
+    /// Writes a count and then the node IDs, as the last fields of a C structure. The IDs follow the count without
+    /// padding. The four bytes that pad the structure are written after the IDs instead.
     mutating func list(_ nodes: [NodeID]) {
         uint32(UInt32(clamping: nodes.count))
         for node in nodes { uint32(node.rawValue) }

@@ -13,9 +13,11 @@ enum VoteQuorumRequest: Equatable {
     case stopTracking
     case device(QuorumDeviceRequest)
 
-    /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`, which request the current state immediately.
+    /// The tracking flags with which a client asks to be sent the current state immediately: `CS_TRACK_CURRENT` or
+    /// `CS_TRACK_CHANGES`.
     static let trackCurrentFlags: UInt32 = 1 | 2
-    /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`, which request future changes.
+    /// The tracking flags with which a client subscribes to future changes: `CS_TRACK_CHANGES` or
+    /// `CS_TRACK_CHANGES_ONLY`.
     static let trackChangesFlags: UInt32 = 2 | 4
 
     init(_ request: LocalRequest) throws {

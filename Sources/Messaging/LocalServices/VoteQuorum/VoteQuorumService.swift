@@ -17,7 +17,7 @@ package struct VoteQuorumService: LocalService {
     private let localNode: NodeID
     /// The clients that are tracking changes, in order of subscription.
     private var trackers: [Tracker] = []
-    /// The state last reported to the trackers.
+    /// The ring, quorum state and expected votes that were last reported to the clients that track changes.
     private var decided: (ring: RingID, isQuorate: Bool, expectedVotes: UInt32)?
 
     package init(localNode: NodeID) { self.localNode = localNode }
@@ -88,7 +88,8 @@ package struct VoteQuorumService: LocalService {
         }
     }
 
-    /// Returns a log message for rejections that need an administrator's attention, or `nil` for the others.
+    /// Returns the log message for a rejected quorum device request, or `nil` if the rejection needs no attention from
+    /// an administrator.
     private static func text(_ refusal: QuorumDeviceRefusal) -> String? {
         switch refusal {
         case .notWithTheseRules:

@@ -38,7 +38,8 @@ package enum WatchdogOutcome: Sendable, Equatable {
     case disarmed
 }
 
-/// A parsed self-monitoring cmap key of the form `resources.TYPE.NAME.PROPERTY`, where TYPE is `process` or `system`.
+/// A cmap key of the watchdog service or a system monitor, split into its parts. Such a key has the form
+/// `resources.TYPE.NAME.PROPERTY`, where TYPE is `process` or `system`.
 struct SelfMonitoringKey: Equatable {
     /// The key without its property but with the trailing dot, such as `resources.process.123.`
     var prefix: String

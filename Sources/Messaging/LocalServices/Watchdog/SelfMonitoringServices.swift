@@ -1,8 +1,8 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 
-/// Connects the node's self-monitoring services (Corosync's `mon` and `wd`) to the configuration map, where they read
-/// their settings and publish their results.
+/// Connects the memory and load monitors (Corosync's `mon`) and the watchdog service (Corosync's `wd`) to the
+/// configuration map. Both read their settings from the map and publish their results in it.
 struct SelfMonitoringServices: Sendable {
     private var monitors = SystemMonitors()
     private var watchdog: WatchdogService

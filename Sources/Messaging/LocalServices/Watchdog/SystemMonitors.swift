@@ -23,7 +23,7 @@ struct SystemMonitors: Sendable {
 
     private var monitors: [SystemResource: Monitor] = [:]
 
-    /// Starts the monitors that the map configures.
+    /// Starts each memory or load monitor for which the configuration map sets a limit (`max`).
     mutating func start(_ map: ConfigurationMap, into effects: inout [SelfMonitoringEffect]) {
         for resource in SystemResource.allCases { configure(resource, map, into: &effects) }
     }
@@ -63,8 +63,8 @@ struct SystemMonitors: Sendable {
         effects.append(.ask(.readSystem(resource)))
     }
 
-    /// Publishes a reading, marks the monitor as failed if it exceeds `max`, and schedules the next one. `reading` is
-    /// `nil` if the value could not be read.
+    /// Handles a reading of memory use or load: publishes it in the cmap and schedules the next reading. If it exceeds
+    /// the monitor's `max`, the monitor is marked as failed. `reading` is `nil` if the value could not be read.
     mutating func read(
         _ resource: SystemResource, _ reading: Double?, at now: Instant, into effects: inout [SelfMonitoringEffect]
     ) {

@@ -1,14 +1,16 @@
 internal import ClusterTypes
 
-/// Decides whether a node may ping its watchdog when other nodes rely on its reset (`watchdog_fencing`).
+/// A time-limited permission to ping the watchdog. It is used with `watchdog_fencing`, where the other nodes rely on
+/// the watchdog to reset a node that they have lost.
 ///
-/// A node that may run resources pings only while it has quorum, and only for a bounded time after its quorate ring was
-/// last confirmed. Its reset therefore never depends on a new ring forming or on a response from the quorum device.
+/// A node that may be running resources pings only while it has quorum, and only for a limited time after it last
+/// confirmed that it was in a quorate ring. An isolated node is therefore reset even if it never forms a new ring or
+/// gets a response from the quorum device.
 package struct WatchdogLease: Sendable, Equatable {
     /// How long the node may keep pinging its watchdog after it last confirmed that it was in a quorate ring.
     var grace: Duration
-    /// Whether pings depend on the lease. They do not until the node first gains quorum, because it runs no cluster
-    /// resources before then and a reset would be pointless.
+    /// Whether the watchdog may be pinged only while this lease is valid. This normally becomes true when the node
+    /// first gains quorum. Before then, the node runs no cluster resources, so a reset would be pointless.
     private(set) var isRequired: Bool
     private(set) var isQuorate = false
     private var expiry: Instant?

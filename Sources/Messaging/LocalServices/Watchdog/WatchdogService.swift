@@ -2,13 +2,14 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// Pings the hardware watchdog while every resource under `resources.process` and `resources.system` in the cmap is
-/// healthy.
+/// Pings the hardware watchdog as long as all watched processes and system monitors are healthy. Corosync calls these
+/// "resources", and describes them in the cmap under `resources.process` and `resources.system`. They are not cluster
+/// resources.
 ///
-/// A watched resource has the keys `state`, `recovery`, `last_updated` (nanoseconds of CLOCK_MONOTONIC) and
-/// `poll_period`. It fails if its state is `failed` or `disabled`, or if it has not been updated for one and a half
-/// periods. If its recovery is `watchdog` or `quit`, the watchdog is then never pinged again and resets the node. A
-/// `stopped` resource is not checked.
+/// Each has the keys `state`, `recovery`, `last_updated` (nanoseconds of CLOCK_MONOTONIC) and `poll_period`. It fails
+/// if its state is `failed` or `disabled`, or if it has not been updated for one and a half poll periods. If it fails
+/// and its `recovery` is `watchdog` or `quit`, the pings stop for good and the watchdog resets the node. A `stopped`
+/// resource is not checked.
 ///
 /// With `resources.watchdog_fencing`, pings also require a ``WatchdogLease``, because the other nodes rely on the
 /// reset.
@@ -17,10 +18,12 @@ internal import Messaging
 /// watched.
 ///
 /// - Source: wd.c of corosync 3.1.7.
-/// - Deviation: changes to `poll_period` take effect. The recovery values `reboot` and `shutdown`, which cmap_keys(7)
-///   does not list, are treated as `watchdog`. A process that is waiting for quorum is never overdue, and no resource
-///   is overdue if this daemon itself woke up late. The ping interval follows the device's actual timeout, not a
-///   rejected one.
+/// - Deviation: unlike in Corosync,
+///   - changes to `poll_period` take effect;
+///   - the recovery values `reboot` and `shutdown`, which cmap_keys(7) does not list, are treated as `watchdog`;
+///   - a process that is waiting for quorum is never overdue;
+///   - no resource is overdue if this daemon itself woke up late;
+///   - the ping interval follows the device's actual timeout, not a requested timeout that was rejected.
 struct WatchdogService: Sendable {
     private enum State { case stopped, running, failed }
 
@@ -33,8 +36,8 @@ struct WatchdogService: Sendable {
 
     private enum Device: Equatable {
         case absent
-        /// An earlier daemon left the device armed. Opening it would restart its countdown, so it is opened only once
-        /// this node has quorum.
+        /// An earlier daemon left the watchdog armed. Opening the device would restart its countdown, so this daemon
+        /// opens it only once the node has quorum.
         case leftArmed(path: String)
         case opening
         case armed(timeout: Duration)
@@ -51,15 +54,16 @@ struct WatchdogService: Sendable {
     private var timeout = SelfMonitoringSettings.watchdogTimeout
     /// Restricts pings to times when this node has quorum; `nil` if `resources.watchdog_fencing` is off.
     private(set) var lease: WatchdogLease?
-    /// Whether pings are suspended because the lease does not allow them. They resume only if it is renewed before the
-    /// node is reset.
+    /// Whether watchdog pings are suspended because the node has lost quorum, or has not confirmed it recently enough
+    /// (see `lease`). They resume if quorum is confirmed before the watchdog resets the node.
     private var isWithheld = false
     /// The watched processes and system monitors, by the prefix of their cmap keys.
     private var watched: [String: Watched] = [:]
 
     init(lease: WatchdogLease?) { self.lease = lease }
 
-    /// Opens the watchdog and starts watching the resources in the map.
+    /// Opens the watchdog device, and starts watching the processes and system monitors that have `resources.…` keys in
+    /// the configuration map.
     mutating func start(_ map: ConfigurationMap, at now: Instant, into effects: inout [SelfMonitoringEffect]) {
         guard let path = SelfMonitoringSettings.device(map[SelfMonitoringSettings.deviceKey]?.text) else { return }
         timeout = map.watchdogTimeout ?? timeout
@@ -121,13 +125,15 @@ struct WatchdogService: Sendable {
         followLease(at: now, into: &effects)
     }
 
-    /// Renews the lease, given that this node was in a quorate ring at `moment`.
+    /// Records that this node was in a quorate ring at `moment`, which extends the time for which it may ping the
+    /// watchdog.
     mutating func quorumConfirmed(at moment: Instant, now: Instant, into effects: inout [SelfMonitoringEffect]) {
         lease?.renew(confirmedAt: moment)
         if isWithheld { followLease(at: now, into: &effects) }
     }
 
-    /// Applies a reloaded grace period. A lease that was already granted keeps its length.
+    /// Changes how long the watchdog may be pinged after quorum was last confirmed. The new value applies from the next
+    /// confirmation on.
     mutating func changeGrace(_ grace: Duration) { lease?.grace = grace }
 
     private mutating func followLease(at now: Instant, into effects: inout [SelfMonitoringEffect]) {

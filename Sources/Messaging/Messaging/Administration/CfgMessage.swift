@@ -8,15 +8,16 @@ package enum CfgMessage: Equatable, Sendable {
     case killNode(NodeID, reason: String)
     /// The sender is shutting down at an administrator's request.
     case shutDown
-    /// Every node reloads corosync.conf. `requester` identifies the requesting client on the sending node.
+    /// Asks every node to reload corosync.conf. `requester` is the ID of the client that asked for this on the sending
+    /// node.
     case reload(requester: UInt64)
     /// The sender has reached a phase of a key change: in phase 1 it has loaded the new key, and in phase 2 it is
     /// sending with it.
     case changeKeys(phase: UInt32)
-    /// A legacy message from the redundant ring protocol, which has no effect.
+    /// An obsolete request from Corosync's former redundant ring protocol (RRP). Receivers ignore it.
     case reenableLinks
 
-    /// The maximum length of a reason, in bytes: Corosync's `CS_MAX_NAME_LENGTH`.
+    /// The maximum length of the reason text in `killNode`, in bytes: Corosync's `CS_MAX_NAME_LENGTH`.
     package static let reasonLimit = 256
 
     private enum Function {
@@ -47,7 +48,7 @@ extension CfgMessage {
         }
     }
 
-    /// Encodes the message, including its envelope.
+    /// Encodes the message for the ring, including the `GroupEnvelope` prefix. `source` is this node's ID.
     func encoded(source: NodeID) -> [UInt8] {
         switch self {
         case .reenableLinks:

@@ -37,7 +37,8 @@ struct CmapMessage: Equatable, Sendable {
         ]
     }
 
-    /// Returns the sender's `config_version`, or 0 if it has none.
+    /// Returns the sender's `config_version`, or 0 if it has none. `isSwapped` is true if the sender uses the opposite
+    /// byte order.
     func version(isSwapped: Bool) -> UInt64 {
         guard let item = items.first(where: { $0.key == Self.versionKey }), item.kind == Self.uint64Kind else {
             return 0
@@ -65,7 +66,7 @@ struct CmapMessage: Equatable, Sendable {
         }
     }
 
-    /// Encodes the message, including its envelope.
+    /// Encodes the message for the ring, including the `GroupEnvelope` prefix.
     func encoded() -> [UInt8] {
         let size = items.reduce(Self.headerLength) { $0 + Self.itemLength + ($1.value.count + 7) / 8 * 8 }
         var writer = GroupEnvelope.begin(.services, payloadCount: size)

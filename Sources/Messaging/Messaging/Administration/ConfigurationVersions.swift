@@ -24,9 +24,11 @@ struct ConfigurationVersions: Sendable {
         if !isOwn { highest = max(highest, version) }
     }
 
-    /// Checks the versions once all members have announced theirs.
+    /// Checks whether this node's configuration is outdated. Call this once all members of a new ring have announced
+    /// their `config_version`.
     ///
-    /// - Returns: false if this node must leave.
+    /// - Returns: false if this node must leave the cluster, because it is joining for the first time and another node
+    ///   has a higher version.
     mutating func activate() -> Bool {
         if isAlone || hasJoinedOtherNodes { return true }
         hasJoinedOtherNodes = true

@@ -7,10 +7,12 @@ internal import ClusterTypes
 enum CPGMessage: Equatable, Sendable {
     case join(GroupName, processID: UInt32, reason: UInt32)
     case leave(GroupName, processID: UInt32, reason: UInt32)
-    /// The sending node's processes in all groups.
+    /// Lists every process on the sending node that is in a process group, together with that group. Each node sends
+    /// this after a new ring forms.
     case joinList([Entry])
     case multicast(GroupName, processID: UInt32, payload: ArraySlice<UInt8>)
-    /// The nodes that the sender has lost. This is informational only, because each node decides from its own ring.
+    /// Lists the nodes that have left the ring, as the sender saw it. Receivers ignore this, because each node
+    /// determines the departed nodes from its own ring.
     case downList(oldMemberCount: UInt32, left: [NodeID])
     /// A fragment of a libcpg client's message.
     case partialMulticast(Piece)
@@ -29,7 +31,7 @@ enum CPGMessage: Equatable, Sendable {
         var processID: UInt32
     }
 
-    /// The maximum number of nodes in a down list: Corosync's `PROCESSOR_COUNT_MAX`.
+    /// The maximum number of departed nodes in a `downList` message: Corosync's `PROCESSOR_COUNT_MAX`.
     static let nodeLimit = 384
     private static let entryLength = 144
     private static let joinListHeader = 24
@@ -125,7 +127,7 @@ extension CPGMessage {
 }
 
 extension CPGMessage {
-    /// Encodes the message, including its envelope.
+    /// Encodes the message for the ring, including the `GroupEnvelope` prefix.
     ///
     /// - Parameter source: this node's ID, which Corosync receivers check.
     func encoded(source: NodeID) -> [UInt8] { head(source: source) + tail }

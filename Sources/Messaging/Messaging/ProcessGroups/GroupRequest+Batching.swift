@@ -1,8 +1,9 @@
 package import ClusterTypes
 
 extension GroupRequest {
-    /// Converts a process's requests in order, combining consecutive messages to the same group. The ring can then pack
-    /// them together instead of waiting for the token for each one.
+    /// Converts a process's requests to group requests, keeping their order. Consecutive messages to the same group are
+    /// merged into one request, so that the ring can pack them together instead of waiting for the token for each
+    /// message.
     package static func joining(_ requests: [MessagingRequest], of processID: UInt32) -> [GroupRequest] {
         var joined: [GroupRequest] = []
         var messages: (group: GroupName, bytes: [UInt8], ranges: [Range<Int>])?

@@ -1,6 +1,7 @@
 package import ClusterTypes
 
-/// A request from a libcpg handle, identified by its process and group. A process may have many handles.
+/// A local process's request to join, leave or send to a process group. The process ID and the group together identify
+/// the libcpg handle, because a process can have one handle for each of several groups.
 package enum GroupRequest: Sendable, Equatable {
     case join(GroupName, processID: UInt32)
     case leave(GroupName, processID: UInt32)
@@ -13,10 +14,11 @@ package enum GroupRequest: Sendable, Equatable {
         GroupName, processID: UInt32, GroupMessageFragment.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 }
 
-/// A batch of messages from one process to local clients. The payloads still refer to the received packet.
+/// A batch of received messages, all from one process to one group. The payloads are not copied; they point into the
+/// received packet.
 ///
-/// The resource manager keeps messages, so it gets a ``ClusterTypes/GroupMessage`` with copied bytes instead. A client
-/// connection copies the payloads into shared memory immediately.
+/// This suits IPC clients, whose payloads are copied into shared memory immediately. The resource manager retains its
+/// messages, so it gets a ``ClusterTypes/GroupMessage`` with copied bytes instead.
 package struct GroupDelivery: Sendable, Equatable {
     package var group: GroupName
     package var sender: GroupMember
@@ -29,7 +31,7 @@ package struct GroupDelivery: Sendable, Equatable {
     }
 }
 
-/// A fragment of a message that exceeds the atomic size limit of cpg_mcast_joined(3).
+/// A fragment of a message that was too large for cpg_mcast_joined(3) to send in one piece.
 ///
 /// The fragments of a message are delivered in order, with no other message from that sender between them. The receiver
 /// reassembles them.

@@ -3,17 +3,18 @@ internal import Totem
 
 // Fast paths for batches of messages from one process to its group, whose headers differ only in two size fields.
 extension CPGMessage {
-    /// The layout of a multicast with its envelope, in bytes; see `head(source:)`.
+    /// The sizes and offsets, in bytes, within an encoded CPG multicast message as `head(source:)` writes it. Offsets
+    /// count from the start of the `GroupEnvelope` prefix.
     private enum Layout {
         /// The size of everything before the payload.
         static let headSize = 189
-        /// The offset of the message size, which excludes the envelope.
+        /// The offset of the field that holds the size of the whole message, excluding the `GroupEnvelope` prefix.
         static let sizeField = 13
         /// The offset of the payload size.
         static let countField = 157
         static let envelopeSize = 5
-        /// The byte ranges that are identical in all messages from one process to one group: the envelope, service,
-        /// function, group and sender.
+        /// The header bytes that are identical in all messages from one process to one group. They hold the
+        /// `GroupEnvelope` prefix, the service ID, the message type, the group and the sender.
         static let fixedFields = [0..<sizeField, 21..<countField, 165..<headSize]
     }
 
@@ -33,12 +34,14 @@ extension CPGMessage {
         return MessageBatch(heads: heads, payloads: payloads)
     }
 
-    /// Returns the range of a message's payload in `block` if the message has the same sender and group as `first`.
-    /// Returns `nil` if either differs, or if the message must be fully decoded to find out.
+    /// Locates a message's payload without decoding the message, by comparing its header with that of an earlier
+    /// message.
     ///
     /// - Parameters:
-    ///   - message: the message's range in the block.
-    ///   - first: the range of a complete multicast in the same block.
+    ///   - message: the message's range in `block`.
+    ///   - first: the range in `block` of an earlier CPG multicast message that has been fully decoded.
+    /// - Returns: the payload's range in `block`, if both messages have the same sender and group. Otherwise `nil`, and
+    ///   the message must be fully decoded.
     static func payload(of message: Range<Int>, like first: Range<Int>, in block: ArraySlice<UInt8>) -> Range<Int>? {
         guard message.count >= Layout.headSize, first.count >= Layout.headSize else { return nil }
         let start = block.startIndex
@@ -77,8 +80,8 @@ extension [UInt8] {
     }
 }
 
-/// Consecutive messages in one received frame, all from one process to its group. They have the same local recipients,
-/// so these are determined only for the first message.
+/// Consecutive CPG messages from one process to its group, which arrived packed together in one frame. They all have
+/// the same local recipients, so the recipients are determined only once, for the first message.
 struct DeliveryBatch {
     /// The bytes of the received frame that contains the messages.
     let block: ArraySlice<UInt8>
@@ -115,7 +118,8 @@ struct DeliveryBatch {
         self.block = block
     }
 
-    /// Adds the message at `range` in the frame to the batch. Returns false if it does not belong to the batch.
+    /// Adds the message at `range` in `block` to the batch, if it has the same sender and group as the first message.
+    /// Returns whether it was added.
     mutating func take(_ range: Range<Int>) -> Bool {
         guard let payload = CPGMessage.payload(of: range, like: first, in: block) else { return false }
         delivery?.payloads.append(payload)

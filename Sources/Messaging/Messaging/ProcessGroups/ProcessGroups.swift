@@ -2,9 +2,10 @@ internal import ClusterTypes
 
 /// Closed process groups (CPG): tracks which processes are in which group, identically on every node.
 ///
-/// The ring orders joins, leaves and messages, so all nodes apply them in the same way. When the ring changes, the
-/// processes of departed nodes are removed (`nodeDown`), every node sends its list of processes, and unknown ones are
-/// added (`nodeUp`). These changes take effect at the point in the order where the synchronisation activates.
+/// The ring orders joins, leaves and messages, so all nodes apply them in the same way. When a new ring forms, every
+/// node sends a list of its processes. The processes of departed nodes are then removed (reason `nodeDown`), and newly
+/// listed processes are added (reason `nodeUp`). All nodes make these changes at the same point in the message order,
+/// once all lists have been delivered.
 ///
 /// - Source: cpg_overview(3); corosync's cpg.c for messages, reasons and the order of changes.
 /// - Deviation: processes that are missing from their node's list are reported together with those of the departed
@@ -34,7 +35,7 @@ struct ProcessGroups: Sendable {
     private var ring: RingID
     /// The sorted members of each group.
     private var groups: [GroupName: [GroupMember]] = [:]
-    /// The groups that local processes are in, in the order in which they joined.
+    /// One entry for each local process and each group that it has joined or is joining, oldest first.
     private var clients: [ClientGroup] = []
     private var lists: [(sender: NodeID, entries: [CPGMessage.Entry])] = []
     private var synchronisedMembers: [NodeID] = []
@@ -245,7 +246,8 @@ extension ProcessGroups {
 }
 
 extension ProcessGroups {
-    /// Notifies the local members of a group, and completes the joins of any local processes in `joined`.
+    /// Returns the effects that notify the local members of `group` that processes have joined or left. A local process
+    /// in `joined` becomes a full member first, so it is notified too.
     private mutating func notify(
         _ group: GroupName, joined: [GroupMembershipChange] = [], left: [GroupMembershipChange] = []
     ) -> [Effect] {

@@ -6,13 +6,15 @@ package import ClusterTypes
 /// When hundreds of operations start and finish, messages are held for a few milliseconds so that they share packets.
 /// Each packet causes several token rotations on all nodes, which would cost more than the operations themselves.
 package struct SendBatching {
-    /// The minimum time between packets once the burst allowance is used up.
+    /// The minimum time between packets under sustained load. After an idle period, a limited burst of packets may be
+    /// sent without this delay.
     package static let pause = Duration.milliseconds(4)
-    /// The maximum idle time that is saved up for sending a burst of packets without pauses. Each `pause` of idle time
-    /// allows one packet, so a burst is more than enough to recover a few resources.
+    /// The maximum idle time that counts toward a burst. For every `pause` (4 ms) of idle time, one packet may later be
+    /// sent without delay. The resulting burst of 32 packets is more than enough to recover a few resources.
     private static let arrears = Duration.milliseconds(128)
 
-    /// The time at which the next packet is due. It is in the past while some burst allowance remains.
+    /// The earliest time for sending the next packet. Each packet moves it forward by `pause`. After an idle period it
+    /// lies in the past, which allows a burst of packets without delay.
     private var due = Instant.origin
 
     package init() {}

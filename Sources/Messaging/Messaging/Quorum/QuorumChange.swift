@@ -16,9 +16,11 @@ package enum QuorumRefusal: Error, Sendable, Equatable, CustomStringConvertible 
     /// No quorum provider is configured.
     case noProvider
     case unknownNode(NodeID)
-    /// The requested expected votes are less than the votes present, or so high that this partition would lose quorum.
+    /// The requested expected votes (the first value) are less than the votes present (`totalVotes`), or so high that
+    /// this partition would lose quorum.
     case expectedVotesOutOfRange(UInt32, totalVotes: UInt32)
-    /// The partition would have no quorum with these votes.
+    /// The votes requested for a node (the first value) are not acceptable. With them, the partition would have
+    /// `totalVotes` votes and would need `quorum` votes to be quorate.
     case votesOutOfRange(UInt32, totalVotes: UInt32, quorum: UInt32)
 
     package var description: String {

@@ -10,7 +10,7 @@ package struct QuorumDevice: Sendable, Equatable {
         package var votes: UInt32
         /// The device is considered lost if its client has not polled for this long.
         package var timeout: Duration
-        /// How long a new ring waits for the device's vote.
+        /// `sync_timeout`: how long to wait for the device's vote after a membership change.
         package var synchronisationTimeout: Duration
 
         package init(
@@ -44,7 +44,7 @@ package struct QuorumDevice: Sendable, Equatable {
     package var votes: UInt32
     /// The device's status flags, as reported by the client on this node.
     package var word: Word = []
-    /// Whether the new ring is waiting for the device's vote.
+    /// Whether a new ring has formed, and its quorum decision is waiting for the device's vote.
     var isAwaited = false
 
     /// The maximum length of a name, in bytes.
@@ -58,7 +58,8 @@ package enum QuorumDeviceRequest: Sendable, Equatable {
     case register(name: String)
     case unregister(name: String)
     case rename(String, to: String)
-    /// Reports that the device is alive, whether it votes for this partition, and the ring to which that applies.
+    /// The client's periodic report that the quorum device is alive. `castsVote` is true if the device votes for this
+    /// partition, and `ring` is the membership that the vote applies to.
     case poll(name: String, castsVote: Bool, ring: RingID)
     case setWins(name: String, Bool)
 }

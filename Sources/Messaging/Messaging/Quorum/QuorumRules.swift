@@ -13,7 +13,7 @@ package struct QuorumRules: Sendable, Equatable {
     package var isTwoNode = false
     /// `wait_for_all`: after startup, the partition is not quorate until all votes have been present at the same time.
     package var waitsForAll = false
-    /// Whether `wait_for_all` is unset, so that `waitsForAll` follows `isTwoNode`.
+    /// Whether corosync.conf leaves `wait_for_all` unset. In that case, it is on whenever `two_node` is on.
     package var waitForAllFollowsTwoNode = false
     package var tieBreaker = QuorumSettings.TieBreaker.none
     /// `last_man_standing_window`: after this long without losing a node, a quorate partition lowers its expected votes
@@ -28,14 +28,16 @@ package struct QuorumRules: Sendable, Equatable {
     /// The quorum device's votes and timeouts; `nil` if no device is configured.
     package var device: QuorumDevice.Rules?
 
-    /// Whether the other settings are compatible with a quorum device.
+    /// Whether a quorum device may be used. `two_node`, `auto_tie_breaker`, `last_man_standing` and `allow_downscale`
+    /// conflict with it.
     var allowsDevice: Bool {
         !(isTwoNode && device != nil) && tieBreaker == .none && lastManStandingWindow == nil && !allowsDownscale
     }
 
     package init(expectedVotes: UInt32) { self.expectedVotes = expectedVotes }
 
-    /// The expected votes at startup. With tracking, the stored value is used if it is higher than the configured one.
+    /// The expected votes at startup. With `expected_votes_tracking`, the value stored on disk is used if it is higher
+    /// than the configured one.
     var initialExpectedVotes: UInt32 { tracksExpectedVotes ? max(expectedVotes, trackedExpectedVotes) : expectedVotes }
 }
 

@@ -14,7 +14,7 @@ package struct QuorumStatus: Sendable, Equatable {
         package var state: NodeState
         package var votes: UInt32
         package var expectedVotes: UInt32
-        /// The quorum device status on this node.
+        /// The quorum device's status flags, as reported by the device's client on this node.
         package var device: QuorumDevice.Word
     }
 
@@ -29,21 +29,23 @@ package struct QuorumStatus: Sendable, Equatable {
     package var quorum: UInt32
     package var isTwoNode: Bool
     package var waitsForAll: Bool
-    /// Whether the partition is currently waiting for all nodes.
+    /// Whether `wait_for_all` is currently withholding quorum until all nodes are present.
     package var isWaitingForAll: Bool
     package var isLastManStanding: Bool
     package var tieBreaker: QuorumSettings.TieBreaker
     package var allowsDownscale: Bool
     /// The lower limit on expected votes for `allow_downscale`.
     package var expectedVotesBarrier: UInt32
-    /// The highest expected votes stored on disk; 0 if tracking is off.
+    /// The highest expected votes so far, as stored on disk; 0 if `expected_votes_tracking` is off.
     package var trackedExpectedVotes: UInt32
-    /// The lowest and highest node IDs of the last quorate partition; `nil` if there has not been one.
+    /// The lowest node ID in the last quorate partition; `nil` if there has not been one. `highestNode` is its
+    /// counterpart.
     package var lowestNode: NodeID?
     package var highestNode: NodeID?
     /// The quorum device's name; empty if no device is registered on any node.
     package var deviceName: String
     package var deviceVotes: UInt32
-    /// Whether the other quorum settings are compatible with a quorum device.
+    /// Whether a quorum device may be used. `two_node`, `auto_tie_breaker`, `last_man_standing` and `allow_downscale`
+    /// conflict with it.
     package var allowsDevice: Bool
 }

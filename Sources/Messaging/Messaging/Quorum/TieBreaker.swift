@@ -1,10 +1,11 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 
-/// Decides which half keeps quorum when a partition splits evenly.
+/// Decides which half keeps quorum when a quorate partition splits evenly (`auto_tie_breaker`).
 ///
-/// A half can *keep* quorum but never gain it. The nodes that came from the quorate partition must have half of the
-/// votes on their own, and must include the tie-breaker node, which all members of that partition choose identically.
+/// The tie breaker lets a half *keep* quorum, but never gain it. Only nodes that were in the quorate partition before
+/// the split count. They must hold half of the votes and include the tie-breaker node. All members of that partition
+/// choose the same tie-breaker node.
 ///
 /// - Source: votequorum(5), auto_tie_breaker.
 /// - Deviation: Corosync also counts nodes that did not come from the quorate partition, so after several membership

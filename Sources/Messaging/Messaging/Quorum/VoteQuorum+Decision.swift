@@ -49,14 +49,16 @@ extension VoteQuorum {
 
     private var hasTwoNodes: Bool { rules.isTwoNode && voters.count { $0.state == .member } <= 2 }
 
-    /// Returns the votes needed for quorum: a majority of both the expected votes and the votes present.
+    /// Returns the votes needed for quorum: a majority of the expected votes or of the votes present, whichever is
+    /// greater. If `expected` is `nil`, the highest expected votes of any member are used.
     private func votesNeeded(of voters: [Voter], expected: UInt32?) -> UInt32 {
         let highest = expected ?? voters.reduce(0) { $1.state == .member ? max($0, $1.expectedVotes) : $0 }
         return max(highest.addingSaturated(2) / 2, sum(voters).addingSaturated(2) / 2)
     }
 
-    /// Returns whether this partition keeps quorum with exactly half of the expected votes. It does if it includes the
-    /// tie-breaker node and the lost nodes cannot be quorate on their own.
+    /// Returns whether `auto_tie_breaker` keeps this partition quorate although its votes (`total`) are exactly half of
+    /// the expected votes. The partition must include the tie-breaker node, and the lost nodes must have too few votes
+    /// to be quorate on their own.
     private func winsTie(_ total: UInt32) -> Bool {
         guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(heirs) else { return false }
         let inherited = voters.filter { $0.state == .member && heirs.contains($0.node) }

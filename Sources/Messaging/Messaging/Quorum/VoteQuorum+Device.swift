@@ -10,7 +10,8 @@ internal import ClusterTypes
 // - Deviation: Corosync counts the device's votes only on the nodes whose own client casts them, so nodes in the same
 //   ring can disagree about quorum.
 extension VoteQuorum {
-    /// The device's settings. A client may register a device that is not configured, which then has no votes.
+    /// The quorum device's configured votes and timeouts. If none is configured, a client can still register a device,
+    /// which gets 0 votes and the default timeouts.
     private var deviceRules: QuorumDevice.Rules { rules.device ?? QuorumDevice.Rules(votes: 0) }
 
     /// Returns the votes that the device contributes to this partition.
@@ -88,15 +89,19 @@ extension VoteQuorum {
         return [.report(report), announceDeviceStatus()] + endWaiting()
     }
 
-    /// Starts waiting for the device's vote on a new ring, which will replace its vote on the previous ring.
+    /// Starts waiting for the quorum device to vote on a newly formed ring. Does nothing unless the device is
+    /// registered and alive on this node.
     mutating func awaitDevice() -> [Effect] {
         device.isAwaited = device.word.isSuperset(of: [.isRegistered, .isAlive])
         guard device.isAwaited else { return [] }
         return [.armDeviceTimeout(after: deviceRules.synchronisationTimeout)]
     }
 
-    /// Drops the device's votes immediately if it denies them. Waiting for our own multicast would be unsafe: it is
-    /// delivered only while all members are alive, and the device may already be voting for another partition.
+    /// Stops counting the quorum device's votes at once if the device now denies them to this partition.
+    ///
+    /// Other status changes take effect when this node's announcement comes back through the ring. That would be unsafe
+    /// for a denial: the announcement is delivered only while all members are alive, and the device may already be
+    /// voting for another partition.
     private mutating func applyDeviceDenial() -> [Effect] {
         guard !isSynchronising, device.word.denies,
             let own = voters.firstIndex(where: { $0.node == localNode })
@@ -108,10 +113,12 @@ extension VoteQuorum {
         return takeEffects()
     }
 
-    /// Returns the quorum device status to record for this node when its own announcement (`word`) is delivered.
+    /// Returns the quorum device status to record for the local node, when the ring delivers a status that this node
+    /// multicast earlier (`statusFlags`).
     ///
-    /// The announcement may be outdated if the ring has changed since it was sent. In that case, the current status is
-    /// announced again. A current denial takes precedence; otherwise, only the flags that are still set are recorded.
+    /// The delivered status may be outdated, for example after a ring change. In that case, the current status is
+    /// multicast again. If the device currently denies its votes, the result is the current status. Otherwise, it
+    /// contains only the flags that are set in both the delivered and the current status.
     mutating func heard(own word: QuorumDevice.Word) -> QuorumDevice.Word {
         if word != device.word, !isSynchronising { effects.append(announceDeviceStatus()) }
         return device.word.denies ? device.word : word.intersection(device.word)
@@ -128,7 +135,8 @@ extension VoteQuorum {
         .nodeInfo(.init(node: 0, votes: device.votes, expectedVotes: 0, flags: []))
     }
 
-    /// Handles another node's report of the device's votes. An inquorate node defers to a quorate one.
+    /// Handles a message in which `sender` states how many votes the quorum device has. If this node is inquorate and
+    /// the sender is quorate, the sender's number is adopted. Otherwise, the higher number wins.
     mutating func deviceVotesReceived(_ votes: UInt32, by sender: NodeID) {
         let isBetterInformed = !isQuorate && voters.contains { $0.node == sender && $0.isQuorate }
         device.votes = isBetterInformed ? votes : max(device.votes, votes)
@@ -153,7 +161,7 @@ extension VoteQuorum {
 }
 
 extension VoteQuorumMessage.Flags {
-    /// The mapping between device status bits and message flags.
+    /// Each quorum device status flag, paired with the flag that represents it in a votequorum message.
     private static let words: [(QuorumDevice.Word, Self)] = [
         (.isRegistered, .deviceIsRegistered), (.isAlive, .deviceIsAlive), (.castsVote, .deviceCastsVote),
         (.wins, .deviceWins),

@@ -3,8 +3,9 @@ package import ClusterTypes
 
 /// Decides from the votes of the ring's members whether this partition is quorate.
 ///
-/// Every member announces its votes when a ring synchronises. Quorum is decided once that is complete, so all members
-/// use the same numbers. Runtime changes are also messages, applied in agreed order.
+/// After a new ring forms, every member announces its votes. Quorum is decided only when all announcements have
+/// arrived, so all members use the same numbers. Vote changes at runtime are multicast too, so all members apply them
+/// in the same order.
 ///
 /// - Source: votequorum(5) for the rules, corosync's votequorum.c for messages and flags.
 /// - Deviation: unlike Corosync, this type
@@ -20,14 +21,14 @@ package struct VoteQuorum: Sendable {
         /// present.
         case armLastManStanding(after: Duration)
         case cancelLastManStanding
-        /// Starts or restarts the timer for the quorum device's next poll.
+        /// Starts or restarts the timer that expires if the quorum device's client does not poll in time.
         case armDeviceTimeout(after: Duration)
         case cancelDeviceTimeout
         /// The quorum device has voted on the new ring, or has timed out.
         case deviceAnswered
         /// Stores the highest expected votes so far on disk.
         case storeExpectedVotes(UInt32)
-        /// This node's announcement that it is leaving has been delivered.
+        /// The ring has delivered this node's own message that it is leaving the cluster, so it can now leave the ring.
         case leavingAnnounced
         case report(MessagingReport)
     }
@@ -58,13 +59,14 @@ package struct VoteQuorum: Sendable {
     var isWaitingForAll: Bool
     var tieBreaker: TieBreaker
     package internal(set) var device: QuorumDevice
-    /// The members that came from the previous partition if it was quorate; otherwise empty.
+    /// The members that have stayed together with this node since the previous ring, if that ring was quorate;
+    /// otherwise empty. Only they count when `auto_tie_breaker` decides an even split.
     var heirs: [NodeID] = []
     private var isFirst = true
     private var isLeaving = false
     private(set) var isSynchronising = false
-    /// Whether the number of votes needed for quorum may decrease at the end of this synchronisation, for example
-    /// because a member of a quorate partition announced its expected votes.
+    /// Whether the number of votes needed for quorum may go down when quorum is decided for the new ring. Normally it
+    /// can only go up. One exception is when this node has adopted the expected votes of a quorate partition.
     private var mayDecrease = false
     private var isShrinkDue = false
     var effects: [Effect] = []
@@ -204,7 +206,8 @@ extension VoteQuorum {
             allowsDecrease: isFromQuorateSide || isLeaving, shrinks: isLeaving && rules.allowsDownscale)
     }
 
-    /// Recalculates quorum now or, during a synchronisation, once all members have announced their votes.
+    /// Recalculates quorum. If the members of a new ring are still exchanging their votes, the calculation is postponed
+    /// until they have finished.
     private mutating func decideWhenComplete(allowsDecrease: Bool = false, shrinks: Bool = false) {
         if isSynchronising {
             if allowsDecrease { mayDecrease = true }
@@ -227,7 +230,7 @@ extension VoteQuorum {
         if isQuorate, rules.lastManStandingWindow != nil { decide(allowsDecrease: true, shrinks: true) }
     }
 
-    /// Disables last_man_standing, which is correct only if every node has one vote.
+    /// Disables `last_man_standing` because `node` has more than one vote. That option is safe only if no node does.
     private mutating func endLastManStanding(because node: NodeID, votes: UInt32) {
         guard rules.lastManStandingWindow != nil else { return }
         rules.lastManStandingWindow = nil

@@ -1,8 +1,9 @@
 package import ClusterTypes
 
-/// The members of a fully synchronised ring, and the changes since the previous one.
+/// The members of a new ring, and the nodes that joined or left since the previous ring. Only rings whose members
+/// finished exchanging their state (synchronisation) are reported.
 ///
-/// A node that left and returned in between appears in both `left` and `joined`.
+/// A node that left and returned between the two rings appears in both `left` and `joined`.
 package struct NodeMembership: Sendable, Equatable {
     package var ring: RingID
     /// The ring's members. This list, `joined` and `left` are all sorted by node ID.

@@ -1,32 +1,36 @@
 internal import ClusterTypes
 
-/// Synchronises the state of each service among the members of a new ring before normal operation resumes.
+/// Synchronises the state of each service (cmap, cpg, votequorum) among the members of a new ring before normal
+/// operation resumes.
 ///
-/// Every member announces its services, and all announced services are then processed in order of ID. For each service,
-/// every member sends its state and then a barrier message. Once all barriers have been delivered, the service
-/// activates the new state. Barriers are ordered with all other messages, so every member activates at the same point
-/// in the order.
+/// Every member first announces which services it runs. The services are then processed in order of ID. For each
+/// service, every member sends its state, followed by a barrier message that marks the end of that state. Once the
+/// barriers of all members have been delivered, the service activates the new state. Barriers are ordered with all
+/// other messages, so every member activates at the same point in the message order.
 ///
 /// - Source: corosync's sync.c; its messages.
-/// - Deviation: a node counts as having stayed with this one only if it was in every ring since the last *completed*
-///   synchronisation. Corosync looks only at the last transitional configuration, so a node that completed a
-///   synchronisation elsewhere in between could appear never to have left.
+/// - Deviation: another node counts as never having left only if it was in every ring since this node's last
+///   *completed* synchronisation. Corosync looks only at the last transitional configuration, so a node that completed
+///   a synchronisation elsewhere in between could appear never to have left.
 struct Synchronisation: Sendable {
     enum Event: Equatable {
-        /// These nodes move together from the old ring into the next one.
+        /// Totem's transitional configuration: the members of the old ring that are also in the next ring.
         case transitional([NodeID])
         case regular(RingID, members: [NodeID])
         case messageDelivered(SynchronisationMessage, sender: NodeID)
     }
 
     enum Effect: Equatable {
-        /// Synchronisation begins. `together` lists the nodes that have stayed together since the last completed one.
+        /// The synchronisation of a new ring begins. `together` lists the members that have been in every ring with
+        /// this node since the last completed synchronisation.
         case begin(ring: RingID, members: [NodeID], together: [NodeID])
-        /// The service must send its state now. The barrier follows automatically.
+        /// The service with this ID must multicast its state now. The barrier message that marks the end of the state
+        /// is sent for it.
         case sendState(service: UInt32)
         case multicast(SynchronisationMessage)
         case activate(service: UInt32)
-        /// A new ring formed before this service's barriers were complete.
+        /// The synchronisation of this service is cancelled, because another ring formed before all members had sent
+        /// their state.
         case abort(service: UInt32)
         case complete
     }
@@ -34,7 +38,8 @@ struct Synchronisation: Sendable {
     private enum State: Equatable {
         case idle
         case buildingServices
-        /// Waiting for the barriers of the service at this index.
+        /// Waiting for all members to finish sending their state for one service. The value is the service's index in
+        /// `services`.
         case waiting(Int)
     }
 

@@ -4,7 +4,7 @@ internal import ClusterTypes
 ///
 /// - Source: `struct req_exec_barrier_message` and `struct req_exec_service_build_message` of sync.c.
 enum SynchronisationMessage: Equatable, Sendable {
-    /// The sender has sent all of the current service's state for this ring.
+    /// The sender has finished sending its state for the service that is currently being synchronised in this ring.
     case barrier(RingID)
     /// The sender announces the services that it runs in this ring.
     case serviceBuild(RingID, services: [UInt32])
@@ -31,7 +31,7 @@ enum SynchronisationMessage: Equatable, Sendable {
         }
     }
 
-    /// Encodes the message, including its envelope.
+    /// Encodes the message for the ring, including the `GroupEnvelope` prefix.
     func encoded() -> [UInt8] {
         switch self {
         case .barrier(let ring):

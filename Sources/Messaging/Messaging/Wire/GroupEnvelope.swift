@@ -1,6 +1,8 @@
-/// The message prefix that lets several streams share one ring: a name count, the name lengths, and the names.
+/// The prefix of every message on the ring. It names the stream that the message belongs to, so that several streams
+/// can share one ring. Corosync calls a stream a Totem group.
 ///
-/// Corosync uses the name `a` for service messages and `sync` for synchronisation messages.
+/// The prefix consists of the number of names, the length of each name, and the names. Corosync uses the name `a` for
+/// service messages and `sync` for synchronisation messages.
 /// - Source: `totempg_groups_mcast_joined` of totempg.c.
 enum GroupEnvelope {
     enum Stream: Equatable {
@@ -20,13 +22,15 @@ enum GroupEnvelope {
 
     private static let servicesName = Array("a".utf8)
     private static let synchronisationName = Array("sync".utf8)
-    /// The encoded envelope of a service message, with which almost every message starts: one name, of length 1, `a`.
+    /// The encoded prefix of a service message: a name count of 1, a name length of 1, and the name `a`. Almost every
+    /// message on the ring starts with these bytes.
     private static let servicesPrefix: [UInt8] = [1, 0, 1, 0, UInt8(ascii: "a")]
 
     /// The maximum number of stream names in one envelope. No known sender uses more.
     private static let nameLimit: UInt16 = 8
 
-    /// Returns a writer that contains the envelope for a stream, ready for the payload to be appended.
+    /// Returns a writer that already contains the message prefix for `stream`. The caller appends a payload of about
+    /// `payloadCount` bytes.
     static func begin(_ stream: Stream, payloadCount: Int) -> WireWriter {
         let name = stream.name
         var writer = WireWriter(capacity: 4 + name.count + payloadCount)
@@ -36,11 +40,11 @@ enum GroupEnvelope {
         return writer
     }
 
-    /// A message without its envelope.
+    /// A received message, split into the stream that its prefix names and the payload after that prefix.
     struct Opened {
         var stream: Stream
-        /// Whether the sender uses the opposite byte order. This is detected from the name count, which is small only
-        /// in the correct order.
+        /// Whether the sender uses the opposite byte order. This is detected from the message's first field, the number
+        /// of stream names, which is implausibly large if read in the wrong order.
         var isSwapped: Bool
         var payload: ArraySlice<UInt8>
     }

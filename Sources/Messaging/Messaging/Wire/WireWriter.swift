@@ -26,7 +26,8 @@ package struct WireWriter {
         return place
     }
 
-    /// Appends zeros in blocks, which is much faster than appending single bytes or using the generic repeat code.
+    /// Grows the buffer to `size` bytes by appending zeros. It copies them in blocks, which is much faster than
+    /// appending them one by one or as a repeated element.
     private mutating func extend(to size: Int) {
         while room.count < size {
             room.append(contentsOf: Self.zeroBlock.prefix(size - room.count))
