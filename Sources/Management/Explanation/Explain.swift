@@ -72,8 +72,8 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
         triedCount: search.triedCount, remarks: cluster.remarks(mentionsQuorum: request.mentionsQuorum))
 }
 
-/// What the transition does to a node and why. `sentence` omits its subject, as in "will be fenced.", and is printed
-/// after the node name.
+/// What the transition does to a node, and why. `sentence` is printed after the node name, so it has no subject. An
+/// example is "will shut down as requested."
 package struct NodeExplanation: Sendable, Equatable {
     package var node: String
     package var sentence: String

@@ -6,15 +6,19 @@ package struct Explanation: Sendable {
     package var resource: String
     /// The node given with `--why-not`.
     package var absentFrom: String?
-    /// The resource itself, or each member or instance of a collective resource.
+    /// One explanation per primitive: the requested resource itself, or each member or instance of a group, clone or
+    /// bundle.
     package var subjects: [SubjectExplanation]
-    /// Single changes that would alter the decision, least invasive first.
+    /// The simulated changes that would each, on its own, alter what happens to the resource. The least invasive comes
+    /// first.
     package var alterations: [WhatIfResult]
-    /// A minimal set of changes that alter the decision together. Set only if no single change does.
+    /// A minimal set of changes that together would alter what happens to the resource. It is `nil` if a single change
+    /// is enough, or if no such set was found.
     package var combination: FoundCombination?
-    /// The lowest location score that would move the resource to the `--why-not` node, or else to the second-best node.
+    /// The lowest location score that would move the resource to another node. That node is the one given with
+    /// `--why-not` or, without that option, the second-best node.
     package var neededPreference: NeededPreference?
-    /// The number of single changes that the what-if search simulated.
+    /// The number of candidate changes that were simulated one at a time to find `alterations`.
     package var triedCount: Int
     /// Notes on cluster-wide conditions, such as loss of quorum or maintenance mode.
     package var remarks: [String]
@@ -30,18 +34,18 @@ package struct SubjectExplanation: Sendable {
     /// What happens to the resource, such as "will move from n1 to n2". It is printed after the resource name and has
     /// no final period.
     package var headline: String
-    /// Why the node was chosen, or why no node was.
+    /// Sentences that explain why the resource was assigned to its node, or why it cannot run on any.
     package var place: [String]
     /// Why the resource moves, stops or starts now. Empty if nothing happens to it.
     package var actions: [String]
-    /// Additional actions: probes, recurring monitors that are started or cancelled, and cleanups of history or fail
-    /// counts.
+    /// Sentences about the resource's other actions in the transition: probes, recurring monitors that are started or
+    /// cancelled, and cleanups of its history or fail count.
     package var besides: [String]
     /// The most important reasons, in one or two sentences.
     package var brief: [String]
     /// The candidate nodes, best first.
     package var candidates: [Candidate]
-    /// The previous group member, if it alone determines this resource's node; otherwise `nil`.
+    /// If the resource's node is dictated by the previous member of its group, the ID of that member; otherwise `nil`.
     package var follows: String?
 }
 
@@ -73,7 +77,8 @@ package enum Outcome: String, Sendable {
 /// A node that was considered for a resource.
 package struct Candidate: Sendable, Equatable {
     package var node: String
-    /// The node's score, or `nil` if the node was not a candidate.
+    /// The resource's score on the node, or `nil` if it has none there, as in an asymmetric cluster without a location
+    /// constraint for the node.
     package var score: Score?
     package var isChosen: Bool
     package var isCurrent: Bool
@@ -101,18 +106,18 @@ package struct WhatIfResult: Sendable, Equatable {
     package var kind: String
     /// The constraint, resource, node, ticket or option that changes.
     package var object: String
-    /// The change as a condition, such as `without location constraint prefers-n1`.
+    /// The change worded as the start of a sentence, such as "without location constraint prefers-n1".
     package var text: String
     /// What would happen to the resource after the change.
     package var result: String
     /// A command that makes the change, if there is one.
     package var command: String?
-    /// If the change removes a constraint with a finite score, the score closest to the current one that would have the
-    /// same effect as removing it; otherwise `nil`.
+    /// A milder alternative to removing a constraint: the score closest to the configured one that has the same effect
+    /// as the removal. It is `nil` for other kinds of change, and for constraints with an infinite score.
     package var threshold: Score?
 }
 
-/// Several changes that alter the decision only together.
+/// Several simulated changes that alter what happens to a resource only if they are all made together.
 package struct FoundCombination: Sendable, Equatable {
     package var texts: [String]
     package var result: String
@@ -120,7 +125,8 @@ package struct FoundCombination: Sendable, Equatable {
 
 /// The location score needed to move a resource to a node.
 package struct NeededPreference: Sendable, Equatable {
-    /// The resource that needs the location constraint: the requested one, or one that it is colocated with.
+    /// The resource to create the location constraint for. It is the resource being explained (or its group or clone),
+    /// or a resource that it must be colocated with.
     package var resource: String
     package var node: String
     /// The location score needed, or `nil` if even INFINITY is not enough.

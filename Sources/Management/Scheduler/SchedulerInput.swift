@@ -38,7 +38,7 @@ package struct SchedulerOptions: Sendable, Equatable {
     /// agents.
     package var reportsDetails: Bool
 
-    /// Whether to return a version of the graph for drawing in `SchedulerOutput.pictured`.
+    /// Whether to fill in `SchedulerOutput.drawableGraph`, which is used for Graphviz DOT output.
     package var drawsGraph: Bool
 
     /// Whether the CIB's secrets were masked, as is common for simulations. If so, changed parameters are detected with

@@ -18,13 +18,14 @@ package struct SchedulerOutput: Sendable {
     package var recheckAt: WallTime?
     /// The cluster status before any decisions, or `nil` unless `SchedulerOptions.reportsStatus` is set.
     package var status: ClusterStatus?
-    /// Every ID under which a resource's history may be recorded: the ID of each resource, and its `lrm_resource` ID if
-    /// that differs.
+    /// Every `lrm_resource` ID that belongs to a known resource. For an anonymous clone instance, this can be both
+    /// `web:1` and `web`.
     package var recordedNames: Set<String>
     /// Configuration problems that did not prevent the rest from being scheduled.
     package var notices: [SchedulerNotice]
-    /// The file series (`pe-input`, `pe-warn` or `pe-error`) in which to save the scheduler input. `seriesLimit` is the
-    /// number of files to keep in it: negative for all, or `nil` if it is not configured.
+    /// The file series (`pe-input`, `pe-warn` or `pe-error`) in which to save the scheduler input. `seriesLimit` is how
+    /// many files to keep in that series. A negative limit means all files, and `nil` means that no limit is
+    /// configured.
     package var series = SchedulerInputSeries.ordinary
     package var seriesLimit: Int?
     /// The names of unclean nodes that cannot be fenced.
@@ -32,7 +33,8 @@ package struct SchedulerOutput: Sendable {
     /// The number of actions omitted from the graph because they could never run.
     package var stalledCount = 0
 
-    /// All actions that were considered, with their names and whether they are in the graph, for rendering.
+    /// All actions that were considered, including those that will not be executed, for drawing. It is empty unless
+    /// `SchedulerOptions.drawsGraph` is set.
     package var drawableGraph: DrawableGraph
     /// The reasons for every decision, or `nil` unless `SchedulerOptions.explains` is set.
     package var ledger: Ledger?

@@ -2,7 +2,8 @@
 ///
 /// The scheduler numbers actions consecutively, so most IDs fit in an array. Other IDs go into a dictionary.
 struct ActionPositions {
-    /// The positions for low IDs, with -1 for unused ones.
+    /// The stored index for each action ID that is small enough to be a subscript of this array, or -1 if none is
+    /// stored.
     private var dense: [Int32]
     private var sparse: [TransitionGraph.ActionID: Int] = [:]
 

@@ -23,7 +23,7 @@ package struct GraphAncestry {
 }
 
 extension TransitionGraph {
-    /// Adds orderings: each action that is a key of `inputs` also waits for the actions listed for it.
+    /// Adds orderings to the graph. `inputs` maps an action to the additional actions that it must wait for.
     package mutating func addInputs(_ inputs: [ActionID: [ActionID]]) {
         if inputs.isEmpty { return }
         for index in synapses.indices {

@@ -2,18 +2,18 @@
 // unreachable node, or depend on such a synapse.
 
 extension TransitionGraph {
-    /// A reason why synapses can never fire.
+    /// A reason why some actions of a transition graph can never be executed.
     package enum Obstacle: Sendable, Equatable {
         /// A dependency cycle. Each action waits for the next, and the last waits for the first.
         case circle([ActionID])
-        /// The action `neededBy` waits for an action that is not in any synapse.
+        /// The action `neededBy` waits for another action (the first value) that is missing from the graph.
         case absent(ActionID, neededBy: ActionID)
         /// An action whose node cannot be reached.
         case unreachable(ActionID)
     }
 
-    /// Returns the indices of the synapses that have a guest or remote node action whose `router_node` is one of
-    /// `nodes`.
+    /// Returns the indices of the synapses with an action that would be sent to a guest or remote node through one of
+    /// the cluster nodes in `nodes` (the action's `router_node`).
     package func synapses(routedThrough nodes: Set<String>) -> Set<Int> {
         if nodes.isEmpty { return [] }
         let holders = holders()
@@ -21,10 +21,10 @@ extension TransitionGraph {
         return Set(actions.compactMap { holders[$0.id] })
     }
 
-    /// Returns the positions of the synapses that can never fire, in ascending order. The cost is linear in synapses
-    /// plus inputs.
+    /// Returns the indices of the synapses whose actions can never be executed, in ascending order. The running time is
+    /// linear in the number of synapses plus inputs.
     ///
-    /// - Parameter unreachable: The positions of synapses that are already known to be unable to fire.
+    /// - Parameter unreachable: The indices of the synapses whose actions cannot be delivered to their node.
     package func stalledSynapses(unreachable: Set<Int> = []) -> [Int] {
         let holders = holders()
         var open = synapses.map { $0.inputs.count }
@@ -52,11 +52,12 @@ extension TransitionGraph {
         return open.indices.filter { open[$0] > 0 }
     }
 
-    /// Returns the cycles, missing actions and unreachable actions that block the stalled synapses, without duplicates.
+    /// Returns the root causes that keep synapses from being executed, without duplicates: cycles, missing actions, and
+    /// actions on unreachable nodes.
     ///
     /// - Parameters:
-    ///   - stalled: The result of `stalledSynapses`.
-    ///   - unreachable: The argument that was passed to it.
+    ///   - stalled: The result of `stalledSynapses(unreachable:)`.
+    ///   - unreachable: The same set that was passed to `stalledSynapses(unreachable:)`.
     package func obstacles(of stalled: [Int], unreachable: Set<Int> = []) -> [Obstacle] {
         let holders = holders()
         let isStalled = Set(stalled)
@@ -86,9 +87,9 @@ extension TransitionGraph {
         return result
     }
 
-    /// Removes synapses with their actions, and renumbers the rest.
+    /// Removes synapses and their actions from the graph, and renumbers the remaining synapses.
     ///
-    /// - Parameter positions: The positions to remove, in ascending order.
+    /// - Parameter positions: The indices of the synapses to remove, in ascending order.
     package mutating func removeSynapses(_ positions: [Int]) {
         if positions.isEmpty { return }
         let left = Set(positions)
@@ -99,7 +100,7 @@ extension TransitionGraph {
         actions.removeAll { gone.contains($0.id) }
     }
 
-    /// Returns the position of the synapse that contains each action.
+    /// Returns a map from each action's ID to the index of the synapse that contains the action.
     private func holders() -> ActionPositions {
         var result = ActionPositions(count: actions.count)
         for (position, synapse) in synapses.enumerated() {

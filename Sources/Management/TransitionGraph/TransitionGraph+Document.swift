@@ -11,10 +11,10 @@ extension TransitionGraph {
         return output
     }
 
-    /// Serializes the graph in chunks of about a megabyte, so that a large graph is never held in memory as a whole.
+    /// Serializes the graph as XML in chunks of about a megabyte, so that the text of a large graph is never held in
+    /// memory as a whole.
     ///
-    /// - Parameter flush: Receives each chunk. Any content that it leaves in the buffer is discarded, and the storage
-    ///   is reused.
+    /// - Parameter flush: Called with a buffer that holds the next chunk. The buffer is emptied and reused afterwards.
     package func writeDocument<Failure: Error>(
         flush: (inout [UInt8]) throws(Failure) -> Void
     ) throws(Failure) {
@@ -77,7 +77,8 @@ extension TransitionGraph {
 }
 
 extension TransitionGraph.Action {
-    /// Writes the element name and attributes that identify an action, both in its synapse and in triggers.
+    /// Writes an action's element name and identifying XML attributes, such as `id` and `operation_key`. The same text
+    /// is used where the action is defined and in each `trigger` that refers to it.
     fileprivate func writeReference(to output: inout [UInt8]) {
         XMLText.append(kind.rawValue, to: &output)
         XMLText.append(" id=\"", to: &output)

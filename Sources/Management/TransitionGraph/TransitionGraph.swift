@@ -11,8 +11,8 @@ package struct TransitionGraph: Sendable, Equatable {
     /// All actions. An action's ID is not necessarily its index, so look actions up by `id`.
     package var actions: [Action]
     package var synapses: [Synapse]
-    /// The actions that a synapse waits for but that no synapse contains, so that the waiting synapse never fires. This
-    /// is empty in a graph that will be executed.
+    /// The actions that appear as the input of a synapse but are not themselves scheduled in the graph. A synapse that
+    /// waits for one can never be executed, so this is empty in a graph that will be run.
     package var absentActions: [Action] = []
 
     package init(settings: [XMLElement.Attribute] = [], actions: [Action] = [], synapses: [Synapse] = []) {
@@ -125,8 +125,9 @@ package struct TransitionGraph: Sendable, Equatable {
             self.type = type
         }
 
-        /// Returns the ID under which a node records this resource's history. This is `id`, unless the node has history
-        /// only under `longID`, as it does for an instance of a clone that used to be globally unique.
+        /// Returns the `lrm_resource` ID to use for this resource on a node. This is normally `id`. It is `longID`
+        /// (such as `web:1`) if the node has history only under that ID, which happens if the clone used to be globally
+        /// unique.
         ///
         /// - Parameter isRecorded: Returns whether the node has an `lrm_resource` with the given ID.
         package func recordedName(_ isRecorded: (String) -> Bool) -> String {
@@ -134,8 +135,8 @@ package struct TransitionGraph: Sendable, Equatable {
             return !isRecorded(id) && isRecorded(longID) ? longID : id
         }
 
-        /// Whether failures recorded under a name belong to this resource. Anonymous clone instances share their
-        /// failures, regardless of instance number.
+        /// Returns whether a fail count recorded for the resource ID `name` belongs to this resource. The instances of
+        /// an anonymous clone share their failures, so their instance numbers are ignored.
         package func isRecorded(as name: Substring) -> Bool {
             if name == id { return true }
             guard longID != nil, name.hasPrefix(id) else { return false }

@@ -1,6 +1,6 @@
 /// Assigns the vertices of a graph to layers, so that each vertex comes after all its dependencies.
 struct LayeredGraph {
-    /// The direct predecessors of each vertex, after transitive reduction.
+    /// The vertices that each vertex directly depends on. Edges that are implied by a longer path have been removed.
     private(set) var inputs: [[Int]]
     /// The layer of each vertex, starting at 0.
     private(set) var layer: [Int]
@@ -58,8 +58,9 @@ struct LayeredGraph {
         return order
     }
 
-    /// Computes the transitive reduction. Graphs with more than 2,000 vertices are too large to read and are not
-    /// reduced.
+    /// Removes the edges that are implied by a longer path (transitive reduction). `order` is a topological order of
+    /// the vertices. A graph with more than 2,000 vertices is returned unchanged, because its diagram is unreadable
+    /// anyway.
     private static func reduced(_ inputs: [[Int]], _ order: [Int]) -> [[Int]] {
         let count = inputs.count
         guard count <= 2000 else { return inputs }

@@ -3,7 +3,7 @@
 ///
 /// For example, a thousand probes are drawn as a single box labeled "probe × 1000".
 struct MergedBoxes {
-    /// The vertices of each box, in order.
+    /// For each box in the diagram, the graph vertices (actions) that it represents, in ascending order.
     private(set) var members: [[Int]] = []
     /// The boxes that each box waits for.
     private(set) var inputs: [[Int]] = []

@@ -2,16 +2,16 @@
 ///
 /// A pseudo-action with many predecessors and many successors is kept, because removing it would add edges.
 struct PseudoActionRemoval {
-    /// The vertices that remain.
+    /// The indices of the actions that were not removed, in ascending order.
     private(set) var kept: [Int]
-    /// The remaining vertices that each vertex waits for.
+    /// For each action, by its original index, the actions that it waits for once the pseudo-actions have been removed.
     private(set) var inputs: [[Int]]
 
     /// Computes the graph that remains once pseudo-actions are removed.
     ///
     /// - Parameters:
-    ///   - inputs: The vertices that each vertex waits for.
-    ///   - isPoint: Whether each vertex is a pseudo-action.
+    ///   - inputs: For each action, the indices of the actions that it waits for.
+    ///   - isRemovable: For each action, whether it is a pseudo-action that may be removed.
     init(inputs: [[Int]], isPoint: [Bool]) {
         let count = inputs.count
         var before = inputs.map { Set($0.filter { $0 >= 0 && $0 < count }) }

@@ -235,8 +235,9 @@ package struct TransitionDiagram {
         }
     }
 
-    /// The layout for clients that draw the graph themselves. It lists the lanes and, for each box, its lane, its
-    /// column (`layer`), the boxes that it waits for and the full names of its actions.
+    /// The diagram's layout as JSON, for clients that draw the graph themselves. `lanes` has one name per horizontal
+    /// lane, normally a node name. Each entry of `boxes` has its `lane`, its column (`layer`), the boxes that it waits
+    /// for (`after`), and the operation keys of its actions (`keys`).
     package var json: JSON {
         .object([
             "lanes": .array(lanes.map(JSON.string)),

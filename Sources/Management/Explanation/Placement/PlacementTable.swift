@@ -12,7 +12,8 @@ package struct PlacementTable: Sendable {
 
     package struct Row: Sendable, Equatable {
         package var resource: String
-        /// The outermost group, clone or bundle that contains the resource.
+        /// The ID of the outermost group, clone or bundle that contains the resource, or `nil` for a standalone
+        /// primitive.
         package var whole: String?
         /// The index in `nodes` of the assigned node, or `nil` if the resource will not run. `active` holds the indices
         /// of the nodes where it is running now.

@@ -2,7 +2,8 @@ import XMLTree
 
 /// An index of the configured constraints, by ID and by the resources that they refer to.
 struct ConstraintIndex {
-    /// The constraint that an ID belongs to.
+    /// The result of looking up an ID: the constraint that has the ID, or that contains a rule or resource set with the
+    /// ID.
     struct Entry {
         var constraint: XMLElement
         /// The rule within the constraint, if the ID is that of a rule.
@@ -54,7 +55,8 @@ struct ConstraintIndex {
 
     subscript(id: String) -> Entry? { entries[id] }
 
-    /// Returns the constraints that refer to any of these resources or that use `rsc-pattern`.
+    /// Returns the constraints that refer to any of the resources in `names`. Every constraint with an `rsc-pattern` is
+    /// included too, whether or not the pattern matches.
     func constraints(naming names: Set<String>) -> [XMLElement] {
         constraints.indices.filter {
             !namesOfConstraint[$0].isDisjoint(with: names) || constraints[$0]["rsc-pattern"] != nil

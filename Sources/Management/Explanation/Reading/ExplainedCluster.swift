@@ -2,7 +2,8 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// A scheduler result with the recorded reasons for its decisions, and lookups into the CIB that it was computed from.
+/// The data that explanations are built from: the result of one scheduler run, the reasons recorded during that run
+/// (`ledger`), and indexes of the CIB's constraints and failures.
 struct ExplainedCluster {
     let input: SchedulerInput
     let output: SchedulerOutput
@@ -36,7 +37,7 @@ struct ExplainedCluster {
 
     func node(named name: String) -> Int? { ledger.nodes.firstIndex { NodeName(name).matches($0.name) } }
 
-    /// Returns the primitives of a resource: its members or instances, or the resource itself.
+    /// Returns the indices of all primitives in a group, clone or bundle. For a primitive, returns only its own index.
     func leaves(of resource: Int) -> [Int] {
         let children = ledger.resources[resource].children
         if ledger.resources[resource].kind != .primitive {
@@ -82,7 +83,8 @@ struct ExplainedCluster {
         return result
     }
 
-    /// Returns the instance IDs and configuration IDs of a resource and its ancestors.
+    /// Returns all IDs by which a constraint could refer to a resource: its own and those of its ancestors, with and
+    /// without clone instance numbers.
     func names(_ resource: Int) -> Set<String> {
         Set(lineage(resource).flatMap { [name($0), ledger.resources[$0].configurationID] })
     }
@@ -108,7 +110,8 @@ struct ExplainedCluster {
         return nil
     }
 
-    /// Returns notes on conditions that affect every resource.
+    /// Returns sentences about cluster-wide conditions that affect every resource, such as maintenance mode or pending
+    /// fencing. Loss of quorum is included only if `mentionsQuorum` is true.
     func remarks(mentionsQuorum: Bool) -> [String] {
         var result: [String] = []
         let cluster = ledger.cluster

@@ -5,7 +5,7 @@ import XMLTree
 /// The failed operations and fail counts recorded in the CIB status section.
 struct FailureHistory {
     struct Failure {
-        /// The resource ID under which the history is recorded.
+        /// The resource's ID in the status section, which usually has no instance number for an anonymous clone.
         var resource: String
         var node: String
         var operation: String
@@ -20,7 +20,8 @@ struct FailureHistory {
     }
 
     let failures: [Failure]
-    /// The `fail-count-*` attributes by node name, with that prefix removed.
+    /// The fail counts on each node, keyed by node name. Each entry is the resource name and the value of one
+    /// `fail-count-*` attribute.
     private let failCounts: [String: [(name: String, value: String)]]
 
     init(_ cib: XMLElement) {

@@ -4,7 +4,8 @@ import Scheduler
 // Traces an action back to the root cause of its being required or blocked.
 
 extension Reasoning {
-    /// Explains why an action is required, from the immediate cause to the root cause.
+    /// Returns sentences that explain why an action is scheduled. They follow the chain of actions that caused it, from
+    /// the immediate cause to the root cause.
     func chain(_ action: Ledger.Action) -> [String] {
         var result: [String] = []
         var action = action
@@ -20,7 +21,8 @@ extension Reasoning {
         return result
     }
 
-    /// Describes the root cause of a chain of actions.
+    /// Returns a sentence about why `action` is scheduled, where `action` is the last in a chain of causes. Returns
+    /// `nil` if no reason is known.
     private func rootReason(_ action: Ledger.Action) -> String? {
         let owner = action.resource.map { $0 == index ? "Its" : "\(cluster.name($0))'s" } ?? "Its"
         switch action.reason {
@@ -77,7 +79,8 @@ extension Reasoning {
         return nil
     }
 
-    /// Returns a short reason why a resource cannot run on any node, as a sentence suffix.
+    /// Returns a short reason why a resource cannot run on any node. It starts with ": ", for appending to a sentence,
+    /// and is empty if no reason is known.
     private func noNodeSuffix(_ resource: Int) -> String {
         let other = Reasoning(cluster, resource)
         if let place = other.placeReasons(other.outcome).first, place != "It cannot run on any node." {
@@ -113,7 +116,8 @@ extension Reasoning {
         return "\(noun) \(name)\(place)"
     }
 
-    /// Names the constraint or group that makes one action depend on another, in parentheses.
+    /// Returns a suffix that names the constraint or group that connects two actions, such as " (ordering constraint
+    /// db-first)". It is empty if none is found. `other` is an index into `Ledger.actions`.
     func link(_ action: Ledger.Action, _ other: Int) -> String {
         guard let mine = action.resource, let theirs = cluster.ledger.actions[other].resource, mine != theirs else {
             return ""

@@ -33,7 +33,8 @@ extension Reasoning {
         return result + waits(planned("start")) + (resource.nextRole == .promoted ? predecessors() : [])
     }
 
-    /// Describes the fencing that must complete before the action can run.
+    /// Returns sentences about each node that must be fenced before the resource can start. `action` is the start. The
+    /// result is empty if there is no start or the resource does not require fencing.
     private func waits(_ action: Ledger.Action?) -> [String] {
         guard resource.state.contains(.needsFencing), action != nil else { return [] }
         let fenced = cluster.ledger.actions.filter { $0.task == "stonith" && $0.isRequired }.compactMap(\.node)
@@ -73,7 +74,8 @@ extension Reasoning {
         return result + waits(planned("start"))
     }
 
-    /// Returns why a node was rejected, without the prefix "not allowed: " or "negative score: ".
+    /// Returns why the resource was not assigned to a node. It is the text from `rejection(of:)` without the prefix
+    /// "not allowed: " or "negative score: ".
     func plainRejection(_ node: Int) -> String {
         let text = rejection(of: node)
         for start in ["not allowed: ", "negative score: "] where text.hasPrefix(start) {
@@ -82,7 +84,8 @@ extension Reasoning {
         return text
     }
 
-    /// Explains why the resource moves although it is allowed on its current node.
+    /// Returns sentences that explain why the resource moves to the node `next` although it is allowed on the node
+    /// `current`. `score` is its score on `current`.
     private func attraction(_ current: Int, _ score: Score, _ next: Int) -> [String] {
         let (here, there) = (cluster.nodeName(current), cluster.nodeName(next))
         let hold = "its resource-stickiness is \(resource.stickiness)"
@@ -193,7 +196,8 @@ extension Reasoning {
         return ["The scheduler recorded no specific reason for this action."]
     }
 
-    /// Describes the failure of a resource inside this container that causes the container to restart.
+    /// If this resource is a container and a resource inside it has failed, a sentence that gives that failure as the
+    /// reason for restarting the container. Otherwise `nil`.
     private var failedContent: String? {
         for content in resource.launched where cluster.ledger.resources[content].state.contains(.failed) {
             let name = cluster.name(content)
@@ -207,7 +211,7 @@ extension Reasoning {
     }
 }
 
-/// Short verb phrases that describe an outcome.
+/// Builds short verb phrases for what happens to a resource, such as "will move to n2" or "would stay stopped".
 enum OutcomeText {
     static func verb(_ outcome: Outcome, _ reasoning: Reasoning, _ cluster: ExplainedCluster, modal: String = "will")
         -> String

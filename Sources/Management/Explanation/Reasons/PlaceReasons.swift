@@ -79,7 +79,8 @@ extension Reasoning {
         }
     }
 
-    /// Returns why the other nodes were rejected, as a sentence suffix, or an empty string if that would be too long.
+    /// Returns why the nodes other than `chosen` cannot run the resource, as a sentence suffix such as " (n2: in
+    /// standby)". It is empty if there are too many nodes or reasons to fit.
     private func exclusions(_ chosen: Int) -> String {
         let groups = rejections(otherThan: chosen)
         guard let first = groups.first, groups.count <= 2 else { return "" }
@@ -88,8 +89,8 @@ extension Reasoning {
         return " (" + groups.map { "\(Self.joined($0.nodes)): \($0.text)" }.joined(separator: "; ") + ")"
     }
 
-    /// Returns one sentence per reason for rejecting the other nodes. The result is empty if the reasons are short
-    /// enough for the suffix that `exclusions` returns.
+    /// Returns why the nodes other than `chosen` cannot run the resource, with one sentence per reason. It is the long
+    /// form of `exclusions`, and is empty if that short form can be used.
     private func furtherExclusions(_ chosen: Int) -> [String] {
         exclusions(chosen).isEmpty ? rejections(otherThan: chosen).prefix(4).map(Self.sentence) : []
     }
@@ -191,8 +192,8 @@ extension Reasoning {
         return result + unmovedPrimaries
     }
 
-    /// Describes the mandatory colocations that have no influence, so that their primary does not move to a node where
-    /// this resource could run.
+    /// Sentences about each resource that this one must be colocated with, but that will not move to accommodate it
+    /// because the colocation has `influence=false`.
     private var unmovedPrimaries: [String] {
         var seen: Set<String> = []
         return cluster.contributions(to: index).compactMap { contribution in
@@ -205,7 +206,8 @@ extension Reasoning {
         }
     }
 
-    /// Returns a ban that applies to every node, ignoring the current node if that is unavailable anyway.
+    /// Returns the description of a -INFINITY score that applies to the resource on every node, or `nil` if there is
+    /// none. The resource's current node is ignored if it is unavailable.
     private func commonBan() -> String? {
         let others = cluster.ledger.nodeOrder.filter { node in
             cluster.ledger.nodes[node].host == nil && !(node == current && stateText(node) != nil)

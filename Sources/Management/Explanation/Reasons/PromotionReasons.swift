@@ -4,8 +4,8 @@ import Scheduler
 // Explains why an instance of a promotable clone is or is not promoted.
 
 extension Reasoning {
-    /// The promotable clone that contains the resource and the instance that it belongs to (for a cloned group, the
-    /// group), or `nil` if it is not in a promotable clone.
+    /// The indices of the promotable clone that contains the resource and of its clone instance, or `nil` if it is not
+    /// in a promotable clone. The instance is the resource itself or, in a cloned group, its group.
     private var promotable: (clone: Int, instance: Int)? {
         let lineage = cluster.lineage(index)
         guard
@@ -58,7 +58,7 @@ extension Reasoning {
         ]
     }
 
-    /// Describes what happens to the currently promoted instances that this instance replaces.
+    /// Returns sentences about the clone's other instances that are promoted now but will not stay promoted.
     func predecessors() -> [String] {
         guard let (clone, instance) = promotable else { return [] }
         return siblings(clone).filter { sibling in
@@ -80,8 +80,8 @@ extension Reasoning {
 
     private func siblings(_ clone: Int) -> [Int] { cluster.ledger.resources[clone].children }
 
-    /// Returns the contributions to the promotion priority: the instance's own, and those of resources colocated with
-    /// the promoted role.
+    /// Returns the scores that make up an instance's promotion priority on `node`. These are the instance's own scores,
+    /// plus the preferences of resources colocated with the clone's promoted role.
     private func promotionTerms(_ instance: Int, _ clone: Int, _ node: Int) -> [ScoreTerm] {
         let own = cluster.terms(of: instance, on: node).filter(\.isForPromotion)
         let others = cluster.dependentTerms(of: clone, on: node)
@@ -100,8 +100,8 @@ extension Reasoning {
         return ", tied with \(cluster.name(first))\(was)"
     }
 
-    /// Explains why an instance with a sufficient priority is not promoted although `promoted-max` has not been
-    /// reached.
+    /// Explains why an instance is not promoted although its priority is sufficient and `promoted-max` has not been
+    /// reached. `made` is a suffix that lists the scores that make up the priority.
     private func obstacle(_ made: String) -> String {
         if !cluster.ledger.cluster.isQuorate { return "It is not promoted because this partition has no quorum." }
         if let promote = cluster.actions(of: index, "promote").first.map({ cluster.ledger.actions[$0] }),
@@ -113,7 +113,8 @@ extension Reasoning {
             "It is not promoted because its node already has as many promoted instances as promoted-node-max allows\(made)."
     }
 
-    /// Returns a `target-role` setting that prevents promotion, if there is one.
+    /// Returns the `target-role` value that keeps the resource unpromoted and where it is set (such as "on db"), or
+    /// `nil` if there is no such setting.
     private func configuredRole(_ clone: Int) -> (owner: String, value: String)? {
         for member in cluster.lineage(index) {
             guard let (value, owner) = cluster.metaAttribute("target-role", of: member) else { continue }

@@ -1,7 +1,7 @@
 import ClusterTypes
 import Scheduler
 
-/// Works out why the scheduler treats one primitive or clone instance as it does.
+/// Builds the explanation for one primitive or clone instance from the reasons that the scheduler recorded.
 struct Reasoning {
     let cluster: ExplainedCluster
     /// The resource's index in `Ledger.resources`.
@@ -29,7 +29,8 @@ struct Reasoning {
             candidates: candidates(), follows: follows)
     }
 
-    /// Returns the most important reasons, in one or two sentences.
+    /// Returns a short form of the explanation by picking the most important sentences. `place` holds the reasons for
+    /// the choice of node, and `actions` holds the reasons for the resource's actions.
     private func brief(_ outcome: Outcome, _ place: [String], _ actions: [String]) -> [String] {
         switch outcome {
         case .cannotStart, .cannotStop: return Array(actions.suffix(2))
@@ -47,13 +48,14 @@ struct Reasoning {
         }
     }
 
-    /// The previous group member, if it alone determines this resource's node; otherwise `nil`.
+    /// If the resource's node is dictated by the previous member of its group, the ID of that member; otherwise `nil`.
     private var follows: String? {
         guard next != nil, choice?.rule == .onlyNode else { return nil }
         return tie.flatMap { $0.id == "#group-members" ? cluster.name($0.primary) : nil }
     }
 
-    /// The mandatory colocation that bans the resource from all nodes except the chosen one.
+    /// The mandatory colocation that bans the resource from the nodes other than its assigned one, or `nil` if there is
+    /// none.
     var tie: ColocationCause? {
         guard let next else { return nil }
         for contribution in cluster.contributions(to: index) where contribution.node != next {
@@ -71,7 +73,8 @@ struct Reasoning {
 
     var next: Int? { resource.assigned }
 
-    /// Returns the required action for a task, optionally on one node only.
+    /// Returns the resource's action with the given name, such as `start`, if the scheduler wants it executed. The
+    /// action may still be blocked. If `node` is given, only that node is considered.
     func planned(_ task: String, on node: Int? = nil) -> Ledger.Action? {
         cluster.actions(of: index, task, on: node).map { cluster.ledger.actions[$0] }.first { $0.isRequired }
     }

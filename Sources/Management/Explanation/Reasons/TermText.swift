@@ -21,7 +21,8 @@ extension ExplainedCluster {
         return result
     }
 
-    /// Returns what colocated and anti-colocated dependents add to a resource's score on a node.
+    /// Returns the contributions to a resource's score on a node that come from the node preferences of other
+    /// resources, namely the dependents of its colocations and anti-colocations.
     func dependentTerms(of resource: Int, on node: Int) -> [ScoreTerm] {
         contributions(to: resource, on: node).compactMap { contribution in
             guard case .dependent = contribution.cause else { return nil }
@@ -126,8 +127,8 @@ extension ExplainedCluster {
         return colocation.id.hasPrefix("#") ? relation : "\(relation) (colocation constraint \(colocation.id))"
     }
 
-    /// Returns the nodes assigned to a collective resource's unblocked members. For a member in a container, this is
-    /// the container's host.
+    /// Returns the nodes that the primitives of a group, clone or bundle are assigned to. Blocked primitives are
+    /// ignored. A guest or bundle node is replaced by its host.
     private func hosts(of resource: Int, promotedOnly: Bool) -> [Int] {
         var nodes: Set<Int> = []
         for leaf in leaves(of: resource) {
@@ -163,7 +164,8 @@ extension ExplainedCluster {
         return "\(name) \(opinion) (\(via)\(detail))"
     }
 
-    /// Returns short names for the causes of a resource's own preference for or against a node.
+    /// Returns short names, such as a constraint ID or "resource-stickiness", for the reasons why a resource prefers a
+    /// node. If `isFor` is false, returns the reasons why it avoids the node instead.
     private func ownPreferences(_ resource: Int, _ node: Int, isFor: Bool) -> [String] {
         var result: [String] = []
         for contribution in contributions(to: resource, on: node) where (contribution.amount > .zero) == isFor {
@@ -195,7 +197,8 @@ extension ExplainedCluster {
         return "its fail count there has reached migration-threshold"
     }
 
-    /// Returns the primitives whose failures can ban a resource: its own, and all others under its outermost parent.
+    /// Returns the primitives whose failures can get a resource banned from a node. The resource's own primitives come
+    /// first, followed by all primitives in its outermost group, clone or bundle.
     private func failing(_ resource: Int) -> [Int] {
         leaves(of: resource) + (lineage(resource).last.map { leaves(of: $0) } ?? [])
     }

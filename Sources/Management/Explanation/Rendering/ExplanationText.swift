@@ -37,8 +37,8 @@ package struct ExplanationText {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// Returns the members or instances to show. Those that stay stopped are omitted; if all do, only the first is
-    /// shown.
+    /// Returns the explanations of the group members or clone instances to print. Members and instances that stay
+    /// stopped are omitted. If all of them stay stopped, only the first is returned.
     private func distinct() -> [SubjectExplanation] {
         guard explanation.subjects.count > 1 else { return explanation.subjects }
         let active = explanation.subjects.filter { $0.outcome != .staysStopped }
@@ -117,8 +117,8 @@ package struct ExplanationText {
         return lines
     }
 
-    /// Returns the text printed next to a node's score. If several score contributions are listed below it, the reason
-    /// is omitted so that it does not appear twice.
+    /// Returns the text printed next to a node's score, such as "not allowed: REASON". If several score contributions
+    /// are listed below that line, REASON is left out because the list already shows it.
     private func verdict(_ candidate: Candidate) -> String {
         guard candidate.terms.count > 1 else { return candidate.verdict }
         for start in ["not allowed", "negative score"] where candidate.verdict.hasPrefix(start + ": ") { return start }

@@ -2,12 +2,13 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// Lists the configuration changes that are worth simulating for some resources: first those that affected their
-/// scores, then related ones.
+/// Lists the changes to the configuration or cluster state that `lockstep explain` simulates, to find out what would
+/// alter the placement of the resources being explained.
 struct WhatIfCandidates {
     private let cluster: ExplainedCluster
     private let leaves: [Int]
-    /// The configuration IDs of the resources and of all resources that constraints connect to them.
+    /// The configuration IDs of the resources being explained and of related resources. A resource is related if it can
+    /// be reached through at most three constraints, or is a parent or member of such a resource.
     private let names: Set<String>
     private let recorded: Set<String>
 
@@ -106,7 +107,8 @@ struct WhatIfCandidates {
 
     private var subjects: [String] { unique(leaves.map { cluster.ledger.resources[$0].configurationID }) }
 
-    /// The resources being explained, their competitors for capacity, and up to 30 related primitives.
+    /// The IDs of the resources whose settings are worth changing in a simulation: the resources being explained, those
+    /// that compete with them for node capacity, and up to 30 primitives related to them by constraints.
     private var involved: [String] {
         let others = cluster.ledger.resources.filter {
             $0.kind == .primitive && names.contains($0.configurationID) && !$0.state.contains(.internal)
@@ -114,8 +116,8 @@ struct WhatIfCandidates {
         return unique(subjects + competitors + others.prefix(30).map(\.configurationID))
     }
 
-    /// The resources that use node capacity, or an empty list if none of the resources being explained is short of
-    /// capacity.
+    /// The IDs of up to 30 assigned primitives that have utilization attributes. The list is empty unless a resource
+    /// being explained was banned from a node for lack of capacity.
     private var competitors: [String] {
         let isShort = cluster.ledger.contributions.contains {
             if case .utilization = $0.cause { leaves.contains($0.resource) } else { false }

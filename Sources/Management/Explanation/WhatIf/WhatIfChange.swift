@@ -1,24 +1,27 @@
 import ClusterTypes
 import XMLTree
 
-/// A small CIB change that an administrator could make. The what-if search simulates it to see its effect.
+/// A small CIB change that an administrator could make. `lockstep explain` simulates it to report how it would affect a
+/// resource.
 struct WhatIfChange: Sendable {
     enum Edit: Sendable, Hashable {
         case removeConstraint(String)
         case setInfluence(String)
-        /// Sets a constraint's score to a finite value.
+        /// Sets the score of the constraint with the given ID to a finite value.
         case setScore(String, Score)
-        /// Sets a meta-attribute of a primitive, overriding any configured value.
+        /// Sets a meta-attribute of a primitive, overriding any configured value. The values are the resource ID, the
+        /// attribute name and the new value.
         case setMeta(String, String, String)
         case setOption(String, String)
-        /// Removes both permanent and transient attributes of a node.
+        /// Removes node attributes, whether permanent or transient. The values are the node name and the attribute
+        /// names.
         case removeNodeAttributes(String, [String])
-        /// Turns an offline or unclean node into a healthy member.
+        /// Turns the named node, which is offline or unclean, into a healthy member.
         case joinNode(String)
-        /// Clears a resource's failures on all nodes.
+        /// Clears the failures of the resource with the given ID on all nodes.
         case clearFailures(String)
         case grantTicket(String)
-        /// Removes a resource's migration operations from its history.
+        /// Removes the `migrate_to` and `migrate_from` entries from the history of the resource with the given ID.
         case forgetMigration(String)
         case prefer(String, String, Score)
         case removeUtilization(String)
@@ -30,12 +33,13 @@ struct WhatIfChange: Sendable {
     /// The machine-readable kind of change, used in JSON output.
     var kind: String
     var object: String
-    /// The change as a condition, such as `without colocation constraint with-db`.
+    /// The change worded as the start of a sentence, such as "without colocation constraint with-db".
     var text: String
     var command: String?
     /// How invasive the change is. Lower weights are tried first.
     var weight: Int
-    /// Whether the constraint being changed contributed to a score of the resources being explained.
+    /// Whether the change is to a constraint that affected the scores of a resource being explained. Among changes of
+    /// equal weight, these are tried first.
     var isRecorded = false
 
     init(_ edit: Edit, _ kind: String, _ object: String, _ text: String, command: String? = nil, weight: Int) {

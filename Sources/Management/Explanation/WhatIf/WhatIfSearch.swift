@@ -2,15 +2,16 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// The result that a what-if search tries to reach.
+/// The outcome that a simulated change must produce for `WhatIfSearch` to report it.
 enum SearchGoal: Sendable, Equatable {
-    /// Any decision other than the current one.
+    /// The resources being explained end up with any different node, role or outcome than without the change.
     case differs
-    /// At least one of the resources runs on the given node.
+    /// At least one of the resources being explained runs on the given node, which is an index into `Ledger.nodes`.
     case runs(on: Int)
 }
 
-/// Finds the smallest changes that alter a decision by running the scheduler again with each change applied.
+/// Finds the smallest CIB changes that would alter what happens to a resource. It applies each candidate change to a
+/// copy of the CIB and runs the scheduler on that copy.
 struct WhatIfSearch {
     struct Result {
         var alterations: [WhatIfResult] = []
@@ -19,7 +20,8 @@ struct WhatIfSearch {
         var triedCount = 0
     }
 
-    /// The scheduler's decision for the resources, ignoring the instance numbers of anonymous clones.
+    /// The node, role and outcome that one scheduler run gives each resource being explained. Clone instance numbers
+    /// are left out, so runs that merely swap instances compare as equal.
     struct Decision: Equatable {
         var parts: [Part]
 
@@ -81,7 +83,8 @@ struct WhatIfSearch {
 
     // MARK: - Simulating changes
 
-    /// Runs the scheduler with the changes applied. Returns `nil` if the search budget is used up.
+    /// Runs the scheduler on a copy of the CIB with the changes applied. Returns `nil` if the limit on scheduler runs
+    /// has been reached.
     private mutating func altered(by alterations: [WhatIfChange]) -> ExplainedCluster? {
         guard budget > 0 else { return nil }
         budget -= 1
@@ -111,7 +114,8 @@ struct WhatIfSearch {
         return Decision(parts: parts.sorted())
     }
 
-    /// Returns the decision for one primitive. A node that the resource is assigned to but will not reach is ignored.
+    /// Returns the node, role and outcome of one primitive, for comparing scheduler runs. A resource that ends up
+    /// stopped counts as having no node, even if one was assigned.
     private static func part(_ reasoning: Reasoning, _ outcome: Outcome) -> Decision.Part {
         let resource = reasoning.resource
         let place: Int?
@@ -151,8 +155,8 @@ struct WhatIfSearch {
 
     // MARK: - Score thresholds
 
-    /// If removing a constraint with a finite score alters the decision, returns the score closest to the configured
-    /// one that alters it too; otherwise `nil`.
+    /// For a change that removes a constraint, finds a milder alternative: the score closest to the configured one that
+    /// also meets the search goal. Returns `nil` if there is none, or if the constraint's score is infinite.
     private mutating func threshold(of alteration: WhatIfChange) -> Score? {
         guard case .removeConstraint(let id) = alteration.edits.first,
             let constraint = cluster.configuration[id]?.constraint
@@ -174,10 +178,10 @@ struct WhatIfSearch {
         return other == 0 ? nil : Score(other)
     }
 
-    /// Returns the lowest location score that moves the resource to the requested node, or else to the second-best
-    /// node.
+    /// Returns the lowest location score that moves the resource to another node. That node is the one given with
+    /// `--why-not` or, without that option, the second-best node.
     ///
-    /// If no score on the resource itself is enough, the resources that it is colocated with are tried.
+    /// If no score on the resource itself is enough, the resources that it must be colocated with are tried.
     private mutating func neededPreference() -> NeededPreference? {
         guard let leaf = leaves.first, let target = preferenceTarget(leaf) else { return nil }
         let name = cluster.nodeName(target)
@@ -196,12 +200,14 @@ struct WhatIfSearch {
             resource: cluster.ledger.resources[subjects[0]].configurationID, node: name, score: nil)
     }
 
-    /// Returns the resource that the location constraint should name: the outermost group or clone.
+    /// Returns the resource that a suggested location constraint should name in order to move `resource`. This is its
+    /// outermost group or clone, or the resource itself if it has neither.
     private func preferred(_ resource: Int) -> Int {
         cluster.lineage(resource).last { cluster.ledger.resources[$0].kind != .bundle } ?? resource
     }
 
-    /// Returns the primaries of the mandatory colocations of a resource and its parents, transitively, nearest first.
+    /// Returns the resources that `resource` or one of its ancestors must be colocated with, followed by the resources
+    /// that those must be colocated with, and so on.
     private func primaries(of resource: Int) -> [Int] {
         var result: [Int] = []
         var pending = cluster.lineage(resource)
@@ -221,8 +227,8 @@ struct WhatIfSearch {
         return result
     }
 
-    /// Returns whether a location score moves any of the resources to the node, or `nil` if the search budget is used
-    /// up.
+    /// Simulates a location constraint that gives resource `id` the score `score` on `node`. Returns whether any of the
+    /// resources being explained then runs there, or `nil` if the limit on scheduler runs has been reached.
     private mutating func suffices(_ score: Score, for id: String, on node: String) -> Bool? {
         altered(by: [WhatIfChange(.prefer(id, node, score), "prefer", id, "", weight: 0)]).map { other in
             Self.decision(other, names).parts.contains { $0.node == node }
@@ -262,8 +268,8 @@ struct WhatIfSearch {
 
     // MARK: - Combinations
 
-    /// Finds changes that reach the goal only together, by applying all promising ones at once and then dropping those
-    /// that are not needed. Returns `nil` if none are found.
+    /// Finds several changes that meet the search goal only if they are made together, or returns `nil` if none are
+    /// found. It applies all promising candidates at once, and then removes each one that turns out to be unnecessary.
     private mutating func combination(_ candidates: [WhatIfChange]) -> FoundCombination? {
         var chosen = candidates.count <= 40 ? candidates : candidates.filter { $0.isRecorded || $0.weight <= 1 }
         guard chosen.count > 1, chosen.count <= 60, let all = altered(by: chosen), meetsGoal(all) else { return nil }

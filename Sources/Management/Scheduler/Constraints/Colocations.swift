@@ -57,7 +57,10 @@ extension ConstraintReader {
 
     // MARK: - Sets
 
-    /// Colocates each member of a set with the previous one or, for a negative score, with all previous ones.
+    /// Adds the colocations within one resource set. With a positive score, each member is colocated with the previous
+    /// member. With a negative score, each member is kept apart from all previous members.
+    ///
+    /// - Parameter outer: The constraint's score, which applies if the set has no score of its own.
     private mutating func readColocationSet(_ set: XMLElement, _ outer: Score, _ id: String, _ influenceText: String?) {
         var score = outer
         if let text = set["score"] {

@@ -26,8 +26,8 @@ extension ConstraintReader {
         return holds
     }
 
-    /// Returns the resource that a constraint refers to by `id`, or `nil` if there is none. If the ID occurs only in a
-    /// resource's operation history, returns that resource's outermost parent.
+    /// Returns the resource that a constraint refers to by `id`, or `nil` if there is none. If `id` is not a resource's
+    /// own ID but the ID that a clone instance has in the status section, returns the whole clone.
     func constraintResource(_ id: String?) -> ResourceIndex? {
         guard let id else { return nil }
         if let index = state.resourceByID[id] { return index }
@@ -45,7 +45,8 @@ extension ConstraintReader {
 
     // MARK: - Tags
 
-    /// Returns the constraint with the tags and templates in its sets expanded, or `nil` if one is unknown.
+    /// Returns a copy of the constraint in which each tag or template in a resource set is replaced by the resources
+    /// that it stands for. Returns `nil` if a set refers to an unknown ID.
     func expandSets(_ constraint: XMLElement) -> XMLElement? {
         var result = constraint
         for position in result.children.indices where result.children[position].name == "resource_set" {
@@ -65,11 +66,14 @@ extension ConstraintReader {
         return result
     }
 
-    /// Replaces the constraint attribute that names a tag or template (such as `rsc`) with a resource set of its
-    /// members. If `always` is true, a plain resource is also replaced, with a set of one.
+    /// Rewrites a constraint that refers to a tag or template so that it uses a resource set of the tag's or template's
+    /// resources instead.
     ///
-    /// - Returns: The index of the new set among the constraint's children, `.some(nil)` if nothing was replaced, or
-    ///   `nil` if the attribute names something unknown.
+    /// - Parameters:
+    ///   - attribute: The XML attribute that holds the reference, such as `rsc`.
+    ///   - always: Whether to replace a reference to a plain resource too, with a set of one.
+    /// - Returns: The index of the new set among the constraint's children; `.some(nil)` if nothing was replaced; `nil`
+    ///   if the attribute refers to an unknown ID.
     mutating func replaceByTagSet(_ constraint: inout XMLElement, _ attribute: String, always: Bool) -> Int?? {
         guard let id = constraint[attribute] else { return .some(nil) }
         let isResource = constraintResource(id) != nil

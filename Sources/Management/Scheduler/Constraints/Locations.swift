@@ -132,7 +132,8 @@ extension ConstraintReader {
 
     // MARK: - Applying
 
-    /// Applies all location constraints to the score matrix, in reverse order of reading.
+    /// Adds the scores of all location constraints to the resources' node scores. The constraint that was read last is
+    /// applied first.
     mutating func applyLocations() {
         for position in constraints.locations.indices.reversed() {
             apply(constraints.locations[position], to: constraints.locations[position].resource, counting: true)
@@ -172,8 +173,9 @@ extension ConstraintReader {
         }
     }
 
-    /// Applies a constraint to a bundle's containers and IP addresses. The bundled resource is affected only by
-    /// role-specific constraints.
+    /// Applies a location constraint to a bundle's containers and IP addresses. The resource inside the containers is
+    /// affected only if the constraint is for a specific role. If `counting` is false, the constraint's nodes become
+    /// candidates but their scores are not added.
     private mutating func applyToBundle(_ location: LocationConstraint, _ index: ResourceIndex, counting: Bool) {
         let traits = state.bundleTraits(index)
         for replica in traits.replicas {

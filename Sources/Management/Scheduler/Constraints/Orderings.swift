@@ -4,8 +4,9 @@ import XMLTree
 /// The `kind` of an ordering constraint.
 private enum OrderingKind { case optional, mandatory, serialize }
 
-/// The direction of an ordering: an asymmetric one, the forward half of a symmetric one, or its reverse half for
-/// stopping.
+/// Which direction of an ordering constraint is being added. A symmetrical constraint has two: `symmetric` as written
+/// (start A, then start B) and `inverse` (stop B, then stop A). A constraint with `symmetrical=false` has only the
+/// `asymmetric` direction.
 private enum OrderingDirection { case asymmetric, symmetric, inverse }
 
 extension OrderingPhase {
@@ -56,8 +57,9 @@ extension OrderingPhase {
 }
 
 extension ConstraintReader {
-    /// Returns the cluster-wide action called `name` (such as an unfencing) as one side of an ordering, and records
-    /// `requiredAction` so that the planner creates that action.
+    /// Returns one side of an ordering that refers to the action called `name`, which belongs to no resource (an
+    /// unfencing, for example). That action does not exist yet, so `requiredAction` is recorded as a request for the
+    /// planner to create it.
     mutating func point(_ name: String, _ requiredAction: RequiredAction) -> OrderingEnd {
         let task = notes.task(named: name)
         constraints.requiredActions.append(requiredAction, point: task)

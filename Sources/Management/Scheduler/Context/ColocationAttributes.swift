@@ -4,7 +4,8 @@ import ClusterTypes
 // to the node name.
 
 extension SchedulerContext {
-    /// Returns a node's value for a colocation's node attribute.
+    /// Returns the value on `node` of the node attribute that a colocation compares (its `node-attribute`). For a guest
+    /// node, `resource` determines whether the value is read from the guest or from its host.
     func colocationAttributeValue(_ node: NodeIndex, _ attribute: String, _ resource: ResourceIndex?) -> String? {
         if attribute == "#uname", !state.nodes[node].isRemoteKind { return state.nodes[node].name }
         return attribute.isEmpty
@@ -28,8 +29,12 @@ extension SchedulerContext {
         return state.resources[resource].meta["container-attribute-target"]
     }
 
-    /// Returns the value of a node attribute. If `node` is a guest node and `target` is `host`, the value comes from
-    /// the node that runs its container: the assigned node if `assigned` is true, or else the current one.
+    /// Returns the value of a node attribute.
+    ///
+    /// - Parameters:
+    ///   - target: A resource's `container-attribute-target`. If it is `host` and `node` is a guest node, the value is
+    ///     read from the guest's host.
+    ///   - assigned: Whether to use the host that the guest is assigned to, rather than its current host.
     func attribute(_ name: String, of node: NodeIndex, target: String? = nil, assigned: Bool = false) -> String? {
         guard target?.lowercased() == "host", let launcher = state.guestLauncher(of: node) else {
             return state.nodes[node].attributes[name]

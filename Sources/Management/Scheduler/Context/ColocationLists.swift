@@ -42,8 +42,10 @@ extension SchedulerContext {
         }
     }
 
-    /// Returns whether a primitive has no colocations of its own (`own`) and inherits none. This fast path covers most
-    /// primitives.
+    /// Returns whether collecting the colocations of `original` can skip the resource `index`, because `index` is a
+    /// primitive that has no colocations and contributes none from a parent. This fast path covers most primitives.
+    ///
+    /// - Parameter own: The indices of the colocations that name `index` directly.
     private func hasNoColocations(_ index: ResourceIndex, _ original: ResourceIndex, _ own: [Int]) -> Bool {
         own.isEmpty && state.resources[index].isPrimitive
             && (index != original || state.resources[index].parent == nil)
@@ -133,7 +135,11 @@ extension SchedulerContext {
         }
     }
 
-    /// Returns whether the dependent's location preferences influence the primary.
+    /// Returns whether the node preferences of a colocation's dependent (`rsc`) count when its primary (`with-rsc`) is
+    /// placed. They count if the colocation has `influence` or the primary is inactive. As an exception, a bundle's
+    /// remote connection never influences a primary that is running on one node without failure.
+    ///
+    /// - Parameter resource: The resource to check in place of the primary, such as one of its clone instances.
     func hasInfluence(_ colocation: Colocation, _ resource: ResourceIndex? = nil) -> Bool {
         let subject = state.resources[resource ?? colocation.primary]
         let standing = placement[resource ?? colocation.primary]
@@ -146,8 +152,9 @@ extension SchedulerContext {
         return colocation.flags.contains(.influence) || subject.activeNodes.isEmpty
     }
 
-    /// Returns whether a bundle's colocations apply to its part `original`. They apply to containers, and to the
-    /// promotion of the bundled resource.
+    /// Returns whether the colocations configured for `bundle` apply to `original`, which is the bundle or one of its
+    /// implicit resources. They apply to the bundle and its containers. For the resource inside the containers, they
+    /// apply only when choosing the instances to promote.
     func bundleColocationsApply(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
         if original == bundle || state.resources[original].flags.contains(.replicaContainer) { return true }
         guard let child = state.bundleTraits(bundle).child, state.resources[child].flags.contains(.promotable),
@@ -172,8 +179,9 @@ extension SchedulerContext {
         list.insert(position, at: place)
     }
 
-    /// Compares resources for colocation processing: by priority, then by variant (bundle, clone, group, primitive),
-    /// then by ID.
+    /// Compares two resources to decide whose colocations are processed first. The result is negative if `left` comes
+    /// first. The criteria are priority, type (bundle, clone, group, primitive), promotable before other clones, and
+    /// ID.
     private func comparePriority(_ left: ResourceIndex, _ right: ResourceIndex) -> Int {
         if left == right { return 0 }
         let (first, second) = (placement[left].priority, placement[right].priority)

@@ -2,7 +2,9 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// The result of comparing an operation's recorded digests with the current configuration.
+/// The result of comparing the parameter digests in an operation's history entry with those of the current
+/// configuration. `restart` means that a change requires a restart, `mismatch` is any other change, and `unknown` means
+/// that the entry has no digest.
 enum DigestComparison: Sendable { case matches, unknown, mismatch, restart }
 
 struct DigestKey: Hashable, Sendable {
@@ -103,8 +105,12 @@ extension SchedulerContext {
         return result
     }
 
-    /// Returns the `op-secure-digest`, which excludes private parameters. It is calculated the same way as by the
-    /// Pacemaker version that recorded the history entry. `digest` is the digest of all parameters.
+    /// Calculates an operation's `op-secure-digest`, which excludes private parameters such as passwords. The algorithm
+    /// changed in feature set 3.16.0, so the one that matches the history entry `element` is used.
+    ///
+    /// - Parameters:
+    ///   - all: All parameters of the operation.
+    ///   - digest: The digest of `all`, which is reused if no parameter is private.
     private mutating func secureDigest(
         _ resource: ResourceIndex, _ node: NodeIndex, _ element: XMLElement?, _ all: [String: String], _ digest: String
     ) -> String {

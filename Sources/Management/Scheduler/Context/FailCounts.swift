@@ -15,9 +15,10 @@ extension DecidingPhase {
     /// Returns a resource's fail count on a node.
     ///
     /// - Parameters:
-    ///   - effective: Whether to treat an expired count as 0.
-    ///   - includingLaunched: Whether to include the failures of resources that this one launches.
-    ///   - element: The history entry to check for `on-fail=block`.
+    ///   - effective: Whether to return 0 once `failure-timeout` has passed since the last failure.
+    ///   - includingLaunched: Whether to add the failures of resources that run inside this container or virtual
+    ///     machine.
+    ///   - element: The history entry to check for `on-fail=block`, which prevents expiry. If `nil`, all are checked.
     mutating func failCount(
         of index: ResourceIndex, on node: NodeIndex, effective: Bool = true, includingLaunched: Bool = false,
         for element: XMLElement? = nil
@@ -58,8 +59,9 @@ extension DecidingPhase {
 }
 
 extension SchedulerContext {
-    /// Returns whether `rest`, a failure attribute's name without its prefix, has the form `NAME#OPERATION_INTERVAL`.
-    /// For anonymous clone instances, any instance number may follow the name.
+    /// Returns whether a failure attribute belongs to the resource `name`. `rest` is the attribute's name after
+    /// `fail-count-` or `last-failure-`, such as `web#monitor_10000`. Unless `isUnique` is true, any clone instance
+    /// number may follow the resource name, as in `web:1#monitor_10000`.
     fileprivate func matches(_ rest: Substring, _ name: String, _ isUnique: Bool) -> Bool {
         guard rest.hasPrefix(name) else { return false }
         var tail = rest.dropFirst(name.count)
@@ -97,7 +99,7 @@ extension SchedulerContext {
         return HistoryEntry.recordedResult(element).withoutDegradation != HistoryEntry.expectedResult(of: element)
     }
 
-    /// Returns a resource's history entries on a node, given its history ID.
+    /// Returns the `lrm_rsc_op` entries of a resource on a node. `name` is the resource's ID in the status section.
     func recordedOperations(_ name: String, on node: NodeIndex) -> [XMLElement] {
         recordedHistory(name, on: state.nodes[node].name)?.children("lrm_rsc_op") ?? []
     }

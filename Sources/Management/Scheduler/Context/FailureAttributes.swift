@@ -1,7 +1,7 @@
 internal import ClusterTypes
 
-/// A node's `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…` attributes, indexed by possible resource
-/// name.
+/// A node's `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…` attributes, indexed by resource name. An
+/// attribute for `web:1` is listed under both `web:1` and `web`.
 ///
 /// The index avoids scanning thousands of failures once per resource.
 struct FailureAttributes: Sendable {
@@ -29,8 +29,8 @@ struct FailureAttributes: Sendable {
 
     subscript(resource: String) -> [Entry] { entries[resource] ?? [] }
 
-    /// Returns the resource names that a failure attribute could belong to: the text before each `#` in `rest`, with
-    /// and without an instance number.
+    /// Returns the resource names that a failure attribute could belong to. `rest` is the attribute's name without its
+    /// prefix. For example, `web:1#monitor_10000` gives `web:1` and `web`.
     private static func resources(_ rest: String) -> [String] {
         var result: [String] = []
         for position in rest.utf8.indices where rest.utf8[position] == UInt8(ascii: "#") {

@@ -9,9 +9,10 @@ struct NodeTableOrder {
     private var slots: [NodeIndex?] = Array(repeating: nil, count: 8)
     private var count = 0
 
-    /// Returns the nodes in table order after inserting them in the given order.
+    /// Returns the order in which Pacemaker would iterate over `nodes` after inserting them into a hash table in the
+    /// given order.
     ///
-    /// - Parameter hashes: The `hash` of each node.
+    /// - Parameter hashes: Returns the hash of a node's ID, as calculated by `hash(_:)`.
     static func of(_ nodes: [NodeIndex], hashes: (NodeIndex) -> UInt32) -> [NodeIndex] {
         var table = NodeTableOrder()
         for node in nodes { table.insert(node, hashes) }

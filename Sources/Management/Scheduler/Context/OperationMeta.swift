@@ -15,7 +15,8 @@ extension SchedulerContext {
         return name == "migrate_to" || name == "migrate_from" ? find("migrate", 0) : nil
     }
 
-    /// Returns the index of an operation's meta-attributes in `notes.operationMeta`, unpacking them on first use.
+    /// Returns the index of an operation's meta-attributes in the `SharedPhaseState.operationMeta` cache. They are
+    /// unpacked and cached on first use.
     mutating func operationMeta(
         _ resource: ResourceIndex, _ key: ActionKey, _ task: Task, on node: NodeIndex?
     ) -> Int32 {

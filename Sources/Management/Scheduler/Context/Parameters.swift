@@ -2,13 +2,18 @@ import ClusterTypes
 import XMLTree
 
 extension SchedulerContext {
-    /// Returns whether any attribute set called `name` in `element` has a rule.
+    /// Returns whether `element` has an attribute set that contains a rule. `name` is the kind of set to check, such as
+    /// `instance_attributes`.
     func usesRules(_ element: XMLElement, in name: String) -> Bool {
         element.children.contains { $0.name == name && state.references.resolve($0).child("rule") != nil }
     }
 
-    /// Adds the name/value pairs of the attribute sets called `name` in `element`, highest score first. Existing values
-    /// are kept, so the first value of each name wins.
+    /// Adds the name/value pairs from the attribute sets of `element` to `values`. Sets are read in order of descending
+    /// score, and a name that already has a value keeps it.
+    ///
+    /// - Parameters:
+    ///   - name: The kind of set to read, such as `meta_attributes`.
+    ///   - first: The ID of a set to read before all others, regardless of its score.
     mutating func collectPairs(
         _ element: XMLElement?, _ name: String, first: String? = nil, _ context: RuleContext = RuleContext(),
         into values: inout [String: String]

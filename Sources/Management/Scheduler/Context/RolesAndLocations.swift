@@ -3,8 +3,8 @@ import ClusterTypes
 // The current and next locations and roles of resources. For groups, clones and bundles, these are derived from their
 // children.
 
-/// Where a resource is active: its current node, the number of nodes it is active on (`all`), and how many of those are
-/// online and not unclean (`clean`).
+/// Where a resource is active. `node` is the node on which it is considered to run. `all` counts the nodes on which it
+/// is active, and `clean` counts only those that are online and not unclean.
 struct Activity {
     var node: NodeIndex?
     var all = 0
@@ -28,9 +28,11 @@ extension SchedulerContext {
         return false
     }
 
-    /// Returns the node on which a resource is considered to run, or `nil` if it is inactive. If it is active on
-    /// several, this is the source of a partial migration or else the first node. A resource that does not require
-    /// fencing prefers a node that is online and not unclean.
+    /// Returns the node on which a resource is considered to run, or `nil` if it is inactive.
+    ///
+    /// For a resource that is active on several nodes, the source of an unfinished live migration is chosen. Failing
+    /// that, a resource that does not require fencing uses the first node that is online and not unclean. Otherwise,
+    /// the first active node is chosen.
     func currentNode(of resource: ResourceIndex) -> NodeIndex? { activity(of: resource).node }
 
     func activity(of index: ResourceIndex) -> Activity {
@@ -54,7 +56,8 @@ extension SchedulerContext {
         placement[node].flags.contains(.online) && !placement[node].flags.contains(.unclean)
     }
 
-    /// Returns a resource's role. For a group or clone, this is the highest role of its children.
+    /// Returns a resource's current role or, if `current` is false, the role that it will have after the transition.
+    /// For a group or clone, this is the highest role of its children.
     func role(of index: ResourceIndex, current: Bool) -> Role {
         switch state.resources[index].variant {
         case .primitive: return current ? placement[index].currentRole : placement[index].nextRole

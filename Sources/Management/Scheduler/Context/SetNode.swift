@@ -1,7 +1,11 @@
 import ClusterTypes
 
 extension DecidingPhase {
-    /// Assigns a resource to a node, or to none, and returns whether its assignment changed.
+    /// Assigns a resource to the node `wanted`, or to no node if that is `nil`. Returns whether the assignment changed.
+    ///
+    /// - Parameters:
+    ///   - force: Whether to use the node even if it is unavailable or has a negative score.
+    ///   - stopIfFailed: Whether to set the resource's next role to Stopped if it gets no node.
     @discardableResult
     mutating func setNode(_ index: ResourceIndex, _ wanted: NodeIndex?, force: Bool, stopIfFailed: Bool) -> Bool {
         guard children(of: index).isEmpty else {

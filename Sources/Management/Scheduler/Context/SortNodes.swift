@@ -15,8 +15,9 @@ private struct Candidate {
     let isActive: Bool
     let nameRank: Int32
 
-    /// Returns a negative number if `left` is preferred. Compares score, free capacity, load, whether the resource is
-    /// active there, and name.
+    /// Returns a negative number if `left` is the better node for the resource. In order of importance, the better node
+    /// has the higher score, more free capacity, fewer assigned resources, the resource already running, or the earlier
+    /// name.
     static func compare(_ left: Candidate, _ right: Candidate) -> Int {
         if left.score != right.score { return left.score > right.score ? -1 : 1 }
         let order = compareAmounts(left.capacity, right.capacity)
@@ -28,8 +29,9 @@ private struct Candidate {
     }
 }
 
-/// Compares two sets of utilization values attribute by attribute. The result is negative if `left` is larger in more
-/// attributes than `right`, positive for the reverse, and 0 for a tie.
+/// Compares two sets of utilization values, such as `cpu` and `memory`, by counting the attributes in which each set
+/// has the larger value. The result is negative if `left` wins more attributes, positive if `right` does, and 0 for a
+/// tie.
 func compareAmounts(_ left: [String: Int], _ right: [String: Int]) -> Int {
     if left.isEmpty, right.isEmpty { return 0 }
     var result = 0
@@ -55,8 +57,9 @@ extension SchedulerContext {
         NodeTableOrder.of(nodes) { state.nodes[$0].tableHash }
     }
 
-    /// Sorts the given nodes, best first. With `balanced` placement the input order matters, because capacities with
-    /// several attributes have no total order.
+    /// Sorts `nodes` by how well they suit a resource with the scores in `row`, best first. With
+    /// `placement-strategy=balanced`, the result can depend on the input order, because comparing capacities that have
+    /// several attributes is not transitive.
     func sortedNodes(_ nodes: [NodeIndex], _ row: ScoreRow, active: NodeIndex?) -> [NodeIndex] {
         let strategy = state.options.placementStrategy
         var candidates: [Candidate] = []

@@ -3,10 +3,11 @@ import ClusterTypes
 // Unclean nodes, on which the state of resources is unknown.
 
 extension DecidingPhase {
-    /// Marks a node unclean. If fencing the node means recovering its container or connection resource, marks that
-    /// resource as failed instead.
+    /// Marks a node as needing to be fenced. A cluster or remote node becomes unclean. A guest node is fenced by
+    /// recovering its container, so the container resource is marked as failed instead (or the connection resource, if
+    /// the guest is no longer configured).
     ///
-    /// - Returns: Whether the caller must schedule fencing of the node.
+    /// - Returns: Whether the caller must schedule a fencing action for the node.
     mutating func markUnclean(_ node: NodeIndex) -> Bool {
         if let launcher = state.guestLauncher(of: node) {
             if !placement[launcher].flags.contains(.failed), placement[launcher].isManaged {
@@ -34,7 +35,8 @@ extension DecidingPhase {
         return !flags.contains(.online) && (!state.isGuest(node) || flags.contains(.remoteReset))
     }
 
-    /// Returns whether a managed resource would have to stop on an unreachable node that is not yet marked for fencing.
+    /// Returns whether a managed resource cannot be stopped on `node` because the node is unreachable, and the node is
+    /// not yet unclean. The caller must then have the node fenced.
     func cannotStop(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
         isNodeUnreachable(node) && placement[index].isManaged && !placement[node].flags.contains(.unclean)
     }
@@ -57,8 +59,9 @@ extension SchedulerContext {
         return placement[node].flags.contains(.online) && !mayBeInOtherPartition(node)
     }
 
-    /// Returns whether a remote node's connection could be running on a node outside this partition, which does not
-    /// have quorum.
+    /// Returns whether the connection resource of a remote node could be running on an offline cluster node, which may
+    /// be in another network partition. It is used when the local partition has no quorum. The result is `false` if
+    /// `fence-remote-without-quorum` is enabled.
     private func mayBeInOtherPartition(_ node: NodeIndex) -> Bool {
         guard !state.options.fenceRemoteWithoutQuorum, let connection = state.nodes[node].connection else {
             return false

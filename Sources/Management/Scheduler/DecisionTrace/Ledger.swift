@@ -19,11 +19,11 @@ package struct Ledger: Sendable {
     package struct Choice: Sendable, Equatable {
         package var rule: ChoiceRule
         package var chosen: Int?
-        /// The second-best node.
+        /// The second-best node, as an index into `Ledger.nodes`, or `nil` if there was no other candidate.
         package var runnerUp: Int?
         /// Each node's score when the choice was made, or `nil` if the node was not a candidate.
         package var scores: [Score?]
-        /// The number of resources already assigned to each node.
+        /// For each node, the number of resources that had already been assigned to it when the choice was made.
         package var loads: [Int]
     }
 
@@ -61,7 +61,7 @@ package struct Ledger: Sendable {
         package var id: String
         package var configurationID: String
         package var kind: Kind
-        /// The agent, such as `ocf:heartbeat:IPaddr2`, or `nil` for a collective resource.
+        /// The agent, such as `ocf:heartbeat:IPaddr2`, or `nil` for a group, clone or bundle.
         package var agent: String?
         package var parent: Int?
         package var children: [Int]
@@ -78,7 +78,8 @@ package struct Ledger: Sendable {
         package var migrationSource: Int?
         package var migrationTarget: Int?
         package var promotionPriority: Score
-        /// The `promoted-max` of a clone. `instanceMaximum` is its `clone-max`, or a bundle's number of replicas.
+        /// The `promoted-max` of a clone, or 0 for any other resource. (`instanceMaximum`, below, is a clone's
+        /// `clone-max` or a bundle's number of replicas.)
         package var promotedMaximum: Int
         package var instanceMaximum: Int
     }
@@ -116,13 +117,15 @@ package struct Ledger: Sendable {
         package var isRunnable: Bool
         package var isInGraph: Bool
         package var isPseudo: Bool
-        /// Why the action is scheduled or blocked, as worded in the transition summary or by a `RequiredActionReason`.
-        /// It is `nil` if no reason was recorded.
+        /// Why the action is scheduled or blocked, or `nil` if no reason was recorded. The text is either the "due to"
+        /// phrase of the transition summary or the raw value of a `RequiredActionReason`.
         package var reason: String?
-        /// The fencing action (`reboot`, `off` or `on`), or the operation that a cancellation applies to.
+        /// For a fencing action, its type: `reboot`, `off` or `on`. For a `cancel` action, the name of the operation to
+        /// cancel. Otherwise `nil`.
         package var detail: String?
-        /// The index in `actions` of the action that makes this one required, if any. Likewise, `blockedBy` makes it
-        /// unrunnable, and `unmigratableBy` prevents its live migration.
+        /// The action that caused this one to be scheduled, as an index into `Ledger.actions`, or `nil` if there is
+        /// none. In the same way, `blockedBy` is the action that keeps this one from running, and `unmigratableBy` is
+        /// the action that prevents a live migration.
         package var requiredBy: Int?
         package var blockedBy: Int?
         package var unmigratableBy: Int?
@@ -144,7 +147,7 @@ package struct Ledger: Sendable {
 
     package var cluster: Cluster
     package var nodes: [Node]
-    /// The indices of `nodes` in natural name order.
+    /// The indices of `nodes`, sorted by node name with numbers compared by value (n2 before n10).
     package var nodeOrder: [Int]
     package var resources: [Resource]
     /// The resources that have no parent.
@@ -164,7 +167,8 @@ extension Ledger {
     /// Returns a resource's score contributions in the order they were applied.
     package func contributions(to resource: Int) -> [Contribution] { contributions.filter { $0.resource == resource } }
 
-    /// Returns the resource with this ID, or else all instances with this configuration ID.
+    /// Returns the indices of the resources that `name` refers to. An exact ID, such as `web` or `ping:1`, gives one
+    /// resource. The ID of a cloned resource, such as `ping`, gives all its instances.
     package func resources(named name: String) -> [Int] {
         let exact = resources.indices.filter { resources[$0].id == name }
         return exact.isEmpty ? resources.indices.filter { resources[$0].configurationID == name } : exact

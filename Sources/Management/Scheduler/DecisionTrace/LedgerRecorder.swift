@@ -5,13 +5,16 @@ import ClusterTypes
 struct LedgerRecorder: Sendable {
     private(set) var contributions: [Ledger.Contribution] = []
     private(set) var choices: [ResourceIndex: Ledger.Choice] = [:]
-    /// For each action, the first other action that made it required, unrunnable or unmigratable.
+    /// For each action that became required, unrunnable or unable to migrate because of other actions, the first action
+    /// that had that effect.
     private(set) var implications: [Implication: ActionIndex] = [:]
-    /// The actions required by a configuration change. This preserves the reason when an action is re-evaluated.
+    /// The actions that were scheduled because a resource's definition changed. They are tracked here because
+    /// `Action.reason` can be cleared when the planner re-evaluates an action.
     private(set) var changes: Set<ActionIndex> = []
-    /// The resource that is currently receiving scores from its direct and indirect dependents.
+    /// The colocation primary whose scores are currently being adjusted by the node preferences of its dependents, or
+    /// `nil` at other times. `recordDependentScore` credits contributions to this resource.
     var recipient: ResourceIndex?
-    /// The colocation being applied.
+    /// The colocation that is currently being applied. `recordColocated` names it as the cause of each contribution.
     var colocation: Colocation?
 
     struct Implication: Hashable, Sendable {
@@ -33,13 +36,15 @@ struct LedgerRecorder: Sendable {
                 resource: resource.int, node: node.int, amount: amount, cause: cause, isForPromotion: true))
     }
 
-    /// Records a contribution from the colocation being applied.
+    /// Records that the colocation currently being applied (the `colocation` property) added `amount` to a resource's
+    /// score on a node.
     mutating func recordColocated(_ resource: ResourceIndex, _ node: NodeIndex, _ amount: Score) {
         guard let colocation else { return }
         record(resource, node, amount, .colocation(ColocationCause(colocation)))
     }
 
-    /// Records that the node preference of the dependent resource `source` changed the score of `recipient`.
+    /// Records that `source`, a dependent in a colocation, added `amount` to the score on `node` of the primary that is
+    /// being placed (the `recipient` property). `factor` is the weight given to the dependent's preference.
     mutating func recordDependentScore(
         _ source: ResourceIndex, _ node: NodeIndex, _ amount: Score, _ colocation: Colocation, _ factor: Float
     ) {
@@ -84,7 +89,11 @@ struct LedgerRecorder: Sendable {
 // MARK: - Choices
 
 extension Placer {
-    /// Records the chosen node and the deciding rule. `sorted` lists the candidates, best first.
+    /// Records which node was chosen for a resource and which criterion decided, if an explanation was requested.
+    ///
+    /// - Parameters:
+    ///   - sorted: The candidate nodes, best first.
+    ///   - forced: The reason for a choice that did not depend on scores, such as `stop-all-resources`.
     mutating func noteChoice(
         _ index: ResourceIndex, _ chosen: NodeIndex?, _ sorted: [NodeIndex], preferred: NodeIndex? = nil,
         forced: ChoiceRule? = nil

@@ -4,7 +4,8 @@ package import ClusterTypes
 package enum ScoreCause: Sendable, Hashable {
     /// The cluster is symmetric, so every node is allowed.
     case symmetricCluster
-    /// The node's own `score`, or the fact that it is down.
+    /// The node's base score, which applies to every resource: the `score` of its `node` element, or -INFINITY if the
+    /// node is down or shutting down.
     case nodeScore
     /// A location constraint, identified by its ID or by the ID of the matching rule.
     case location(String)
@@ -14,8 +15,8 @@ package enum ScoreCause: Sendable, Hashable {
     case stickiness
     /// A colocation or anti-colocation with a resource that was placed earlier.
     case colocation(ColocationCause)
-    /// A resource that is colocated with this one prefers or avoids the node. `source` is that resource's index, and
-    /// `factor` is the weight given to its preference.
+    /// The dependent of a colocation prefers or avoids the node, which influences where its primary is placed. `source`
+    /// is the dependent's index in `Ledger.resources`, and `factor` is the weight given to its preference.
     case dependent(ColocationCause, source: Int, factor: Float)
     /// The fail count reached `migration-threshold`.
     case failureThreshold
@@ -47,7 +48,7 @@ package enum ScoreCause: Sendable, Hashable {
     case exclusiveDiscovery
     /// This kind of resource never runs on remote nodes.
     case remoteNode
-    /// The resource must run in or with a container.
+    /// The resource is tied to a container or guest node, or is kept off a bundle node that it does not belong to.
     case container
     /// The promotion score set by the agent.
     case promotionScore
@@ -61,7 +62,8 @@ package enum ScoreCause: Sendable, Hashable {
         package var name: String
         package var needed: Int
         package var left: Int
-        /// Whether `needed` includes the resources that must be colocated with this one.
+        /// Whether `needed` is the total for the resource and all resources that must run on the same node, rather than
+        /// for the resource alone.
         package var isTogether: Bool
     }
 
@@ -75,13 +77,13 @@ package struct ColocationCause: Sendable, Hashable {
     /// The constraint ID. It starts with `#` for the implicit colocation of a group or container.
     package var id: String
     package var score: Score
-    /// The index of the dependent resource in `Ledger.resources`. `primary` is the index of the resource that it is
-    /// placed relative to.
+    /// The colocation's dependent (`rsc`), which is placed relative to `primary` (`with-rsc`). Both are indices into
+    /// `Ledger.resources`.
     package var dependent: Int
     package var primary: Int
     /// The role that the primary must have, or `unknown` for any role.
     package var primaryRole: Role
-    /// Whether the dependent's preferences affect the primary.
+    /// The colocation's `influence` option: whether the dependent's node preferences count when the primary is placed.
     package var hasInfluence: Bool
 
     init(_ colocation: Colocation) {
@@ -94,7 +96,7 @@ package struct ColocationCause: Sendable, Hashable {
     }
 }
 
-/// The rule that decided between the best node and the runner-up.
+/// The criterion that decided which node a resource was assigned to, or why it was assigned to none.
 package enum ChoiceRule: Sendable, Equatable {
     /// The resource is unmanaged and stays where it is.
     case unmanaged
@@ -107,8 +109,8 @@ package enum ChoiceRule: Sendable, Equatable {
     case score
     /// The scores were equal, and the node already running the resource was chosen.
     case stays
-    /// The scores were equal, and a preferred node was chosen, such as the target of a migration in progress or the
-    /// node with the most capacity.
+    /// The scores were equal, and the scheduler had a specific reason to favor one node. For example, the node is the
+    /// target of a live migration in progress, or has the most free capacity.
     case preferred
     /// The scores were equal, and the node with more free capacity was chosen.
     case capacity

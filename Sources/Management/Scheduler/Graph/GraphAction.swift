@@ -8,8 +8,8 @@ extension PlanReader {
         templatedAction(index) ?? singleAction(index)
     }
 
-    /// Builds a graph action without using a cached `GraphTemplate`. If `isTemplate` is true, the node and the expected
-    /// result are omitted, so that the action can serve as a template.
+    /// Builds a transition graph action from scratch, without using a cached `GraphTemplate`. If `isTemplate` is true,
+    /// the node and the expected exit code are omitted, so that the result can be cached and reused for other nodes.
     mutating func singleAction(_ index: ActionIndex, isTemplate: Bool = false) -> TransitionGraph.Action {
         let action = plan.actions[index]
         let isPseudo = action.flags.contains(.pseudo)
@@ -42,9 +42,11 @@ extension PlanReader {
         return result
     }
 
-    /// Returns the `shutdown-lock` time to put in an action, so that its result preserves the lock, or `nil` if the
-    /// resource is not locked to the action's node. While the node is shutting down, only the stop carries the time,
-    /// because any other action would end the lock.
+    /// Returns the `shutdown-lock` time to include in an action, or `nil` for none. Including the time keeps the
+    /// resource locked to the node when the action's result is recorded.
+    ///
+    /// The result is `nil` if the resource is not locked to `node`. While the node is shutting down, it is also `nil`
+    /// for every action except the stop, because other actions end the lock.
     private func shutdownLock(of resource: ResourceIndex, _ task: Task, on node: NodeIndex) -> Int64? {
         guard placement[resource].lockNode == node else { return nil }
         return task == .stop || !placement[node].flags.contains(.shutdown) ? placement[resource].lockTime : nil
@@ -69,8 +71,8 @@ extension PlanReader {
         }
     }
 
-    /// Returns an action's operation key, using the ID under which the clone instance's history is recorded (`history`)
-    /// in place of the instance's own ID.
+    /// Returns an action's operation key, such as `web_start_0`, built from `history` instead of the resource's own ID.
+    /// `history` is the ID that a clone instance has in the status section, such as `web` for `web:1`.
     private func historyKey(_ index: ActionIndex, _ history: String) -> String {
         let action = plan.actions[index]
         if action.task == .notify {

@@ -3,13 +3,14 @@ import ClusterTypes
 import TransitionGraph
 import XMLTree
 
-/// The node-independent part of a resource's operation. Most actions in a large graph are probes, one per node and
-/// resource, which differ in little but the node.
+/// A graph action with its node left blank, which is built once per resource operation and copied for each node. This
+/// saves time because most actions in a large graph are probes, and the probes of one resource differ in little but the
+/// node.
 final class GraphTemplate: Sendable {
     /// The action without its ID, node and node-specific attributes.
     private let action: TransitionGraph.Action
-    /// The indices in the action's sorted attributes at which to insert the node attributes and the expected exit
-    /// status.
+    /// The index in the action's sorted attributes at which to insert `CRM_meta_on_node` and `CRM_meta_on_node_uuid`.
+    /// `statusPosition` is the same for the expected exit code.
     private let nodePosition: Int
     private let statusPosition: Int
 
@@ -58,14 +59,15 @@ final class GraphTemplate: Sendable {
     }
 }
 
-/// The templates built so far, indexed by each operation's `metaIndex`.
+/// A cache with one `GraphTemplate` per resource operation. Operations are identified by `Action.metaIndex`.
 struct GraphTemplates {
     private enum Entry { case unmade, none, made(at: Int32) }
 
     private(set) var templates: [GraphTemplate] = []
     private var entries: [Entry] = []
 
-    /// Returns the index of an operation's template, -1 if it cannot have one, or `nil` if none has been attempted yet.
+    /// Returns the index in `templates` of the template for the operation identified by `metaIndex`. The result is -1
+    /// if the operation cannot have a template, and `nil` if that has not been determined yet.
     func position(for metaIndex: Int) -> Int? {
         guard metaIndex < entries.count else { return nil }
         switch entries[metaIndex] {

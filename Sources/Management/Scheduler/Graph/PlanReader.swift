@@ -1,7 +1,7 @@
 import ClusterTypes
 import TransitionGraph
 
-/// The scheduler's fifth phase: turns the required, runnable actions into the transition graph.
+/// The scheduler's fifth phase: builds the transition graph from the planned actions that are needed and can run.
 func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout SharedPhaseState) -> TransitionGraph {
     var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
     let graph = reader.buildGraph()

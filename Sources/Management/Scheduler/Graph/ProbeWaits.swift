@@ -18,15 +18,16 @@ extension TransitionGraph {
         var node: String?
     }
 
-    /// Makes the stop and demote of a restart wait for the same probes as its start, if the probed resource is not
-    /// known to be running anywhere.
+    /// Delays a restart until the probes that could make it unnecessary have completed. The restart's start already
+    /// waits for some probes; this makes its stop and demote wait for them too. Only probes of resources that are not
+    /// known to be running anywhere are considered.
     ///
-    /// After `crm_resource --refresh` of a database, its state is unknown. The scheduler assumes that it is stopped, so
-    /// it plans to start the database and to restart its dependents. A moment later, a probe finds the database
-    /// running. With this ordering, the dependents keep running until the probe has completed.
+    /// For example, after `crm_resource --refresh` of a database, its state is unknown. The scheduler assumes that it
+    /// is stopped, and plans to start the database and restart its dependents. A moment later, a probe finds the
+    /// database running. With this ordering, the dependents keep running until the probe has completed.
     ///
-    /// - Deviation: Pacemaker 2.1.5 and 3.0.2 stop clone instances on other nodes in the meantime, unless load
-    ///   throttling delays the stop.
+    /// - Deviation: Pacemaker 2.1.5 and 3.0.2 stop clone instances on other nodes without waiting for the probe, unless
+    ///   load throttling delays the stop.
     package mutating func holdRestartsForProbes() {
         if !actions.contains(where: \.isProbe) { return }
         let running = Set(actions.lazy.filter { $0.operation == "stop" }.compactMap { $0.resource?.id })

@@ -5,8 +5,9 @@ import TransitionGraph
 // would then never finish, so such actions are removed with a warning.
 
 extension PlanReader {
-    /// Removes the actions that can never run from the graph, with a warning. If `matchesPacemaker` is set, keeps them
-    /// and lists the inputs that they lack in `absentActions`.
+    /// Removes the actions that can never run from the graph, and adds a warning. With
+    /// `SchedulerOptions.matchesPacemaker`, those actions stay in the graph instead, and the missing actions that they
+    /// wait for are listed in `TransitionGraph.absentActions`.
     mutating func handleStalledActions(_ graph: inout TransitionGraph) {
         let unreachable = state.input.options.matchesPacemaker ? [] : graph.synapses(routedThrough: offlineRouterNodes)
         let stalled = graph.stalledSynapses(unreachable: unreachable)
@@ -25,7 +26,8 @@ extension PlanReader {
         graph.removeSynapses(stalled)
     }
 
-    /// The offline cluster nodes, if the cluster has guest or remote nodes whose actions might be routed through them.
+    /// The names of the offline cluster nodes. Actions for a guest or remote node cannot be routed through them. The
+    /// set is empty if the cluster has no guest or remote nodes.
     private var offlineRouterNodes: Set<String> {
         guard state.hasRemoteNodes else { return [] }
         return Set(

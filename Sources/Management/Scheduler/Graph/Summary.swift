@@ -100,7 +100,8 @@ extension PlanReader {
         }
     }
 
-    /// Formats the source and destination nodes, with roles where they matter.
+    /// Returns the text in parentheses on a transition summary line, such as `node1 -> node2`. Roles are included for
+    /// instances of promotable clones.
     private func details(_ standing: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?) -> String {
         let needsRole = standing.currentRole > .started || standing.nextRole > .unpromoted
         let isSameRole = standing.currentRole == standing.nextRole

@@ -49,7 +49,8 @@ struct Task: Hashable, Sendable {
         }
     }
 
-    /// The task whose completion this one marks, such as `start` for `running`. Any other task maps to itself.
+    /// For a pseudo-action that marks a completion, the task that has completed, such as `start` for `running`. For any
+    /// other task, the task itself.
     var origin: Task {
         switch self {
         case .running, .stopped, .promoted, .demoted: Task(rawValue - 1)
@@ -83,7 +84,8 @@ struct Task: Hashable, Sendable {
     var isDown: Bool { self == .stop || self == .stopped || self == .demote || self == .demoted }
 }
 
-/// Identifies an action of a resource on a node, by operation and interval or by notification type.
+/// Distinguishes the actions of one resource from each other, like an operation key without the resource ID. It
+/// consists of the task, the interval in milliseconds and, for a clone notification, its type.
 struct ActionKey: Hashable, Sendable {
     enum Notification: UInt8, Sendable { case none, pre, post, confirmedPre, confirmedPost }
 
@@ -128,21 +130,22 @@ struct Action: Sendable {
     var needs = ActionRequirement.nothing
     var reason: String?
     var priority = Score.zero
-    /// The index of the operation's meta-attributes in `Notes.operationMeta`, or a negative value if there are none.
+    /// The index of the operation's meta-attributes in the `SharedPhaseState.operationMeta` cache, or a negative value
+    /// if there are none.
     var metaIndex: Int32 = -1
     /// The agent exit code that the scheduler expects from this action.
     var expected = ResultCode.ok
-    /// Meta-attributes set by the scheduler.
+    /// The meta-attributes that the scheduler adds to the configured ones, such as `migrate_target`.
     var meta: [MetaEntry] = []
     /// The operation that a `cancel` action applies to.
     var cancelledTask: Task?
-    /// How many of the actions ordered before this one must be runnable for it to run (as for `clone-min`), or 0 if
-    /// there is no such minimum.
+    /// The minimum number of preceding actions that must be runnable for this action to run, or 0 if there is no
+    /// minimum. It implements `clone-min` and `require-all=false`.
     var requiredRunnable: Int32 = 0
     var runnableBefore: Int32 = 0
 
     var nextOfResource: ActionIndex?
-    /// The next action in the same `ActionGroup`, in order of creation.
+    /// The next newer action with the same resource and key (see `ActionGroup`), or `nil` if this is the newest.
     var nextOfGroup: ActionIndex?
     var firstBefore: EdgeIndex?
     var firstAfter: EdgeIndex?
@@ -175,7 +178,8 @@ struct Action: Sendable {
     var isRecurring: Bool { key.interval > 0 || metaValue("interval") != nil }
 }
 
-/// The ways in which a "then" action can depend on a "first" action.
+/// The type of an ordering between two actions, called "first" and "then" as in an ordering constraint. Each flag is
+/// one effect of the ordering. An action is "required" if it has to be executed, meaning that it is not `optional`.
 struct Relation: OptionSet, Sendable, Hashable {
     let rawValue: UInt32
     /// If both actions run, the "first" action runs before the "then" action.
@@ -187,7 +191,7 @@ struct Relation: OptionSet, Sendable, Hashable {
     static let ifFirstUnmigratable = Relation(rawValue: 1 << 3)
     static let ifRequiredOnSameNode = Relation(rawValue: 1 << 4)
     static let guestAllowed = Relation(rawValue: 1 << 5)
-    /// If the "first" action is required, the "then" action is required too.
+    /// If the "first" action has to be executed, so does the "then" action.
     static let firstImpliesThen = Relation(rawValue: 1 << 6)
     static let thenImpliesFirst = Relation(rawValue: 1 << 7)
     static let promotedThenImpliesFirst = Relation(rawValue: 1 << 8)
@@ -199,7 +203,8 @@ struct Relation: OptionSet, Sendable, Hashable {
     static let nestedRemoteProbe = Relation(rawValue: 1 << 13)
     static let minimumRunnable = Relation(rawValue: 1 << 14)
     static let unmigratableThenBlocks = Relation(rawValue: 1 << 15)
-    /// The actions form a restart, so a required start makes the stop required.
+    /// The "first" action is the stop of a restart and the "then" action is its start. If the start has to be executed,
+    /// so does the stop.
     static let intermediateStop = Relation(rawValue: 1 << 16)
     static let asymmetric = Relation(rawValue: 1 << 17)
     static let thenCancelsFirst = Relation(rawValue: 1 << 18)
@@ -207,13 +212,14 @@ struct Relation: OptionSet, Sendable, Hashable {
     static let firstElseThen = Relation(rawValue: 1 << 20)
 }
 
-/// An ordering between two actions. It is linked into the edge lists of both.
+/// An ordering between two actions, as an edge from `first` to `then`. It is an element of two linked lists: the edges
+/// that start at `first`, and the edges that end at `then`.
 struct ActionEdge: Sendable {
     let first: ActionIndex
     let then: ActionIndex
     /// How `then` currently depends on `first`. It is cleared if the ordering turns out not to apply.
     var relation: Relation
-    /// The relation that the edge was created with, which never changes.
+    /// The value of `relation` when the edge was created, before the planner changed or cleared it.
     let original: Relation
     var isGraphed = false
     /// The next edge in the list of edges that end at `then`.

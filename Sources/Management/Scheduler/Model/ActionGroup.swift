@@ -1,5 +1,5 @@
-/// The actions of one resource that have the same key, oldest first. There is one for each node that needs the
-/// operation.
+/// The actions of one resource that have the same task and interval, such as its probes on all nodes. They form a
+/// linked list, oldest first. This is unrelated to resource groups.
 ///
 /// Actions are looked up by resource, key and often node, so this index avoids scanning unrelated actions.
 struct ActionGroup: Sendable {
@@ -9,14 +9,15 @@ struct ActionGroup: Sendable {
     var count = 0
     /// The number of actions that have no node yet.
     var nodelessCount = 0
-    /// The oldest action on each node, by node index. It is built only for larger groups, and may be shorter than the
-    /// node list.
+    /// The first action created for each node, by node index. This index stays empty until the group has `indexedCount`
+    /// actions. Nodes beyond the end of the array have no action.
     private(set) var byNode: [ActionIndex?] = []
     /// The next action group of the same resource, or `nil` if this is the last.
     var next: Index<ActionGroup>?
 
-    /// Whether every action in the group is certain to have the key's task. That is not so for notifications, or for
-    /// recurring operations, which may have been turned into cancellations.
+    /// Whether every action in the group is certain to have `key.task` as its task. This is false for notifications,
+    /// whose task is `notify` or `notified`, and for recurring operations, whose task may have been changed to
+    /// `cancel`.
     var isUniform: Bool { key.interval == 0 && key.notification == .none }
 
     /// Whether the per-node index `byNode` has been built.
@@ -77,7 +78,7 @@ extension ActionPlan {
         }
     }
 
-    /// Assigns a node to the group's actions that have none.
+    /// Assigns `node` to every action in the group that has no node yet.
     private mutating func settle(_ group: Index<ActionGroup>, on node: NodeIndex) {
         guard groups[group].nodelessCount > 0 else { return }
         var next: ActionIndex? = groups[group].oldest
@@ -107,13 +108,15 @@ extension ActionPlan {
         return nil
     }
 
-    /// Returns the first action of the group that could be on `node`, using the per-node index if it has been built.
+    /// Returns the action at which to begin searching the group for actions on `node`. This is the group's oldest
+    /// action, unless the per-node index allows skipping ahead.
     private func firstCandidate(_ group: Index<ActionGroup>, on node: NodeIndex?) -> ActionIndex? {
         guard let node, groups[group].isIndexed else { return groups[group].oldest }
         return groups[group].oldest(on: node)
     }
 
-    /// Returns the oldest action with a key. The others follow through `nextOfGroup`.
+    /// Returns the first action that was created for a resource with the given key, or `nil` if there is none. Follow
+    /// `Action.nextOfGroup` to reach the later ones.
     func oldest(_ resource: ResourceIndex, _ key: ActionKey) -> ActionIndex? {
         group(resource, key).map { groups[$0].oldest }
     }

@@ -1,30 +1,32 @@
 import ClusterTypes
 
-/// All actions considered by the scheduler, and the orderings between them. Its size is linear in their number.
+/// All actions considered by the scheduler, and the orderings between them. Memory use is linear in the number of
+/// actions plus orderings.
 struct ActionPlan: Sendable {
     var actions = ActionTable()
     var edges = Table<ActionEdge>()
-    /// The newest action of each resource. The others follow through `nextOfResource`.
+    /// The most recently created action of each resource, by resource index. Follow `Action.nextOfResource` to reach
+    /// the older ones.
     var newestOfResource: [ActionIndex?] = []
     /// Each resource's actions, grouped by key.
     var groups = Table<ActionGroup>()
     var firstGroupOfResource: [Index<ActionGroup>?] = []
-    /// The actions that belong to no resource, by full name.
+    /// The actions that belong to no resource, such as fencing and shutdown. They are keyed by a unique name, such as
+    /// `stonith-node1-reboot`.
     var singletons: [Task: ActionIndex] = [:]
     /// The orderings between resources, which are later turned into `edges` between their actions.
     var orderings: [Ordering] = []
     var delayedChecks: [DelayedCheck] = []
-    /// The resources whose agent has changed since they were started. `reloads` holds the resources that are to be
-    /// reloaded instead of restarted.
+    /// The active resources whose agent (class, provider or type) has changed since they were started.
     var changedAgents: Set<ResourceIndex> = []
     var reloads: Set<ResourceIndex> = []
     /// The notification actions of each clone.
     var notifications: [ResourceIndex: CloneNotifications] = [:]
     /// Unclean nodes that cannot be fenced.
     var unfenceable: [NodeIndex] = []
-    /// The required, runnable actions in graph order.
+    /// The actions that go into the transition graph, in the order in which they appear there.
     var selected: [ActionIndex] = []
-    /// The placement at the end of planning.
+    /// The scores, roles and node assignments as they are at the end of planning.
     var outcome = Placement()
 
     // MARK: - Actions
@@ -55,11 +57,11 @@ struct ActionPlan: Sendable {
 
     // MARK: - Edges
 
-    /// Orders `first` before `then`, and returns whether an edge was added. None is added if the two already have an
-    /// edge that shares a flag with `relation`.
+    /// Orders `first` before `then`, and returns whether a new edge was added. No edge is added if one already connects
+    /// the two actions with any of the flags in `relation`.
     ///
-    /// The search for such an edge uses the shorter of the two edge lists, so that actions with many edges (fencing, a
-    /// clone's start) stay cheap.
+    /// The duplicate check searches whichever action has fewer edges, so it stays fast for actions with many edges,
+    /// such as fencing or a clone's start.
     @discardableResult
     mutating func order(_ first: ActionIndex, _ then: ActionIndex, _ relation: Relation) -> Bool {
         if relation.isEmpty { return false }

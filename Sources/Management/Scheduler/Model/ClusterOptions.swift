@@ -7,7 +7,7 @@ enum PlacementStrategy: Sendable { case standard, utilization, balanced, minimal
 
 enum HealthStrategy: Sendable { case none, migrateOnRed, onlyGreen, progressive, custom }
 
-/// The scores for the colors of node health attributes.
+/// The scores that the values `red`, `yellow` and `green` stand for in node health attributes.
 struct HealthScores: Sendable {
     var red = Score.zero
     var yellow = Score.zero

@@ -23,7 +23,7 @@ extension ClusterState {
         return traits
     }
 
-    /// Returns the instance that runs on a bundle node.
+    /// Returns the instance of the bundled resource that runs on the bundle node `node`, or `nil` if there is none.
     func bundleReplica(of bundle: ResourceIndex, on node: NodeIndex) -> ResourceIndex? {
         bundleTraits(bundle).replicas.first { $0.node == node }?.child
     }

@@ -5,13 +5,13 @@ import XMLTree
 struct ClusterState: Sendable {
     let input: SchedulerInput
     let references: References
-    /// The current state of all resources and nodes.
+    /// The roles, flags and scores of all resources and nodes as unpacked from the CIB, before any placement decision.
     var present = Placement()
     /// The actions that are needed regardless of placement, such as stopping a failed resource or fencing a lost node.
     var requiredActions = RequiredActions()
     var options = ClusterOptions()
     var nodes = Table<Node>()
-    /// The nodes in natural name order.
+    /// The nodes sorted by name, with numbers compared by value (n2 before n10).
     var nodeOrder: [NodeIndex] = []
     var nodeByName: [NodeName: NodeIndex] = [:]
     var resources = Table<Resource>()
@@ -24,16 +24,17 @@ struct ClusterState: Sendable {
     var resourceDefaults: XMLElement?
     var operationDefaults: XMLElement?
     var failedOperations: [FailedOperation] = []
-    /// The resources left running, unmonitored, on nodes in maintenance mode whose daemons were stopped.
+    /// The resources that were running on a node in maintenance mode when its cluster daemon stopped. They are assumed
+    /// to be still running there, unmonitored.
     var leftRunning: [(resource: ResourceIndex, node: NodeIndex)] = []
-    /// For each promotable clone, the nodes in maintenance mode whose daemons were stopped while they had a promoted
-    /// instance.
+    /// For each promotable clone, the nodes assumed to still have a promoted instance although their cluster daemon has
+    /// stopped. This happens if the daemon stops while the node is in maintenance mode.
     var leftPromoted: [ResourceIndex: Set<NodeIndex>] = [:]
     /// The bundle containers to stop once all history has been read.
     var stopNeeded: [ResourceIndex] = []
-    /// The parameter checks that must wait until a container has been placed.
+    /// The checks for changed parameters that must wait until bundle containers have been placed (see `DelayedCheck`).
     var delayedChecks: [DelayedCheck] = []
-    /// The recurring operations whose failure has expired, which are scheduled again.
+    /// The recurring operations that failed longer ago than `failure-timeout`. The planner schedules them again.
     var expiredRecurring: Set<ExpiredOperation> = []
 
     init(_ input: SchedulerInput) {
@@ -42,7 +43,8 @@ struct ClusterState: Sendable {
     }
 }
 
-/// A history entry whose parameters are compared with the configuration once its container has been placed.
+/// A history entry of a bundle's remote connection that has yet to be checked for changed parameters. The connection's
+/// address is the name of the container's host, so the check must wait until the container has been placed.
 struct DelayedCheck: Sendable {
     var element: XMLElement
     var resource: ResourceIndex
@@ -135,7 +137,8 @@ extension ClusterState {
         return value != "0"
     }
 
-    /// Returns the role that `target-role` limits a resource to, or `nil` if there is no limit.
+    /// Returns the highest role that a resource's `target-role` allows: `stopped` or `unpromoted`. Returns `nil` if
+    /// `target-role` does not restrict the resource.
     func targetRole(of index: ResourceIndex) -> Role? {
         guard let text = resources[index].meta["target-role"], let role = TextValue.role(text) else { return nil }
         switch role {

@@ -1,18 +1,20 @@
 import ClusterTypes
 
-/// All configured and implicit constraints, with resources and nodes as indices. This is the result of the scheduler's
-/// second phase.
+/// All constraints: those in the configuration, and those implied by groups, clones and bundles. This is the result of
+/// the scheduler's second phase.
 struct ConstraintSet: Sendable {
     var locations: [LocationConstraint] = []
-    /// The location constraints of each resource, in reverse order of reading.
+    /// The location constraints of each resource, as indices into `locations`. The one that was read last comes first.
     var locationsOfResource = PositionLists()
     var orderings: [Ordering] = []
     var ticketsOfResource: [ResourceIndex: [TicketConstraint]] = [:]
     /// All tickets by name, including those that appear only in constraints.
     var tickets: [String: Ticket] = [:]
-    /// The actions that constraints require regardless of placement.
+    /// The actions that follow from constraints wherever resources are placed, such as fencing after the loss of a
+    /// ticket.
     var requiredActions = RequiredActions()
-    /// The state and the initial scores before any resource is placed.
+    /// The state of all resources and nodes at the start of placement. Its scores already include location constraints,
+    /// stickiness and failures.
     var outset = Placement()
 }
 
@@ -48,7 +50,8 @@ struct LocationConstraint: Sendable {
 struct Colocation: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt8
-        /// The dependent's preferences affect the primary.
+        /// The `influence` option: the node preferences of the dependent (`rsc`) count when the primary (`with-rsc`) is
+        /// placed.
         static let influence = Flags(rawValue: 1)
         /// The colocation is configured, rather than implied by a group or container.
         static let explicit = Flags(rawValue: 2)
@@ -68,7 +71,8 @@ struct Colocation: Sendable {
     var factor: Float { Float(score.value) / 1_000_000 }
 }
 
-/// All colocations, and each resource's colocations in order of precedence.
+/// All colocations. For each resource, it also lists the colocations that involve it, in the order in which they are
+/// applied.
 struct ColocationTable: Sendable {
     private var colocations: [Colocation] = []
     /// The colocations in which each resource is the dependent.
@@ -78,16 +82,18 @@ struct ColocationTable: Sendable {
 
     subscript(position: Int) -> Colocation { _read { yield colocations[position] } }
 
-    /// Adds a colocation without linking it to any resource, and returns its index.
+    /// Stores a colocation and returns its index. The caller must add that index to `asDependent` and `asPrimary`.
     mutating func append(_ colocation: Colocation) -> Int {
         colocations.append(colocation)
         return colocations.count - 1
     }
 }
 
-/// One end of an ordering: either a specific action, or all actions of a resource with a given key.
+/// The "first" or "then" side of an ordering. It is either one specific action, or all actions of a resource that have
+/// a given key, such as its stops on all nodes.
 struct OrderingEnd: Sendable {
-    /// The resource, or `nil` for a cluster-wide action such as fencing, which `key` then identifies by name.
+    /// The resource whose actions are ordered. It is `nil` for an action that has no resource, such as fencing;
+    /// `key.task` then holds that action's unique name.
     var resource: ResourceIndex?
     var key: ActionKey
     var task: Task

@@ -22,9 +22,10 @@ struct Node: Sendable {
     /// The connection resource of a remote or guest node.
     var connection: ResourceIndex?
     var runningResources: [ResourceIndex] = []
-    /// The node's rank when all nodes are sorted bytewise by name.
+    /// The node's position when all nodes are sorted bytewise by name. It is the final tie-breaker in placement.
     var nameRank: Int32 = 0
-    /// The hash that determines the node's position in `NodeTableOrder`.
+    /// The hash of the node's ID, used to reproduce the order in which Pacemaker iterates over nodes (see
+    /// `NodeTableOrder`).
     var tableHash: UInt32 = 0
     /// The sum of the priorities of the resources running on the node, for `priority-fencing-delay`.
     var priority = 0

@@ -6,38 +6,42 @@ struct NodeScore: Sendable, Equatable {
     /// For a clone or bundle, the number of its instances already assigned to the node.
     var count: Int32 = 0
     var probeMode = ProbeMode.always
-    /// Whether the node is a candidate for the resource at all.
+    /// Whether the node is a candidate for the resource, and so has a score at all. In an asymmetric cluster, for
+    /// example, this is false for a node that no location constraint mentions.
     var isPresent = false
-    /// Whether the score is frozen while colocation scores are added. This happens when a positive score would turn
-    /// negative but only non-negative results are allowed.
+    /// Whether the node is temporarily excluded while the preferences of colocated resources are added up. It is set if
+    /// those preferences would turn a positive score negative but are not allowed to ban the node. The score is then
+    /// set to 1 afterwards.
     var isHeld = false
 }
 
-/// A resource's scores for all nodes, in the order of the node table.
+/// A resource's scores on all nodes, by node index.
 typealias ScoreRow = [NodeScore]
 
-/// The state of every resource and node, and the score matrix.
+/// The scheduler's working data: the role, flags and assigned node of every resource, the state of every node, and each
+/// resource's score on each node.
 ///
-/// It starts as the current state, and each decision updates it.
+/// It initially reflects the cluster's current state, and each scheduling decision updates it.
 struct Placement: Sendable {
     private var resources: [ResourceWorkingState] = []
     private var nodes: [NodeWorkingState] = []
-    /// The resources that have no parent, in placement order.
+    /// The resources that have no parent, in the order in which they are assigned to nodes.
     var topLevel: [ResourceIndex] = []
-    /// The processing order of each clone's instances, where it differs from the configured order.
+    /// The instance lists of the clones whose instances have been re-sorted, for example for assignment or promotion.
+    /// `ResourceWorkingState.sortedPosition` is a clone's index into this array.
     private var sortedInstances: [[ResourceIndex]] = []
     /// The colocation constraints.
     var colocations = ColocationTable()
     /// The score matrix (resources × nodes) as one flat array.
     private var cells: [NodeScore] = []
     private var stride = 0
-    /// For each resource, whether the next change to its scores is to be reported by `takeChanges`.
+    /// For each resource, whether `watch` has been called for it since its scores last changed.
     private var isWatched: [Bool] = []
     private var changedRows: [ResourceIndex] = []
 
     init() {}
 
-    /// Grows the tables to a number of resources and nodes, preserving existing cells.
+    /// Makes room for the given total numbers of resources and nodes. Existing scores and states are kept.
     mutating func resize(resources: Int, nodes: Int) {
         while self.resources.count < resources { self.resources.append(ResourceWorkingState()) }
         while self.nodes.count < nodes { self.nodes.append(NodeWorkingState()) }
@@ -69,7 +73,7 @@ struct Placement: Sendable {
         _modify { yield &nodes[node.int] }
     }
 
-    /// Returns a clone's instances in processing order, or `nil` if that is the configured order.
+    /// Returns a clone's instances in the order last set by `sort(_:as:)`, or `nil` if they have never been re-sorted.
     func instances(of clone: ResourceIndex) -> [ResourceIndex]? {
         let position = resources[clone.int].sortedPosition
         return position < 0 ? nil : sortedInstances[Int(position)]
@@ -111,13 +115,15 @@ struct Placement: Sendable {
 
     // MARK: - Changes
 
-    /// Requests that the next change to a resource's scores be reported by `takeChanges`.
+    /// Starts tracking changes to a resource's scores, so that caches based on them can be invalidated. `takeChanges`
+    /// reports the next change.
     mutating func watch(_ resource: ResourceIndex) {
         while isWatched.count <= resource.int { isWatched.append(false) }
         isWatched[resource.int] = true
     }
 
-    /// Returns the watched resources whose scores have changed since the last call. They are no longer watched.
+    /// Returns the resources whose scores have changed since `watch` was called for them. Each is reported once, and
+    /// must be watched again to be reported again.
     mutating func takeChanges() -> [ResourceIndex] {
         defer { changedRows.removeAll(keepingCapacity: true) }
         return changedRows

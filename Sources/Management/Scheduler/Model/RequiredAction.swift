@@ -1,8 +1,8 @@
-/// An action that the current state requires regardless of placement. It is recorded while the CIB is unpacked, and
-/// created later by the planner.
+/// A request for an action that is needed wherever resources are placed, such as stopping a failed resource or fencing
+/// a node. Requests are recorded while the CIB is unpacked, and the planner later turns them into actions.
 enum RequiredAction: Sendable {
     case stop(ResourceIndex, on: NodeIndex)
-    /// A previously requested stop is not needed.
+    /// Withdraws an earlier `stop` request for the same resource and node.
     case stopIsOptional(ResourceIndex, on: NodeIndex)
     case demote(ResourceIndex, on: NodeIndex)
     /// A recurring operation is already active and need not be scheduled again.
@@ -14,17 +14,20 @@ enum RequiredAction: Sendable {
 
     // Named actions that orderings refer to.
 
-    /// A named pseudo-action that is runnable once at least `minimum` of the actions ordered before it are runnable.
+    /// A pseudo-action that becomes runnable once at least `minimum` of the actions ordered before it are runnable. The
+    /// `Task` is its unique name. It implements `clone-min` and `require-all=false`.
     case reachPoint(Task, minimum: Int)
     case unfence(NodeIndex)
-    /// The pseudo-action that marks the point when all resources leaving a node have stopped (`load_stopped`).
+    /// The `load_stopped` pseudo-action of a node. It completes when all resources leaving the node have stopped and
+    /// freed their capacity.
     case relieve(NodeIndex)
 
     static func fencingName(of node: String, _ operation: String) -> String { "stonith-\(node)-\(operation)" }
     static func loadStoppedName(of node: String) -> String { "load_stopped_\(node)" }
 }
 
-/// The required actions, in the order in which they were found.
+/// The requests for actions that do not depend on placement (see `RequiredAction`), in the order in which they were
+/// made.
 struct RequiredActions: Sendable {
     private struct Place: Hashable {
         var resource: ResourceIndex
@@ -48,8 +51,8 @@ struct RequiredActions: Sendable {
         all.append(requiredAction)
     }
 
-    /// Adds a required action that creates the cluster-wide action named `point`, unless that name has already been
-    /// added.
+    /// Adds a request for an action that belongs to no resource and has the unique name `namedAction`. Further requests
+    /// with the same name are ignored.
     mutating func append(_ requiredAction: RequiredAction, point: Task) {
         if points.insert(point).inserted { append(requiredAction) }
     }

@@ -72,12 +72,13 @@ struct Resource: Sendable {
     let id: String
     /// The `id` in the configuration.
     let configurationID: String
-    /// The ID under which the resource's history is recorded, if it differs from `id`.
+    /// The ID of the resource's `lrm_resource` entry in the status section if it differs from `id`, such as `web` for
+    /// the anonymous clone instance `web:1`.
     var historyID: String?
     var variant: Variant
     let parent: ResourceIndex?
-    /// The outermost ancestor, or the resource itself. For a bundled resource, this is the outermost one inside the
-    /// bundle.
+    /// The top-level group or clone that contains the resource, or the resource itself if there is none. Bundles do not
+    /// count: for a resource in a bundle, this is the bundle's implicit clone.
     let top: ResourceIndex
     var children: [ResourceIndex] = []
     let agent: Agent?
@@ -107,7 +108,8 @@ struct Resource: Sendable {
     var isGroup: Bool { if case .group = variant { true } else { false } }
     var isClone: Bool { if case .clone = variant { true } else { false } }
     var isBundle: Bool { if case .bundle = variant { true } else { false } }
-    /// The rank of the resource's type, used to prioritize colocations.
+    /// A number for the resource's type: 0 for a primitive, 1 for a group, 2 for a clone and 3 for a bundle. The
+    /// colocations of higher-ranked types are applied first.
     var variantRank: Int {
         switch variant {
         case .primitive: 0
@@ -143,7 +145,7 @@ struct BundleTraits: Sendable {
     var replicasPerHost = 1
     var count = 1
     var image = ""
-    /// The clone of the resource that runs in the containers.
+    /// The implicit clone of the primitive that runs inside the containers, or `nil` if the bundle has no primitive.
     var child: ResourceIndex?
     var replicas: [BundleReplica] = []
     var attributeTarget: String?

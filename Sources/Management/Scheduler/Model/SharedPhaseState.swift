@@ -6,7 +6,7 @@ struct Notes: Sendable {
     private let now: Int64
     private(set) var recheckAt: Int64?
     private(set) var notices: [SchedulerNotice] = []
-    /// The score and capacity lines, if they were requested.
+    /// The score and utilization output for `SchedulerOutput.scores`. It stays empty unless that output was requested.
     var scoreLines: [ReportEntry] = []
     /// The number of actions omitted from the graph because they could never run.
     var stalledCount = 0
@@ -15,7 +15,8 @@ struct Notes: Sendable {
 
     /// The cache of agent parameters.
     var parameters: [ParameterKey: [String: String]] = [:]
-    /// The cache of operation meta-attributes. `operationMetaIndex` gives each operation's position in it.
+    /// The cached meta-attributes of each operation unpacked so far. `operationMetaIndex` maps an operation to its
+    /// index in this array.
     var operationMeta: [[String: String]] = []
     var operationMetaIndex: [OperationMetaKey: Int32] = [:]
     var digests: [DigestKey: OperationDigests] = [:]

@@ -32,10 +32,11 @@ struct Table<Element> {
 extension Table: Sendable where Element: Sendable {}
 
 extension Array {
-    /// A stable merge sort with a three-way comparison, which is negative if the first element sorts before the second.
+    /// Returns the elements sorted by a stable merge sort. `compare` returns a negative number if its first argument
+    /// sorts first, 0 for a tie, and a positive number otherwise.
     ///
-    /// Instance comparisons are not always a strict ordering. Splitting in the middle and preferring the left side on
-    /// ties keeps the result deterministic even then.
+    /// The comparison of clone instances is not always a strict ordering. This algorithm gives a deterministic result
+    /// even then, because it always splits in the middle and prefers the left half on ties.
     func mergeSorted(by compare: (Element, Element) -> Int) -> [Element] {
         guard count > 1 else { return self }
         let left = Array(self[..<(count / 2)]).mergeSorted(by: compare)

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The mutable state of a resource. It starts as the current state, and each decision updates it.
+/// The part of a resource's state that changes during a scheduler run, such as its next role and assigned node. It
+/// initially reflects the CIB.
 struct ResourceWorkingState: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt32
@@ -19,9 +20,11 @@ struct ResourceWorkingState: Sendable {
         static let updatingScores = Flags(rawValue: 1 << 11)
         /// The promotion scores have already been added to the instances' scores.
         static let promotionScoresAdded = Flags(rawValue: 1 << 12)
-        /// The colocations that depend on the promoted instances have been applied.
+        /// For a promotable clone: the preferences of resources colocated with its promoted role have been added to its
+        /// scores.
         static let promotionConstrained = Flags(rawValue: 1 << 13)
-        /// At some point, no node could be found for the resource.
+        /// An attempt to assign the resource found no node. The planner then makes its stop required and its start
+        /// unrunnable.
         static let unplaced = Flags(rawValue: 1 << 14)
     }
 
@@ -31,32 +34,34 @@ struct ResourceWorkingState: Sendable {
     var currentRole = Role.stopped
     var nextRole = Role.unknown
     var assignedNode: NodeIndex?
-    /// The assigned node's score when it was chosen. For an unmanaged resource, this is the node's base score.
+    /// The resource's score on its assigned node at the time of assignment. For an unmanaged resource, this is
+    /// `Node.score` instead.
     var assignedScore = Score.zero
     var migrationSource: NodeIndex?
     var migrationTarget: NodeIndex?
     /// The node that the resource is locked to by `shutdown-lock`, and when the lock began.
     var lockNode: NodeIndex?
     var lockTime: Int64 = 0
-    /// `failure-timeout` in milliseconds, or 0 once a failure has been seen that does not expire.
+    /// The resource's `failure-timeout` in milliseconds. It is 0 if failures do not expire, which includes the case
+    /// that an operation with `on-fail=block` has failed.
     var failureExpiration: UInt32 = 0
 
-    /// Where `Placement` stores this clone's sorted list of instances, or a negative value if they are in the
-    /// configured order.
+    /// For a clone whose instances have been re-sorted, the index of the sorted list in `Placement.sortedInstances`.
+    /// Otherwise negative.
     var sortedPosition: Int32 = -1
 
     var isManaged: Bool { flags.contains(.managed) }
 }
 
-/// The mutable state of a node. It starts as the current state; a remote node's state then follows from the placement
-/// of its connection.
+/// The part of a node's state that changes during a scheduler run. It initially reflects the CIB. A remote node is
+/// later marked as online or shutting down, depending on whether its connection resource is assigned to a node.
 struct NodeWorkingState: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt32
         static let online = Flags(rawValue: 1 << 0)
         /// The node's state is unknown or bad, so nothing on it can be trusted until it is fenced.
         static let unclean = Flags(rawValue: 1 << 1)
-        /// The node is a cluster member but has not joined yet.
+        /// The node is a member at the messaging layer, but its controller has not finished joining the DC.
         static let pending = Flags(rawValue: 1 << 2)
         static let standby = Flags(rawValue: 1 << 3)
         /// The node is in standby because an operation with `on-fail=standby` failed on it.

@@ -42,8 +42,8 @@ extension Planner {
         }
     }
 
-    /// Returns the specific action that an ordering end names, or `nil` if it stands for all matching actions of a
-    /// resource.
+    /// Returns the single action that one side of an ordering refers to. Returns `nil` if that side refers to a
+    /// resource's actions by key, in which case there may be several.
     func action(of end: OrderingEnd) -> ActionIndex? {
         end.action ?? (end.resource == nil ? plan.singletons[end.key.task] : nil)
     }

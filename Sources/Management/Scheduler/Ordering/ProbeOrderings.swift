@@ -31,7 +31,8 @@ extension Planner {
         }
     }
 
-    /// If an instance's probe is unrunnable, prevents the clone's inactive instances from starting.
+    /// If the probe of a clone instance cannot run, prevents the clone's inactive instances from starting. `edge` is an
+    /// ordering from `probe` to `after`, and nothing happens unless `after` is the clone's start.
     private mutating func addStartOrdering(_ probe: ActionIndex, _ edge: EdgeIndex, _ after: ActionIndex) {
         guard let probed = plan.actions[probe].resource, let resource = plan.actions[after].resource,
             state.resources[resource].variantRank > 1, !plan.actions[probe].flags.contains(.runnable),
@@ -49,8 +50,9 @@ extension Planner {
         }
     }
 
-    /// Returns the stops and demotes of the resources that would restart as a result of `after`, an action that follows
-    /// a probe of `probed`. They must wait for that probe.
+    /// Returns the stops and demotes that must wait for a probe of the resource `probed`. `after` is an action ordered
+    /// after that probe, such as the resource's start. Running `after` would restart other resources, and the result is
+    /// the stops and demotes of those restarts.
     private mutating func undone(because probed: ResourceIndex, after: ActionIndex) -> [ActionIndex] {
         var undone: [ActionIndex] = []
         var visited: [ActionIndex] = []

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// Which of an ordering's two actions had its flags changed when the ordering was applied.
+/// Which of an ordering's two actions were changed by applying the ordering, for example by becoming required or
+/// unrunnable.
 struct EdgeChange: OptionSet {
     let rawValue: UInt8
     static let first = EdgeChange(rawValue: 1)
@@ -10,11 +11,12 @@ struct EdgeChange: OptionSet {
 // Propagates the required and unrunnable flags along the edges until nothing changes.
 
 extension Planner {
-    /// The maximum recursion depth of flag propagation. Deeper updates are queued and run by the outermost call.
+    /// The maximum recursion depth of `propagate(to:)`. Updates beyond this depth are queued, and the outermost call
+    /// runs them.
     private static let propagationDepthLimit = 400
 
-    /// Updates whether an action is required and runnable, based on the actions ordered before it, and passes any
-    /// change on to its neighbors.
+    /// Recalculates whether the action `then` has to be executed and whether it can run, based on the actions ordered
+    /// before it. If anything changes, the actions ordered before and after it are recalculated too.
     mutating func propagate(to then: ActionIndex) {
         guard propagationDepth < Self.propagationDepthLimit else {
             postponedPropagation.append(then)
@@ -68,8 +70,10 @@ extension Planner {
         }
     }
 
-    /// Applies one ordering to the flags of its two actions. Sets `edgeFirst` to the effective "first" action, which
-    /// for a group or clone may be its completion pseudo-action.
+    /// Applies the ordering `edge`, which ends at the action `then`, and returns which of its two actions changed.
+    ///
+    /// If the "first" action belongs to a group or clone, its completion may be used in its place, such as `running`
+    /// for `start`. The action that was used is stored in `edgeFirst`.
     private mutating func applyEdge(_ edge: EdgeIndex, _ then: ActionIndex) -> EdgeChange {
         let original = plan.edges[edge].first
         var first = original
@@ -103,7 +107,8 @@ extension Planner {
         return []
     }
 
-    /// Returns the node to use for an action in orderings. A group starts on the node of its members.
+    /// Returns the node on which an action is considered to run when orderings are applied. This is the action's own
+    /// node, except for a group's start pseudo-action, which uses the node assigned to the group's members.
     private func nodeForOrdering(_ action: ActionIndex) -> NodeIndex? {
         guard let resource = plan.actions[action].resource, state.resources[resource].isGroup,
             plan.actions[action].task == .start
@@ -126,8 +131,8 @@ extension Planner {
         return plan.newest(resource, key: wanted) ?? action
     }
 
-    /// Returns the flags of `action` to use in an ordering whose other action runs on `node`. For a clone, they depend
-    /// on the instance on that node.
+    /// Returns the flags (such as optional and runnable) that `action` has for the purpose of one ordering. `node` is
+    /// the node of the ordering's other action. For a clone's action, the flags depend on the instance on that node.
     private mutating func orderingFlags(_ action: ActionIndex, _ node: NodeIndex?) -> Action.Flags {
         guard let resource = plan.actions[action].resource else { return plan.actions[action].flags }
         let flags = actionFlags(action, nil)

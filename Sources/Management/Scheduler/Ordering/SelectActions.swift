@@ -10,8 +10,9 @@ extension Planner {
         for action in plan.actions.indices.reversed() { select(action) }
     }
 
-    /// Treats active resources as started for notifications and the summary. After a failed migration, a resource whose
-    /// history says stopped may be active elsewhere.
+    /// Changes the current role from Stopped to Started for each primitive that is active on some node, so that
+    /// notifications and the transition summary treat it as running. After a failed live migration, a resource can be
+    /// recorded as stopped on one node but be active on another.
     private mutating func markActiveAsStarted() {
         for index in state.resources.indices
         where placement[index].currentRole == .stopped && state.resources[index].isPrimitive
@@ -72,7 +73,7 @@ extension Planner {
         plan.selected.append(action)
     }
 
-    /// Sorts an action's inputs and merges those from the same action.
+    /// Sorts the edges that end at `action`, and merges the edges that come from the same preceding action into one.
     private mutating func mergeInputs(of action: ActionIndex) {
         guard let newest = plan.firstEdge(before: action) else { return }
         if plan.nextBefore(newest) == nil {
@@ -122,7 +123,8 @@ extension Planner {
 
     // MARK: - Inputs
 
-    /// Whether an edge must appear in the graph as an input of the action.
+    /// Returns whether the transition graph must make `action` wait for the "first" action of `edge`. An edge that
+    /// turns out not to apply is disabled as a side effect.
     mutating func isInputOfGraph(_ edge: EdgeIndex, of action: ActionIndex) -> Bool {
         if plan.edges[edge].isGraphed { return true }
         let relation = plan.edges[edge].relation

@@ -36,8 +36,9 @@ extension Planner {
         return flags
     }
 
-    /// Updates the flags of `first` and `then` for one ordering flag (`kind`), including the actions of the members or
-    /// instances of `resource`.
+    /// Applies one effect of an ordering (`kind`) to the actions `first` and `then`, and returns which of them changed.
+    /// If `resource` is a group, clone or bundle, the actions of its members or instances are updated too. See
+    /// `updatePair` for `flags` and `filter`.
     mutating func updateOrdered(
         _ resource: ResourceIndex, _ first: ActionIndex, _ then: ActionIndex, _ node: NodeIndex?, _ flags: Action.Flags,
         _ filter: Action.Flags, _ kind: Relation
@@ -63,11 +64,12 @@ extension Planner {
         return changed
     }
 
-    /// Updates the flags of `first` and `then` for one ordering flag (`kind`), and returns which of the two changed.
+    /// Applies one effect of an ordering to the actions `first` and `then`, and returns which of them changed.
     ///
     /// - Parameters:
-    ///   - flags: The effective flags of `first`.
-    ///   - filter: Limits which flags (`optional`, `runnable`) are passed on.
+    ///   - flags: The flags of `first`. For a group, clone or bundle, these are derived from its children's actions.
+    ///   - filter: The action flags that may be passed on: `optional`, `runnable` or both.
+    ///   - kind: The effect to apply, such as `firstImpliesThen`.
     mutating func updatePair(
         _ first: ActionIndex, _ then: ActionIndex, _ flags: Action.Flags, _ filter: Action.Flags, _ kind: Relation
     ) -> EdgeChange {

@@ -50,8 +50,8 @@ extension Placer {
         return placement[index].assignedNode
     }
 
-    /// Applies the mandatory colocations and then the optional ones. In each pass, the resource's primaries come before
-    /// its dependents.
+    /// Applies a resource's colocations to its node scores, mandatory ones before optional ones. Within each kind, the
+    /// colocations in which the resource is the dependent come before those in which it is the primary.
     private mutating func applyColocations(_ index: ResourceIndex) {
         let asDependent = colocationsAsDependent(index)
         let asPrimary = colocationsAsPrimary(index)

@@ -1,13 +1,14 @@
 import ClusterTypes
 
-/// What a colocation can still affect: its dependent's node, only its dependent's role, or nothing.
+/// What applying a colocation can change at the current stage of placement: the node of the dependent resource, only
+/// its role (if it already has a node), or nothing.
 private enum ColocationEffect { case nothing, role, location }
 
-/// Options for propagating scores along colocations.
+/// Options for `addColocatedScores`, which adds the node preferences of colocated resources to a resource's scores.
 struct ScorePropagationOptions: OptionSet {
     let rawValue: UInt8
-    /// Add the scores of the resources that this one is colocated with (its primaries), instead of those colocated with
-    /// it (its dependents).
+    /// Follow colocations from dependent (`rsc`) to primary (`with-rsc`). Without this option, they are followed from
+    /// primary to dependent.
     static let thisWith = ScorePropagationOptions(rawValue: 1)
     static let nonNegative = ScorePropagationOptions(rawValue: 2)
     /// Discard the added scores if they would leave the resource with no node to run on.
@@ -17,7 +18,8 @@ struct ScorePropagationOptions: OptionSet {
 // MARK: - From the primary to the dependent
 
 extension Placer {
-    /// Applies the primary's placement to the dependent's node scores or promotion priority.
+    /// Applies a colocation to its dependent, based on where the primary was placed. This changes the dependent's node
+    /// scores or, for a promotable instance that already has a node, its promotion priority.
     ///
     /// - Returns: The amount added to the dependent's priority.
     mutating func applyColocationScore(

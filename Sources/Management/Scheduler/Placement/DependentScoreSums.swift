@@ -4,12 +4,12 @@ import ClusterTypes
 // cannot matter, they are summed once and cached. If it can (a sum reaches infinity along the way, or a row runs out of
 // nodes), the chain is traversed each time.
 
-/// The scores that one colocation adds to its primary on each node: the summed preferences of all direct and indirect
-/// dependents.
+/// The amounts that one colocation adds to its primary's score on each node. They are the summed node preferences of
+/// the colocation's dependent, of that resource's own dependents, and so on.
 struct DependentScoreSum: Sendable {
     /// The summed score contributions for one node.
     struct Cell: Sendable {
-        /// The sums of the positive and of the negative contributions.
+        /// The sum of the positive contributions. `negativeSum` is the sum of the negative ones.
         private(set) var raised = 0
         private(set) var lowered = 0
         /// Whether any contribution is -INFINITY.
@@ -37,7 +37,8 @@ struct DependentScoreSum: Sendable {
             if other.isForbidden { isForbidden = true }
         }
 
-        /// Returns a score with all contributions added, or `nil` if the result depends on their order.
+        /// Returns `score` plus all contributions. Returns `nil` if the result would depend on the order of addition,
+        /// which happens if an intermediate sum can reach ±INFINITY.
         func added(to score: Score) -> Score? {
             if isForbidden || score.isMinusInfinite { return .minusInfinity }
             if score.isInfinite { return .infinity }
@@ -51,9 +52,10 @@ struct DependentScoreSum: Sendable {
         func keepsAllowed(_ score: Score) -> Bool { !isForbidden && Int(score.value) + lowered >= 0 }
     }
 
-    /// The totals in node table order.
+    /// The summed contributions for each node, by node index.
     private(set) var cells: [Cell]
-    /// Whether no contribution is scaled down, because every colocation in the chain has the score INFINITY.
+    /// Whether all contributions count in full. A colocation with a finite score scales down its dependent's
+    /// preferences, so this requires every colocation in the chain to have the score INFINITY.
     private(set) var isUndiminished = true
 
     init(nodeCount: Int) { cells = [Cell](repeating: Cell(), count: nodeCount) }
@@ -66,19 +68,19 @@ struct DependentScoreSum: Sendable {
     }
 }
 
-/// A cache of each colocation's `DependentScoreSum`. It tracks what each sum was computed from, so that stale sums can
-/// be dropped.
+/// A cache of each colocation's `DependentScoreSum`. It tracks which resources' scores went into each sum, so that a
+/// sum can be discarded when those scores change.
 struct DependentScoreSums: Sendable {
     private enum Entry {
-        /// The sum is being computed, so a request for it indicates a cycle.
+        /// The sum is being computed. If it is requested in the meantime, the colocations form a cycle.
         case underWay
         case mustBeWalked
         case made(DependentScoreSum)
     }
 
     private var entries: [Int: Entry] = [:]
-    /// For each resource, the cached sums that include its scores. `readers` lists the sums that include each other
-    /// sum.
+    /// For each resource, the cached sums that were computed from its scores. Likewise, `readers` lists for each sum
+    /// the other sums that were computed from it. A sum is identified by the index of its colocation.
     private var rowReaders: [ResourceIndex: [Int]] = [:]
     private var readers: [Int: [Int]] = [:]
 
@@ -101,7 +103,8 @@ struct DependentScoreSums: Sendable {
 
     mutating func note(_ part: Int, isPartOf position: Int) { readers[part, default: []].append(position) }
 
-    /// Drops every cached sum that includes the scores of one of these resources, directly or indirectly.
+    /// Discards every cached sum that was computed, directly or indirectly, from the scores of a resource in
+    /// `changedRows`.
     mutating func forget(_ changedRows: [ResourceIndex]) {
         var pending = changedRows.flatMap { rowReaders.removeValue(forKey: $0) ?? [] }
         while let position = pending.popLast() {
@@ -112,8 +115,9 @@ struct DependentScoreSums: Sendable {
 }
 
 extension Placer {
-    /// Adds the cached preferences of a colocation's dependents to the node scores in `row`. Returns `false` if the
-    /// cache cannot be used, so that the caller must traverse the colocation chain.
+    /// Adds the node preferences of a colocation's direct and indirect dependents to the scores in `row`, using a
+    /// cached sum. `position` is the colocation's index. Returns `false` if no cached sum can be used; the caller must
+    /// then visit the dependents one by one.
     mutating func addCachedScoreSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
         if notes.ledger != nil { return false }  // An explanation needs each contribution separately.
         scoreSums.forget(placement.takeChanges())
@@ -129,8 +133,9 @@ extension Placer {
         return true
     }
 
-    /// Returns whether at least one node keeps a non-negative score no matter in which order `sum` is added to `row`.
-    /// If none does, traversing the colocation chain could stop partway and give a different result.
+    /// Returns whether at least one available node keeps a non-negative score, whatever the order in which the
+    /// contributions in `sum` are added to `row`. Otherwise the cached sum must not be used, because adding the
+    /// contributions one by one skips any that leave no usable node.
     private func leavesUsableNode(_ row: ScoreRow, _ sum: DependentScoreSum) -> Bool {
         state.nodeOrder.contains {
             row[$0.int].isPresent && placement.isAvailable($0) && sum.cells[$0.int].keepsAllowed(row[$0.int].score)
@@ -174,6 +179,6 @@ extension Placer {
 }
 
 extension NodeScore {
-    /// Whether an addition can change the score.
+    /// Whether adding to this score can change it, which requires that the node is a candidate and is not at -INFINITY.
     fileprivate var canChange: Bool { isPresent && !score.isMinusInfinite }
 }

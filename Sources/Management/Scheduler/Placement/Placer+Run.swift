@@ -16,7 +16,8 @@ extension Placer {
         }
     }
 
-    /// Adds the scores of a resource and its members to the report.
+    /// Adds the node scores of a resource and its descendants to `SchedulerOutput.scores`, if scores were requested.
+    /// `phase` is the Pacemaker function name that begins each line, such as `pcmk__primitive_assign`.
     mutating func showScores(_ index: ResourceIndex, _ phase: String) {
         guard state.input.options.collectsScores, !state.resources[index].flags.contains(.removed) else { return }
         let id = state.resources[index].id

@@ -14,6 +14,6 @@ struct Placer: DecidingPhase {
     var placement: Placement
     var notes: SharedPhaseState
     var scoreSums = DependentScoreSums()
-    /// The nesting depth of bundle assignments in progress.
+    /// The current recursion depth of `assignBundle`, which calls itself indirectly if colocations form a loop.
     var bundleDepth = 0
 }

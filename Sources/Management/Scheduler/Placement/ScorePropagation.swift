@@ -25,8 +25,13 @@ extension Placer {
         if let row { placement[row: primary] = row }
     }
 
-    /// Adds the node scores of `source` and of the resources colocated with it to `row`, scaled by `factor`. If `row`
-    /// is `nil`, it starts as the scores of `source`.
+    /// Adds the node scores of `source` to `row`, and then recursively those of the resources colocated with `source`.
+    ///
+    /// - Parameters:
+    ///   - target: The resource that `row` belongs to.
+    ///   - row: The scores to update. If it is `nil`, it is initialized with the scores of `source`.
+    ///   - colocation: The colocation through which `source` was reached.
+    ///   - factor: The multiplier for the added scores.
     mutating func addColocatedScores(
         _ source: ResourceIndex, target: ResourceIndex?, _ row: inout ScoreRow?, _ colocation: Colocation?,
         factor: Float,
@@ -132,8 +137,8 @@ extension Placer {
         }
     }
 
-    /// Returns the node scores that `source` passes on through a colocation. For a group member other than the first,
-    /// they include the group's location constraints.
+    /// Returns the node scores that `source` contributes to the other resource of a colocation. If `source` is a group
+    /// member other than the first, the scores of the group's location constraints are included.
     private func scoresToPropagate(_ colocation: Colocation, _ source: ResourceIndex) -> ScoreRow {
         var row = placement[row: source]
         guard let group = groupWithInheritedLocations(by: source, colocation) else { return row }
@@ -151,8 +156,9 @@ extension Placer {
         return row
     }
 
-    /// Returns the group of `source` if the group's location constraints must be added to the scores that `source`
-    /// passes on through a colocation; otherwise `nil`.
+    /// Returns the group whose location constraints count as preferences of `source` in a colocation, or `nil` if there
+    /// is none. This applies if `source` is the dependent of a configured colocation and is a group member other than
+    /// the first.
     func groupWithInheritedLocations(by source: ResourceIndex, _ colocation: Colocation) -> ResourceIndex? {
         guard source == colocation.dependent, colocation.flags.contains(.explicit),
             let parent = state.resources[source].parent, state.resources[parent].isGroup,

@@ -3,8 +3,8 @@ import ClusterTypes
 // Placement by utilization, which compares resource requirements with the nodes' remaining capacity.
 
 extension Placer {
-    /// Compares the free capacity of two nodes. The result is negative if `left` has more in more utilization
-    /// attributes than `right`, positive for the reverse, and 0 for a tie.
+    /// Compares the free capacity of two nodes by counting the utilization attributes in which each node has more. The
+    /// result is negative if `left` wins more attributes, positive if `right` does, and 0 for a tie.
     func compareCapacity(_ left: NodeIndex, _ right: NodeIndex) -> Int {
         compareAmounts(placement[left].utilization, placement[right].utilization)
     }
@@ -13,10 +13,11 @@ extension Placer {
         need.allSatisfy { $0.value <= placement[node].utilization[$0.key] ?? 0 }
     }
 
-    /// Bans a resource from the nodes that lack capacity for it together with the resources that must be colocated with
-    /// it. If no node has that much, bans only the nodes that lack capacity for the resource alone.
+    /// Bans a resource from the nodes that have too little free capacity. The capacity needed is the total for the
+    /// resource and all resources that must run on the same node. If no node has room for that total, only the
+    /// resource's own utilization is considered.
     ///
-    /// - Returns: The node with the most free capacity if no node has enough for all the resources; otherwise `nil`.
+    /// - Returns: The node with the most free capacity if no node has room for the total; otherwise `nil`.
     mutating func banInsufficientCapacity(_ index: ResourceIndex) -> NodeIndex? {
         guard state.options.placementStrategy != .standard else { return nil }
         var together: [ResourceIndex] = []
@@ -43,7 +44,8 @@ extension Placer {
         return mostCapable
     }
 
-    /// Returns a node's capacity shortages. They are computed only for an explanation.
+    /// Returns the cause to record for banning a resource from a node that lacks the capacity in `need`. The individual
+    /// shortages are listed only if an explanation was requested.
     private func shortages(_ need: [String: Int], _ node: NodeIndex, isTogether: Bool) -> ScoreCause {
         guard notes.ledger != nil else { return .utilization([]) }
         return .utilization(
@@ -147,7 +149,7 @@ extension Placer {
         }
     }
 
-    /// Returns the nodes' base scores as a row.
+    /// Returns `row` with each score replaced by the node's resource-independent score (`Node.score`).
     private func baseRow(_ row: ScoreRow) -> ScoreRow {
         var row = row
         for node in state.nodeOrder { row[node.int].score = state.nodes[node].score }

@@ -24,7 +24,12 @@ extension Planner {
         }
     }
 
-    /// Returns the resources that a history entry belongs to.
+    /// Returns the primitives that the `lrm_resource` entry with the given ID on `node` belongs to. There can be
+    /// several, because the instances of an anonymous clone share one ID.
+    ///
+    /// - Parameters:
+    ///   - known: The resources that use `id` in the configuration or the status section.
+    ///   - list: The node's `lrm_resources` element.
     private func owners(
         of id: String, among known: [ResourceIndex], in list: XMLElement, on node: NodeIndex
     ) -> [ResourceIndex] {
@@ -50,7 +55,8 @@ extension Planner {
         return nil
     }
 
-    /// Returns all resources by ID and by history ID, in reverse configuration order.
+    /// Returns a map from each ID that can appear in an `lrm_resource` entry to the resources that use it, in reverse
+    /// configuration order.
     private func resourcesByRecordedName() -> [String: [ResourceIndex]] {
         var result: [String: [ResourceIndex]] = [:]
         func collect(_ index: ResourceIndex) {
@@ -198,7 +204,8 @@ extension Planner {
         addOrdering(end(reload), end(index, .demote), [.ordered, .thenCancelsFirst])
     }
 
-    /// Runs the parameter checks that had to wait until containers were placed.
+    /// Checks the remote connections of bundles for changed parameters. These checks were postponed because a
+    /// connection's address can depend on where its container is placed.
     mutating func checkDelayedParameters() {
         for check in plan.delayedChecks.reversed() {
             let changed: Bool

@@ -2,8 +2,8 @@ import ClusterTypes
 import XMLTree
 
 extension Planner {
-    /// Returns a resource's action with a key and node, creating it if necessary. It becomes required unless `optional`
-    /// is true.
+    /// Returns the resource's action with the given key on `node`, creating it if necessary. Unless `optional` is true,
+    /// the action is marked as one that has to be executed.
     ///
     /// Each call re-evaluates whether the action is runnable.
     mutating func action(
@@ -26,8 +26,9 @@ extension Planner {
         return index
     }
 
-    /// Returns the `metaIndex` of an existing action for the same operation, so that its meta-attributes can be reused,
-    /// or `nil` if there is none. Fence devices never reuse them, because theirs may differ by node.
+    /// Returns the `metaIndex` of an existing action for the same operation, so that a new action can share its cached
+    /// meta-attributes. Returns `nil` if there is no such action. The result is always `nil` for a fence device, whose
+    /// operation meta-attributes may differ by node.
     private func knownMeta(_ resource: ResourceIndex, _ key: ActionKey, _ task: Task) -> Int32? {
         guard task != .cancel, !state.resources[resource].flags.contains(.fenceDevice),
             let other = plan.newest(resource, key: key), plan.actions[other].task == task
@@ -35,7 +36,8 @@ extension Planner {
         return plan.actions[other].metaIndex
     }
 
-    /// Returns the named action that belongs to no resource, creating it if necessary.
+    /// Returns the action with the given unique name, such as `do_shutdown-node1`, creating it if necessary. It belongs
+    /// to no resource.
     mutating func clusterAction(named name: String, _ task: Task?, on node: NodeIndex?, optional: Bool) -> ActionIndex {
         let key = notes.task(named: name)
         if let existing = plan.singletons[key] {
@@ -155,8 +157,8 @@ extension Planner {
         if markUnclean(node) { _ = fencingAction(on: node, optional: true, because: reason) }
     }
 
-    /// Returns a node's fencing action, creating it if necessary. It becomes required if `optional` is false and the
-    /// node can be fenced.
+    /// Returns a node's fencing action, creating it if necessary. If `optional` is false and the node can be fenced,
+    /// the action is marked as one that has to be executed.
     ///
     /// - Parameter operation: `on` to unfence, or `nil` for the configured fencing action.
     mutating func fencingAction(

@@ -24,8 +24,8 @@ extension Planner {
         }
     }
 
-    /// Updates the actions already scheduled for an unassigned resource: its stop becomes required, and its start and
-    /// recurring monitors become unrunnable.
+    /// Adjusts the existing actions of a resource for which no node was found. Its stop has to be executed, and its
+    /// start and recurring monitors cannot run.
     mutating func stopUnplaced(_ index: ResourceIndex) {
         for child in children(of: index) { stopUnplaced(child) }
         for action in plan.actions(of: index) where state.resources[index].isPrimitive {

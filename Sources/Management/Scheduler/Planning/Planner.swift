@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// Starts the plan with the actions that the current state requires regardless of placement.
+/// Returns an initial plan with the actions that do not depend on placement, such as stopping failed resources, fencing
+/// nodes and reacting to changed parameters. `planActions` completes the plan after placement.
 func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState)
     -> ActionPlan
 {
@@ -14,10 +15,11 @@ func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ 
     return planner.plan
 }
 
-/// The scheduler's fourth phase: schedules the actions that move each resource to its assigned node and role, and
-/// decides which of them are required.
+/// The scheduler's fourth phase: creates the actions that bring each resource to its assigned node and role, orders
+/// them, and selects those that go into the transition graph.
 ///
-/// - Parameter requiredPlan: The part of the plan that does not depend on placement.
+/// - Parameter requiredPlan: The initial plan from `planRequiredActions`, which this phase extends. It holds the
+///   actions that do not depend on placement, such as stopping failed resources.
 func planActions(
     _ state: ClusterState, _ placement: Placement, _ requiredPlan: ActionPlan, _ notes: inout SharedPhaseState
 ) -> ActionPlan {
@@ -41,7 +43,8 @@ struct Planner: OrderingPhase {
     var propagationDepth = 0
     var postponedPropagation: [ActionIndex] = []
     var collectiveFlags = CollectiveFlags()
-    /// The action that was used as the `first` action of the most recently applied edge.
+    /// An extra result of `applyEdge`: the action that it last used as the "first" action of an ordering. For a group
+    /// or clone, this can be a completion pseudo-action, such as `running` in place of `start`.
     var edgeFirst = ActionIndex(0)
 
     var orderings: [Ordering] {

@@ -1,4 +1,4 @@
-/// The reason for a cleanup or cancellation, as opposed to an action that changes a resource's state.
+/// Why the scheduler clears a resource's history or fail count, or cancels or reschedules a recurring operation.
 package enum RequiredActionReason: String, Sendable {
     /// The failure is older than `failure-timeout`.
     case expired = "failure expired"

@@ -1,7 +1,8 @@
 /// The action that takes a resource from one role to the next.
 enum RoleChange { case stop, start, promote, demote }
 
-/// The role state machine, as two tables: the next role on the way to a goal, and the action for that step.
+/// The steps by which a resource changes its role, such as Stopped to Unpromoted to Promoted. One table gives the next
+/// role on the way to a target role, and the other gives the action for that step.
 ///
 /// - Source: Pacemaker Explained, roles of promotable clones.
 enum RoleTransitions {

@@ -14,8 +14,8 @@ extension Planner {
         }
     }
 
-    /// Adds the digests of all unfencing devices to an action, and returns whether any has changed since the node was
-    /// unfenced.
+    /// Adds the parameter digests of all fence devices that provide unfencing to a node's fencing action, as
+    /// meta-attributes. Returns whether any device's parameters have changed since the node was last unfenced.
     mutating func addUnfencingDigests(_ action: ActionIndex, _ node: NodeIndex) -> Bool {
         var all = ""
         var secure = ""
@@ -37,7 +37,9 @@ extension Planner {
         return value != "0"
     }
 
-    /// Schedules unfencing of the given node, or else of every node on which the device may run.
+    /// Schedules unfencing, if the cluster uses it. If `node` is given and is online, clean and not shutting down, that
+    /// node is unfenced. Otherwise, every such node on which the fence device `resource` may run is unfenced. Nothing
+    /// happens if `resource` is not a fence device.
     mutating func triggerUnfencing(_ resource: ResourceIndex?, on node: NodeIndex?, because reason: String) {
         guard state.options.needsUnfencing else { return }
         if let resource, !state.resources[resource].flags.contains(.fenceDevice) { return }
@@ -55,7 +57,8 @@ extension Planner {
         return flags.contains(.online) && flags.isDisjoint(with: [.unclean, .shutdown])
     }
 
-    /// Orders an action after the unfencing of its node. The unfencing is required if the node has never been unfenced.
+    /// Orders an action after the unfencing of its node, if the resource `index` needs unfencing or is a fence device.
+    /// If the node has never been unfenced, also schedules that unfencing.
     mutating func orderAfterUnfencing(
         _ index: ResourceIndex, _ node: NodeIndex, _ action: ActionIndex, _ relation: Relation
     ) {

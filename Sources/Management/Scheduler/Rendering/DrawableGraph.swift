@@ -1,6 +1,7 @@
 import TransitionGraph
 
-/// The plan in a form suitable for drawing: vertices are actions, and edges are orderings.
+/// The planned actions and their orderings, in a form suitable for drawing. Unlike the transition graph, it includes
+/// actions that will not be executed.
 package struct DrawableGraph: Sendable {
     package struct Action: Sendable {
         package var name: String

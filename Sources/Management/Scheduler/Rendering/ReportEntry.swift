@@ -1,6 +1,6 @@
 package import XMLTree
 
-/// One item of output, as both a line of text and an XML element.
+/// One item of the scheduler's score or utilization report, both as a line of text and as an XML element.
 package struct ReportEntry: Sendable, Equatable {
     package var text: String
     package var element: XMLElement

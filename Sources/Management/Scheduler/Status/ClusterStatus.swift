@@ -6,12 +6,13 @@ package import ClusterTypes
 /// This is the input to every status display; formatting is left to the caller.
 package struct ClusterStatus: Sendable, Equatable {
     package var summary: Summary
-    /// The nodes, sorted by name in natural order.
+    /// The nodes sorted by name, with numbers compared by value (n2 before n10).
     package var nodes: [NodeCondition]
-    /// The top-level resources, highest priority first. Removed resources come last, and are included only while
-    /// active.
+    /// The top-level resources, highest priority first. Orphaned resources (those no longer configured) come last, and
+    /// are included only while active.
     package var resources: [ResourceCondition]
-    /// The failed operations that are still in effect, excluding probes that found no usable agent.
+    /// The failed operations to show in the status. Probes that could not run the agent, for example because it is not
+    /// installed, are left out.
     package var failures: [FailedAction]
 
     // The following properties are set only with `SchedulerOptions.reportsDetails`.
@@ -24,7 +25,8 @@ package struct ClusterStatus: Sendable, Equatable {
     package var bans: [Ban] = []
     /// The IDs that each tag refers to.
     package var tags: [String: [String]] = [:]
-    /// The agent of each resource, keyed by both resource ID and history ID.
+    /// The agent of each resource, keyed by resource ID. A resource that has a different ID in the status section is
+    /// listed under both IDs.
     package var agents: [String: AgentName] = [:]
 
     package struct Summary: Sendable, Equatable {
@@ -73,7 +75,8 @@ package struct ClusterStatus: Sendable, Equatable {
     /// All primitives, with each clone instance listed separately.
     package var instances: [ResourceCondition] { resources.flatMap(\.instances) }
 
-    /// Returns the resources with a name, outermost first. The child of an anonymous clone matches once per instance.
+    /// Returns the resources whose ID, display name or configuration ID is `name`. The ID of a cloned resource matches
+    /// each of its instances.
     package func resources(named name: String) -> [ResourceCondition] { resources.flatMap { $0.find(name) } }
 }
 
@@ -114,10 +117,11 @@ package struct NodeHistory: Sendable, Equatable {
 }
 
 package struct ResourceHistory: Sendable, Equatable {
-    /// The ID under which the history is recorded.
+    /// The ID of the resource's `lrm_resource` entry in the status section.
     package var recordedName: String
     package var name: String
-    /// The names of the resource and its ancestors.
+    /// The resource IDs that select this history when the status is filtered by resource. They include the IDs of the
+    /// resource and its ancestors.
     package var names: Set<String>
     package var threshold: Score
     package var failCount: Score
@@ -144,7 +148,7 @@ package struct Ban: Sendable, Equatable {
     /// The ID of the constraint or its rule.
     package var id: String
     package var resource: String
-    /// The names of the resource and its ancestors.
+    /// The IDs of the resource and its ancestors. Filtering the status by any of them shows this ban.
     package var names: Set<String>
     package var node: String
     package var score: Score

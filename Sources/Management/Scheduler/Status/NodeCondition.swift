@@ -14,7 +14,7 @@ package struct NodeCondition: Sendable, Equatable {
     package var isOnline = false
     /// Whether the node's state is unknown, so that it must be fenced.
     package var isUnclean = false
-    /// Whether the node is a member that has not finished joining.
+    /// Whether the node is a member at the messaging layer, but its controller has not finished joining the DC.
     package var isPending = false
     package var isStandby = false
     /// Whether the node is in standby because a resource with `on-fail=standby` failed there.

@@ -19,7 +19,8 @@ extension StatusReader {
         return result
     }
 
-    /// Returns the value that an attribute has when every target of the ping resource that sets it responds.
+    /// Returns the value that a connectivity attribute has when all ping targets respond: the number of hosts in
+    /// `host_list` times `multiplier`. Returns `nil` if no `ping` resource among `resources` sets the attribute.
     private mutating func expectedConnectivity(
         _ attribute: String, _ resources: [ResourceIndex], on node: NodeIndex
     ) -> Int? {
@@ -60,7 +61,7 @@ extension StatusReader {
         return result
     }
 
-    /// Returns the resources keyed by history ID.
+    /// Returns the resources that have a different ID in the status section, keyed by that `lrm_resource` ID.
     private func recordedNames() -> [String: ResourceIndex] {
         var result: [String: ResourceIndex] = [:]
         for index in state.resources.indices {
@@ -94,8 +95,8 @@ extension StatusReader {
         return names
     }
 
-    /// Returns the IDs by which a status filter can select a resource's history. In a clone or bundle, the ID of any
-    /// part selects all parts.
+    /// Returns the resource IDs that select this resource's history when the status is filtered by resource. Within a
+    /// clone or bundle, these are the IDs of the clone or bundle and of everything in it.
     private mutating func namesOfHistory(of index: ResourceIndex) -> Set<String> {
         let top = state.outermost(of: index)
         guard !state.resources[top].isGroup, top != index else { return names(of: index) }

@@ -20,7 +20,8 @@ package struct ResourceCondition: Sendable, Equatable {
 
     package struct IdleNode: Sendable, Equatable {
         package var name: String
-        /// The exit code of the probe on this node if it could not run the agent; otherwise `nil`.
+        /// The exit code of the clone's probe on this node if that probe could not run the agent, for example because
+        /// it is not installed. Otherwise `nil`.
         package var probeFailure: ResultCode?
     }
 
@@ -31,7 +32,8 @@ package struct ResourceCondition: Sendable, Equatable {
         package var replicas: [Replica]
     }
 
-    /// A container and its associated resources, where present.
+    /// One replica of a bundle: its container and, if the bundle has them, its IP address, bundled resource (`child`)
+    /// and remote connection.
     package struct Replica: Sendable, Equatable {
         package var number: Int
         package var address: String?
@@ -75,7 +77,8 @@ package struct ResourceCondition: Sendable, Equatable {
     package var place: Place?
     /// The node to which the resource is locked by `shutdown-lock`.
     package var lock: Place?
-    /// For a stopped primitive, the probes that could not run the agent.
+    /// For a stopped primitive, the nodes on which its probe could not run the agent (for example because it is not
+    /// installed), with the exit codes.
     package var probeFailures: [ProbeFailure] = []
     /// The configured or inherited `target-role`.
     package var targetRole: String?
@@ -115,7 +118,8 @@ package struct ResourceCondition: Sendable, Equatable {
         return parts.flatMap(\.instances)
     }
 
-    /// Returns this resource if it has the name, or else its descendants that do.
+    /// Returns this resource if `name` is its ID, display name or configuration ID. Otherwise, returns the descendants
+    /// that match.
     package func find(_ name: String) -> [ResourceCondition] {
         if id == name || self.name == name || configuredID == name { return [self] }
         return parts.flatMap { $0.find(name) }

@@ -13,7 +13,7 @@ struct StatusReader: DecidingPhase {
     var notes: SharedPhaseState
     /// The probes that could not run the agent, by operation key.
     private var probeFailures: [String: [ResourceCondition.ProbeFailure]] = [:]
-    /// A cache of the names of all parts of a clone or bundle, keyed by the outermost resource.
+    /// A cache for `namesOfHistory`: for each clone or bundle, its own ID and the IDs of all its descendants.
     var familyNames: [ResourceIndex: Set<String>] = [:]
 
     init(_ state: ClusterState, _ notes: SharedPhaseState) {

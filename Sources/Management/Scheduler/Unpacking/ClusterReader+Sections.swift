@@ -178,7 +178,8 @@ extension ClusterReader {
         }
     }
 
-    /// Precomputes each node's name rank and ID hash, because the nodes are sorted once per resource.
+    /// Precomputes each node's sort keys (`nameRank` and `tableHash`). This saves time, because placement sorts the
+    /// nodes again for every resource.
     mutating func rankNodes() {
         let nodes = state.nodes
         let sorted = nodes.indices.sorted { nodes[$0].name.utf8.lexicographicallyPrecedes(nodes[$1].name.utf8) }

@@ -49,8 +49,8 @@ extension ClusterReader {
         return expired
     }
 
-    /// Returns whether `failure-timeout` is ignored. A remote connection's monitor failure does not expire until the
-    /// node is fenced.
+    /// Returns whether a failure must not expire yet, even if `failure-timeout` has passed. This applies to the failed
+    /// monitor of a remote connection with a `reconnect_interval`, until the remote node has been fenced.
     private func ignoresTimeout(_ entry: HistoryEntry, _ index: ResourceIndex) -> Bool {
         guard state.resources[index].remoteReconnect > 0, state.options.isFencingEnabled, entry.interval != 0,
             entry.operation == "monitor", let remote = state.node(named: state.resources[index].id)

@@ -2,8 +2,10 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Finalizes a resource's state on a node after its history is unpacked: records whether it is active, applies
-    /// `on-fail`, and fences the node if necessary.
+    /// Finalizes a resource's state on a node after its history is unpacked. This records whether the resource is
+    /// active, applies `on-fail`, and requests fencing of the node if necessary.
+    ///
+    /// - Parameter combined: The most severe `on-fail` response among the resource's unresolved failures on the node.
     mutating func settle(_ index: ResourceIndex, on node: NodeIndex, _ combined: FailureResponse) {
         let knownActive = placement[index].currentRole > .stopped
         noteProbed(index, on: node)
@@ -118,7 +120,8 @@ extension ClusterReader {
         if state.resources[index].remoteReconnect > 0 { placement[index].nextRole = .stopped }
     }
 
-    /// Records that a resource is active on a node, updates node priorities, and applies `multiple-active`.
+    /// Records that a resource is active on a node, and applies `multiple-active` if it is active elsewhere too. Unless
+    /// `failed` is true, the resource's priority is added to the node's, for `priority-fencing-delay`.
     mutating func addRunning(_ index: ResourceIndex, on node: NodeIndex, failed: Bool) {
         if state.resources[index].activeNodes.contains(node) { return }
         state.resources[index].activeNodes.append(node)

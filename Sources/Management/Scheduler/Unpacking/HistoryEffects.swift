@@ -78,7 +78,8 @@ extension ClusterReader {
 
     // MARK: - Results
 
-    /// Remaps a recorded result: an expected result is not a failure, and some results become hard or fatal errors.
+    /// Corrects the execution status of a history entry according to its exit code. An expected exit code counts as
+    /// success, and certain others count as hard errors (the node is banned) or fatal errors (all nodes are banned).
     private mutating func remap(_ entry: inout HistoryEntry, _ reading: inout HistoryUnpackState, expired: Bool) {
         let index = reading.resource
         let effective = entry.result.withoutDegradation

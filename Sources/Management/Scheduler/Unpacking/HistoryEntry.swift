@@ -13,9 +13,11 @@ struct HistoryEntry: Sendable {
     var callID: Int
     var result: ResultCode
     var execution: ExecutionStatus
-    /// The expected result from the transition key, or `nil` if none was recorded.
+    /// The exit code that the scheduler expected, from the entry's `transition-key`, or `nil` if none was recorded.
     var expected: ResultCode?
-    /// Whether the entry, as recorded, is a probe that found no usable agent.
+    /// Whether the entry is a probe that failed with "not installed" or "invalid parameter". Such a failure is masked,
+    /// meaning that the resource is treated as stopped on the node. The value is based on the original result, even if
+    /// `result` is changed later.
     let isMaskedProbeFailure: Bool
 
     /// Parses an `lrm_rsc_op` element. Returns `nil` if the operation was cancelled, or if a required attribute is
@@ -51,8 +53,8 @@ struct HistoryEntry: Sendable {
         element["operation"] == "monitor" && (TextValue.leadingInteger(element["interval"]) ?? 0) <= 0
     }
 
-    /// Returns whether the entry is a probe that found no usable agent, which means that the resource cannot be active
-    /// on that node.
+    /// Returns whether a history entry is a probe that failed with "not installed" or "invalid parameter". Such a
+    /// failure is masked: the resource cannot be active on that node, so it is treated as stopped there.
     static func isMaskedProbeFailure(_ element: XMLElement) -> Bool {
         guard isProbe(element) else { return false }
         let result = recordedResult(element)
@@ -99,7 +101,8 @@ func compareHistory(_ a: XMLElement, _ b: XMLElement) -> Int {
     return 0
 }
 
-/// Returns the controller UUID and transition number from `transition-magic` (`0:0;5:2:0:uuid`).
+/// Returns the transition that scheduled a history entry, as the UUID of the controller and the transition number. Both
+/// come from `transition-magic`: `0:0;5:2:0:UUID` gives `UUID` and 2.
 private func transition(of element: XMLElement) -> (source: String, number: Int64)? {
     guard let magic = element["transition-magic"], let semicolon = magic.firstIndex(of: ";") else { return nil }
     let parts = magic[magic.index(after: semicolon)...].split(
@@ -108,7 +111,9 @@ private func transition(of element: XMLElement) -> (source: String, number: Int6
     return (String(parts[3]), number)
 }
 
-/// Returns the positions of the last start and the last stop in a sorted history, or -1 for one that is missing.
+/// Returns the indices of the last start and the last successful stop in a history that is sorted oldest first. An
+/// index is -1 if there is no such entry. If no start is recorded, a promote, demote or successful monitor counts as
+/// one.
 func activeRange(_ history: [XMLElement]) -> (start: Int, stop: Int) {
     var (start, stop) = (-1, -1)
     var impliedByMonitor = -1
@@ -127,7 +132,7 @@ func activeRange(_ history: [XMLElement]) -> (start: Int, stop: Int) {
     return (start, stop)
 }
 
-/// Returns the `lrm_rsc_op` children of an `lrm_resource` element, last first.
+/// Returns the `lrm_rsc_op` children of an `lrm_resource` element in reverse XML order. They are not sorted by time.
 func newestFirst(_ entry: XMLElement) -> [XMLElement] {
     var operations: [XMLElement] = []
     operations.reserveCapacity(entry.children.count)

@@ -31,8 +31,8 @@ extension ClusterReader {
     }
 }
 
-/// Returns whether the instance is, or may be, promoted according to the last entry that indicates a role. The history
-/// must be sorted oldest first.
+/// Returns whether a clone instance may still be promoted, based on the newest history entry that reveals its role. A
+/// failed promote or demote counts as promoted. `history` must be sorted oldest first.
 private func endsPromoted(_ history: [XMLElement]) -> Bool {
     for record in history.reversed() {
         let result = HistoryEntry.recordedResult(record).withoutDegradation

@@ -44,8 +44,9 @@ extension ClusterReader {
         }
     }
 
-    /// Returns whether the entry is a pending stop. The stop that completes a migration changes nothing until it
-    /// finishes. Pacemaker does not run its scheduler during that time.
+    /// Returns whether a history entry is a stop that is still pending. Callers ignore such a stop, because a live
+    /// migration is not complete until its stop on the source has finished. With `matchesPacemaker`, the result is
+    /// always `false`; Pacemaker does not run its scheduler during that stop.
     private func isStopUnderWay(_ element: XMLElement) -> Bool {
         element["operation"] == "stop" && element["op-status"] == "-1" && !state.input.options.matchesPacemaker
     }

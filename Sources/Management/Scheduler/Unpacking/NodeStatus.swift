@@ -91,7 +91,8 @@ extension ClusterReader {
         if !isOnline || placement[node].flags.contains(.shutdown) { state.nodes[node].score = .minusInfinity }
     }
 
-    /// Returns the time at which the node became a member: 0 if it is not a member, or `nil` if it has never been seen.
+    /// Returns when a node became a cluster member, in seconds since the epoch, according to `in_ccm` in its
+    /// `node_state`. The result is 0 if the node is not a member, and `nil` if it has never been seen.
     private func memberSince(_ element: XMLElement) -> Int64? {
         guard let text = element["in_ccm"] else { return nil }
         if let isMember = TextValue.boolean(text) { return isMember ? state.epoch : 0 }
@@ -99,7 +100,8 @@ extension ClusterReader {
         return time
     }
 
-    /// Returns the time at which the node's controller joined the process group, or 0 if it is not in the group.
+    /// Returns when a node's controller joined the controllers' CPG group, in seconds since the epoch, according to
+    /// `crmd` in its `node_state`. The result is 0 if it is offline, and 1 if it is online but no time is recorded.
     private func onlineSince(_ element: XMLElement) -> Int64 {
         switch element["crmd"]?.lowercased() {
         case nil, "offline": return 0
@@ -214,9 +216,9 @@ extension ClusterReader {
 
     // MARK: - Histories
 
-    /// Unpacks the resource history of each node whose history can be interpreted by now (a remote node's connection
-    /// must be known to be active), or of all remaining nodes if `includingAll` is true. Returns whether any was
-    /// unpacked.
+    /// Makes one pass over the nodes whose resource history has not been unpacked yet, and returns whether any history
+    /// was unpacked. A guest or remote node is skipped until its connection is known to be active. If `includingAll` is
+    /// true, no node is skipped.
     private mutating func readHistories(_ status: XMLElement, includingAll: Bool) -> Bool {
         var any = false
         for element in status.children where element.name == "node_state" {

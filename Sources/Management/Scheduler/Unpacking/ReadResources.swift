@@ -131,7 +131,7 @@ extension ClusterReader {
         }
     }
 
-    /// Finds a resource by its ID or its history ID.
+    /// Returns the resource that has this ID in the configuration or, failing that, in the status section.
     func findResource(_ id: String) -> ResourceIndex? {
         if let index = state.resourceByID[id] { return index }
         return state.resources.indices.first { state.resources[$0].historyID == id }
@@ -205,8 +205,8 @@ extension ClusterReader {
         }
     }
 
-    /// Returns the element merged with its template. The resource's own attribute sets come after the template's, so
-    /// the usual set precedence decides between them.
+    /// Returns a resource's XML merged with its template, or `nil` if the template does not exist. The attribute sets
+    /// of both are kept, the template's first, and the usual precedence rules for sets decide between them.
     private mutating func applyTemplate(_ original: XMLElement) -> XMLElement? {
         guard let name = original["template"] else { return original }
         guard name != original.id,

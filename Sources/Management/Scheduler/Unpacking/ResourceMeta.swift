@@ -2,8 +2,8 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Collects a resource's meta-attributes in order of precedence: its own, those set on its ancestors, the resource
-    /// defaults, and the parent's effective values.
+    /// Determines a resource's effective meta-attributes. Each value comes from the first of these that sets it: the
+    /// resource itself, its ancestors, `rsc_defaults`, and finally the effective meta-attributes of its parent.
     mutating func readMeta(of index: ResourceIndex) {
         let resource = state.resources[index]
         var meta = resource.meta

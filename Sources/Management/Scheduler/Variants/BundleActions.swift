@@ -16,8 +16,8 @@ extension ConstraintReader {
         orderPair(index, child, .promote, .promoted)
     }
 
-    /// Orders a bundle's `task` (such as start) before the same task of the bundled clone `child`, and the clone's
-    /// `done` (such as running) before the bundle's.
+    /// Adds two orderings between a bundle and its implicit clone `child`. The bundle's `task` (such as `start`) comes
+    /// before the clone's. The clone's completion pseudo-action `done` (such as `running`) comes before the bundle's.
     private mutating func orderPair(_ bundle: ResourceIndex, _ child: ResourceIndex, _ task: Task, _ done: Task) {
         order(bundle, task, child, task, .thenImpliesFirstGraphed)
         order(child, done, bundle, done, .firstImpliesThenGraphed)

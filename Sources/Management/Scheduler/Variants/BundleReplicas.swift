@@ -6,8 +6,8 @@ import XMLTree
 extension SchedulerContext {
     // MARK: - Addresses
 
-    /// Returns whether a connection uses its host's name as its address, because the container has no address of its
-    /// own.
+    /// Returns whether a resource is a bundle's remote connection with `addr=#uname`. Its container has no IP address
+    /// of its own, so the connection uses the name of the node that hosts the container.
     func usesHostNameAsAddress(_ index: ResourceIndex) -> Bool {
         guard state.resources[index].flags.contains(.remoteConnection) else { return false }
         return state.resources[index].element.child("instance_attributes")?.children.contains {

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The combined state of the instances of a clone or bundle.
+/// What the instances of a clone or bundle do in this transition. Each flag is set if it applies to at least one
+/// instance.
 private struct InstanceActivity: OptionSet {
     let rawValue: UInt8
     static let starting = InstanceActivity(rawValue: 1)

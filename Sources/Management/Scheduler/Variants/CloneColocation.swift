@@ -50,8 +50,8 @@ extension Placer {
         }
     }
 
-    /// Bans `dependent` from all nodes except `nodes`. If `source` is given, its scores are added on the remaining
-    /// nodes.
+    /// Bans `dependent` from all nodes except `nodes`. On each of those nodes, the score that `source` lists for it, if
+    /// any, is added to the dependent's score.
     mutating func restrict(
         _ dependent: ResourceIndex, to nodes: [NodeIndex], mergingScoresOf source: [NodeIndex: Score]?
     ) {
@@ -66,7 +66,8 @@ extension Placer {
         }
     }
 
-    /// Colocates a dependent with the clone instances that have the required role.
+    /// Applies a colocation whose primary is the promotable `clone` in a specific role. Only the nodes of the instances
+    /// that will have that role (`with-rsc-role`) count as the primary's location.
     private mutating func colocate(
         _ dependent: ResourceIndex, withRoleOf clone: ResourceIndex, _ colocation: Colocation
     ) {

@@ -1,5 +1,5 @@
-/// A cache of the flags of clone and bundle actions. Each ordering between a clone and one of its instances needs them,
-/// and computing them visits every instance.
+/// A cache of whether each action of a clone or bundle is optional and runnable. Computing these flags visits every
+/// instance, and they are needed for every ordering between the clone and one of its instances.
 struct CollectiveFlags: Sendable {
     private struct Key: Hashable {
         let action: ActionIndex
@@ -8,7 +8,8 @@ struct CollectiveFlags: Sendable {
 
     private var known: [Key: (flags: Action.Flags, changeCount: Int)] = [:]
 
-    /// Returns the cached flags if no action has changed since they were stored.
+    /// Returns the cached flags of an action, or `nil` if there are none or they are stale. `changeCount` is the
+    /// current `ActionTable.changeCount`, so any change to any action makes the flags stale.
     func flags(of action: ActionIndex, on node: NodeIndex?, at changeCount: Int) -> Action.Flags? {
         guard let entry = known[Key(action: action, node: node)], entry.changeCount == changeCount else { return nil }
         return entry.flags
@@ -60,8 +61,8 @@ extension Planner {
         return flags
     }
 
-    /// Returns the task to look for in the instances of a clone or bundle action, such as `start` for the clone's
-    /// `running`.
+    /// Returns the task of the instances' actions that correspond to an action of their clone or bundle. For example, a
+    /// clone's `running` pseudo-action corresponds to the `start` of its primitive instances.
     func instanceTask(of action: ActionIndex) -> Task {
         var task = plan.actions[action].task
         if task == .notify || task == .notified { task = plan.actions[action].key.task }

@@ -19,8 +19,8 @@ extension Planner {
         return changed
     }
 
-    /// Returns whether an ordering of this `kind` has no effect, given the `flags` of its "first" action. A clone's
-    /// instances then need not be visited.
+    /// Returns whether an ordering of type `kind` cannot change its "then" action, given the `flags` of its "first"
+    /// action. If so, the caller can skip applying the ordering to each instance of a clone.
     private func isIdle(_ kind: Relation, _ flags: Action.Flags) -> Bool {
         kind == .ordered || kind == .firstImpliesThen && flags.contains(.optional)
             || kind == .unrunnableFirstBlocks && flags.contains(.runnable)
@@ -48,7 +48,8 @@ extension Planner {
         return changed
     }
 
-    /// Applies an interleaved ordering: each instance waits only for its matching instance, not for all of them.
+    /// Applies an ordering between two clones or bundles with `interleave=true`. Each instance waits only for the other
+    /// resource's instance on the same node, not for all instances.
     private mutating func updateInterleaved(
         _ first: ActionIndex, _ then: ActionIndex, _ node: NodeIndex?, _ filter: Action.Flags, _ kind: Relation
     ) -> EdgeChange {
@@ -82,7 +83,9 @@ extension Planner {
         return changed
     }
 
-    /// Returns an instance's action. For a bundle, this may be the action of the resource inside the container.
+    /// Returns the action with the given `task` of one instance, for use in an interleaved ordering. For a bundle, this
+    /// may be the action of the resource inside the container. `action` is the action of the whole clone or bundle, and
+    /// `isFirst` is whether it is the ordering's "first" action.
     private func instanceAction(
         _ action: ActionIndex, _ instance: ResourceIndex, _ task: Task, _ node: NodeIndex?, isFirst: Bool
     ) -> ActionIndex? {

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The notifications for one clone action: the pre and post pseudo-actions, and the data passed to agents.
+/// The notifications for one action of a clone with `notify=true`, such as its start. It holds the pseudo-actions that
+/// begin and end the pre- and post-notifications, and the `notify_*` variables passed to the agents.
 struct NotificationData: Sendable {
     var task: Task
     var pre: ActionIndex?
@@ -191,7 +192,9 @@ extension Planner {
         }
     }
 
-    /// Returns a list's resource IDs and node names as sorted, space-separated strings without duplicate resources.
+    /// Formats entries as the values of a `notify_*_resource` and a `notify_*_uname` variable. Both are space-separated
+    /// and sorted by resource ID, and each resource appears once. If `needsNode` is true, entries without a node are
+    /// skipped.
     private func texts(_ entries: [NotificationEntry], needsNode: Bool) -> (resources: String, nodes: String) {
         let sorted = entries.mergeSorted { left, right in
             let (a, b) = (state.resources[left.resource].id, state.resources[right.resource].id)

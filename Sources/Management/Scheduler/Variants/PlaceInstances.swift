@@ -53,12 +53,14 @@ extension Placer {
         }
     }
 
-    /// Returns the resource whose score row holds the per-node instance counts, which is the instance's parent.
+    /// Returns an instance's parent clone or bundle. The parent's `NodeScore.count` values track how many instances
+    /// have been assigned to each node.
     private func countingRow(_ instance: ResourceIndex) -> ResourceIndex {
         state.resources[instance].parent ?? instance
     }
 
-    /// Returns an instance's current node if it can stay there.
+    /// Returns an instance's current node if the instance may stay there, or else `nil`. It may not stay if it has
+    /// failed, if the node is unavailable, or if the node already has its even share of instances (`optimalPerNode`).
     private func preferredNode(_ instance: ResourceIndex, optimalPerNode: Int) -> NodeIndex? {
         let resource = state.resources[instance]
         let standing = placement[instance]
@@ -109,7 +111,12 @@ extension Placer {
         return cell.isPresent && cell.score >= .zero && Int(cell.count) < perNode
     }
 
-    /// Tries to assign an instance to its current node, and rolls back if it would be assigned elsewhere.
+    /// Tries to assign an instance to the node on which it is running, and returns whether that succeeded. If the
+    /// instance would go to another node, the attempt is rolled back.
+    ///
+    /// - Parameters:
+    ///   - perNode: The maximum number of instances per node.
+    ///   - available: The number of instances that may still be assigned.
     private mutating func assignEarly(_ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int)
         -> Bool
     {

@@ -29,8 +29,9 @@ extension Placer {
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
     }
 
-    /// Returns how many instances left promoted on nodes in maintenance mode count toward `promoted-max`. The result is
-    /// capped so that no other promoted instance has to be demoted.
+    /// Returns how many of a clone's `promoted-max` slots are taken by instances on offline nodes. Such an instance
+    /// stays promoted if the cluster daemon stops while its node is in maintenance mode. The result is capped so that
+    /// no promoted instance on another node has to be demoted.
     private func promotedOnAbsentNodes(_ clone: ResourceIndex) -> Int {
         guard let nodes = state.leftPromoted[clone] else { return 0 }
         let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
@@ -77,8 +78,9 @@ extension Placer {
         return (TextValue.score(text, health: state.options.health) ?? .zero, false)
     }
 
-    /// Returns whether a node's promotion score applies. The instance must be allowed there, and its state there (or
-    /// that of any anonymous instance) must be known.
+    /// Returns whether the promotion score set on `node` counts for the instance `index`. The instance must be allowed
+    /// on the node, and its state there must be known. For an anonymous clone, the known state of another instance can
+    /// be enough.
     private func promotionScoreApplies(_ index: ResourceIndex, _ node: NodeIndex) -> Bool {
         let resource = state.resources[index]
         var isKnown = false

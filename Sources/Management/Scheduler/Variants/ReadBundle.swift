@@ -196,7 +196,7 @@ private struct BundleDescription {
         var source: String
         var target: String
         var options: String?
-        /// Whether each replica gets its own subdirectory of the source (`source-dir-root`).
+        /// Whether the mapping uses `source-dir-root`, so that each replica mounts its own subdirectory of `source`.
         var isRoot = false
     }
 
@@ -216,7 +216,7 @@ private struct BundleDescription {
     let addsHosts: Bool
     private(set) var ports: [(source: String, target: String)] = []
     private(set) var mounts: [Mount] = []
-    /// The container options that add a hosts entry for each replica.
+    /// The `docker run` or `podman run` options, such as `--add-host`, that map each replica's name to its IP address.
     private(set) var hostEntries = ""
     private var lastAddress: String?
 
@@ -296,7 +296,8 @@ private struct BundleDescription {
         ports.append((controlPort ?? "3121", controlPort ?? "3121"))
     }
 
-    /// Allocates the next replica's IP address.
+    /// Allocates the IP address for the replica with number `offset`, counting up from `ip-range-start`, and adds it to
+    /// `hostEntries`. Returns `nil` if the bundle has no IP range.
     mutating func nextAddress(_ offset: Int) -> String? {
         guard let firstAddress else { return nil }
         let address = lastAddress.map { Self.following($0) ?? "" } ?? firstAddress

@@ -41,7 +41,7 @@ extension ClusterReader {
         state.resources[index].variant = .clone(traits)
     }
 
-    /// Adds the next instance. An instance beyond `clone-max` is marked as removed.
+    /// Adds another instance to a clone. An instance beyond `clone-max` is marked as an orphan (the `removed` flag).
     @discardableResult
     mutating func addInstance(to clone: ResourceIndex) -> ResourceIndex? {
         let traits = state.cloneTraits(clone)
@@ -71,8 +71,8 @@ extension ClusterReader {
 
     // MARK: - History of anonymous instances
 
-    /// Returns the instance of an anonymous clone to which the history recorded under `id` on `node` is attributed. If
-    /// no existing instance fits, one is added.
+    /// Chooses the instance of an anonymous clone that the `lrm_resource` entry `id` on `node` describes. The status
+    /// section does not record instance numbers for anonymous clones. If no existing instance fits, a new one is added.
     mutating func anonymousInstance(of clone: ResourceIndex, named id: String, on node: NodeIndex) -> ResourceIndex? {
         var found: ResourceIndex?
         var inactive: ResourceIndex?

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The state of the connection to a remote node.
+/// The state of the connection to a remote node. `resting` means that the connection is temporarily unusable, because
+/// it is migrating or must be recovered from a host that is down.
 private enum RemoteState { case unknown, alive, resting, failed, stopped }
 
 extension Planner {
@@ -126,7 +127,8 @@ extension Planner {
 extension PlanReader {
     // MARK: - Graph
 
-    /// Returns the cluster node that routes an action to a remote node.
+    /// For an action on a guest or remote node, returns the cluster node through which the action is sent (its
+    /// `router_node`). That node hosts the remote connection. Returns `nil` for an action on a cluster node.
     func connectionHost(for index: ActionIndex) -> NodeIndex? {
         guard let node = plan.actions[index].node, state.nodes[node].isRemoteKind else { return nil }
         let action = plan.actions[index]
