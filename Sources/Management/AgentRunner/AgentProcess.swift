@@ -15,14 +15,16 @@ final class AgentProcess {
         /// The run was aborted before the process started. The outcome has yet to be delivered.
         case cancelled
         case running(pid_t, descriptor: Int32)
-        /// The run is being aborted with SIGTERM or SIGKILL. `as` is the ending that its outcome will report.
+        /// The process has been sent SIGTERM or SIGKILL and has not exited yet. `as` is the reason that will be
+        /// reported for the run, such as `.timedOut`.
         case ending(pid_t, descriptor: Int32, as: AgentOutcome.Ending)
         /// The outcome was delivered, but the process has survived SIGKILL so far and must still be reaped.
         case lingering(pid_t, descriptor: Int32)
         case over
     }
 
-    /// How long to wait for a killed process, which may be in uninterruptible sleep, before delivering the outcome.
+    /// How long to wait for a process to exit after SIGKILL before its outcome is delivered anyway. A process in
+    /// uninterruptible sleep does not exit at once.
     private static let vanishGrace = Duration.seconds(1)
 
     private let job: SpawnJob
@@ -75,7 +77,9 @@ final class AgentProcess {
         }
     }
 
-    /// Sends SIGTERM to the process group, and SIGKILL after the grace period. The outcome will report `ending`.
+    /// Sends SIGTERM to the process group, and SIGKILL after the grace period.
+    ///
+    /// - Parameter ending: The reason to report for the run, such as `.timedOut`.
     func terminate(as ending: AgentOutcome.Ending) {
         if case .starting = state {
             job.cancel()
@@ -117,7 +121,7 @@ final class AgentProcess {
         arm(invocation.timeout) { $0.terminate(as: .timedOut) }
     }
 
-    /// Kills a process that cannot be watched, and reports that it did not start.
+    /// Kills a process whose exit cannot be monitored on the event loop, and reports the run as not started.
     private func giveUpWatching(_ process: pid_t, _ reason: String) {
         kill(-process, SIGKILL)
         loop.reapLater(process)

@@ -2,20 +2,21 @@ package import Agents
 internal import CLinux
 package import EventLoop
 
-/// Runs agents as child processes and watches them on an event loop.
+/// Runs agents as child processes and monitors them on an event loop.
 ///
-/// Each run completes exactly once, and never from within `run`. Confined to the loop's thread.
+/// The completion handler is called exactly once for each agent run, and never before `run` has returned. Use a runner
+/// only on the thread of its event loop.
 package final class AgentRunner<Key: Hashable> {
     private let loop: EventLoop
     private let completion: (Key, AgentOutcome) -> Void
     private let spawner: Spawner?
     private var processes: [Key: AgentProcess] = [:]
 
-    /// Creates a runner that watches its agents on `loop`.
+    /// Creates a runner that monitors its agents on `loop`.
     ///
     /// - Parameters:
-    ///   - startsInBackground: Whether processes are started on other threads, so that a hung file system cannot block
-    ///     the loop. `processIDs` then omits a process until the loop has been notified of its start.
+    ///   - startsInBackground: Whether processes are started on worker threads, so that a hung file system cannot block
+    ///     the loop. A new process then appears in `processIDs` only after its worker thread has reported the start.
     ///   - completion: Called on the loop's thread with the outcome of each run.
     package init(
         loop: EventLoop, startsInBackground: Bool = false, completion: @escaping (Key, AgentOutcome) -> Void

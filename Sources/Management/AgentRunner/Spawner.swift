@@ -39,15 +39,16 @@ final class SpawnJob: Sendable {
     }
 }
 
-/// Starts processes on worker threads, so that an agent on a hung file system delays only the runs of that agent.
+/// Starts agent processes on worker threads, so that an agent on a hung file system delays only the runs of that agent.
 ///
-/// Confined to one loop. The threads live as long as the spawner, because a process is killed when the thread that
-/// started it exits.
+/// Use a spawner only on the thread of its event loop. The worker threads live as long as the spawner, because an agent
+/// process is killed when the thread that started it exits.
 final class Spawner {
     /// The maximum number of threads. Each stuck agent occupies one; beyond the limit, agents share threads.
     private static let threadLimit = 32
 
-    /// The files that are read to start an agent.
+    /// The files that must be read to start an agent. Runs that need the same files are started on the same worker
+    /// thread.
     private struct Files: Equatable {
         var executables: [String]
         var readsSecrets: Bool

@@ -42,8 +42,8 @@ package struct AgentInvocation: Sendable, Equatable {
     /// The maximum number of bytes to keep from each of standard output and standard error. The rest is read and
     /// discarded.
     package var outputLimit: Int
-    /// The ID of the resource whose secrets replace the `lrm://` placeholders among the parameters, or `nil` if there
-    /// are no placeholders.
+    /// The ID of the resource whose secret parameters must be filled in before the agent runs, or `nil` if it needs no
+    /// secrets. Until then, each secret parameter has the placeholder value `lrm://`.
     package var secretsOwner: String?
     /// Whether to run the agent even if one of its secrets is missing. This is set for stop operations.
     package var runsWithoutSecrets = false

@@ -30,9 +30,10 @@ extension AgentMetadata {
         return (numbers.first ?? 1, numbers.count > 1 ? numbers[1] : 0) >= (1, 1)
     }
 
-    /// The action that applies changed parameters to a running resource, or `nil` if the agent has none.
+    /// The agent action that applies changed parameters to a running resource, or `nil` if the agent has none.
     ///
-    /// In API 1.1, `reload` only makes the service reread its own configuration, so it does not qualify.
+    /// For an agent that implements OCF 1.1, this is never `reload`, which there only makes the service reread its own
+    /// configuration.
     package var reloadOperation: String? {
         let name = implementsOCF11 ? "reload-agent" : "reload"
         return supports(name) ? name : nil

@@ -17,7 +17,7 @@ package struct AgentMetadata: Sendable, Equatable {
         package var isPrivate: Bool
         package var shortDescription: String
         package var longDescription: String
-        /// Whether another parameter has replaced this one. `obsoletes` names the parameter that this one replaces.
+        /// Whether this parameter is deprecated because another parameter has replaced it.
         package var isDeprecated = false
         package var obsoletes: String?
     }

@@ -18,8 +18,8 @@ package struct OperationEvaluation: Sendable, Equatable {
         self.isProbe = isProbe
     }
 
-    /// Whether the operation did not complete or returned an unexpected exit code, so that dependent actions must not
-    /// run. A degraded code counts as the matching healthy one.
+    /// Whether the operation did not complete or returned an unexpected exit code. Actions that depend on it must then
+    /// not run. The OCF codes for "degraded" and "degraded promoted" count as "running" and "promoted".
     package var isUnexpected: Bool {
         switch status {
         case .pending, .cancelled: false

@@ -15,8 +15,8 @@ package struct OperationName: Sendable, Hashable {
         resource = String(key[..<start])
     }
 
-    /// Returns the underscore that ends the resource ID. It is the last one unless the task name contains an
-    /// underscore.
+    /// Returns the index of the underscore between resource ID and action in text such as `web_monitor`. This is the
+    /// last underscore, unless the action itself contains one, as `migrate_to` does.
     private static func endOfResource<Text: StringProtocol>(_ text: Text) -> Text.Index? {
         for task in ["_migrate_to", "_migrate_from", "_pre_notify", "_post_notify"] where text.hasSuffix(task) {
             return text.index(text.endIndex, offsetBy: -task.count)

@@ -23,7 +23,8 @@ package struct PeerUser: Sendable, Equatable {
     package var name: String
     /// Whether the user may connect at all.
     package var isAllowed: Bool
-    /// The user as ACLs see it, with no groups filled in yet, or `nil` for a user with full access.
+    /// The user whose ACLs apply to the connection, or `nil` for a user with full access. The user's groups are not
+    /// filled in yet.
     package var subject: ACLSubject?
 }
 
@@ -33,7 +34,7 @@ package struct PeerUser: Sendable, Equatable {
 package struct Rights {
     private let group: String
     private let ownUser = geteuid()
-    /// The user ID of `hacluster`. Some of the connection limit is reserved for this user.
+    /// The user ID of `hacluster`. Some of the local API's connection slots are reserved for this user.
     package let clusterUser = Account.clusterUser
     private var findings: [UInt32: (peerUser: PeerUser, isValidUntil: Int)] = [:]
     private var memberships: [String: (groups: [String], isValidUntil: Int)] = [:]
@@ -73,8 +74,8 @@ package struct Rights {
         return identity
     }
 
-    /// Handles the resource manager's response to a request. Returns `true` if the request must be sent again with the
-    /// user's groups, which `present` adds from now on.
+    /// Checks whether the resource manager answered a request with `.groupsRequired`. If so, it returns `true`, and the
+    /// caller must send the request again. From then on, `present(_:)` adds the user's groups to every identity.
     package mutating func learn(from response: ClientResponse, to identity: ClientIdentity) -> Bool {
         guard case .groupsRequired = response, !identity.hasGroups else { return false }
         needsGroups = true

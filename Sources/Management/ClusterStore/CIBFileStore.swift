@@ -14,7 +14,8 @@ package struct CIBFileStore: Sendable {
     package struct Loaded: Sendable, Equatable {
         /// The newest intact CIB on disk, or `nil` if there is none.
         package var document: CIBDocument?
-        /// The lineage stored with the CIB. Its number is 0 if the newest copy of the CIB was lost.
+        /// The generation numbers stored with the CIB, which decide whose CIB wins when partitions merge.
+        /// `lineage.number` is 0 if the newest CIB file was lost.
         package var lineage = CIBLineage.none
         /// Messages for the administrator about damaged files and the backup that was used instead.
         package var notes: [String] = []
@@ -24,7 +25,7 @@ package struct CIBFileStore: Sendable {
     private let historyLimit: Int
     /// The number of the next backup; `nil` until the first write has scanned the directory.
     private var nextNumber: Int?
-    /// The lineage last written to `cib.lineage`, or `nil` if this store has not written that file yet.
+    /// The generation numbers last written to `cib.lineage`, or `nil` if this store has not written that file yet.
     private var storedLineage: CIBLineage?
 
     /// Creates a store for the CIB files in a directory.
@@ -79,8 +80,8 @@ extension CIBFileStore {
         }
     }
 
-    /// Writes the lineage of the most recently stored CIB. It has its own file, because Pacemaker's formats have no
-    /// field for it.
+    /// Writes the generation numbers (`CIBLineage`) of the most recently stored CIB to `cib.lineage`. They need a file
+    /// of their own, because Pacemaker's file formats have no field for them.
     ///
     /// - Throws: `SystemCallFailure`. The file is then unchanged.
     package mutating func store(_ lineage: CIBLineage) throws(SystemCallFailure) {

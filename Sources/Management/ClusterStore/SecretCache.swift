@@ -3,8 +3,10 @@ internal import ClusterTypes
 internal import Synchronization
 package import SystemAccess
 
-/// A write-back cache for a `SecretDirectory`. It lets agents get a new value while the disk is frozen or full. It also
-/// hides the moment in a write when a secret's value file and digest file do not match.
+/// A write-back cache for the secret resource parameters in a `SecretDirectory`.
+///
+/// Agents get a new value at once, even while the disk is frozen or full. They also never see a half-written secret,
+/// whose value file and digest file do not match yet.
 ///
 /// `stage` never blocks. The other methods access the disk; `flush` must be called from one thread only.
 package final class SecretCache: Sendable {
@@ -16,7 +18,8 @@ package final class SecretCache: Sendable {
 
     private struct State {
         var staged: [[String]: Staged] = [:]
-        /// The number of writes that have begun.
+        /// The number of disk writes that have begun. A reader uses it to detect that a write overlapped its read, and
+        /// then reads again.
         var writes = 0
     }
 
@@ -38,9 +41,9 @@ package final class SecretCache: Sendable {
         }
     }
 
-    /// Writes the staged secret for a parameter, if there is one.
+    /// Writes a parameter's new secret to disk, if `stage` has cached one.
     ///
-    /// - Throws: `SystemCallFailure`. The secret then remains staged.
+    /// - Throws: `SystemCallFailure`. The secret then stays in the cache.
     package func flush(_ parameter: String, ofResource resource: String) throws(SystemCallFailure) {
         let key = [resource, parameter]
         guard var staged = state.withLock({ $0.staged[key] }) else { return }
@@ -69,7 +72,7 @@ package final class SecretCache: Sendable {
         }
     }
 
-    /// Returns all secrets that are in effect, including deletion markers.
+    /// Returns the current state of all secrets. Deleted secrets are included, with a `nil` value.
     package func all() -> [Secret] {
         let staged = state.withLock { $0.staged }.filter { !$1.isCopy || !directory.supersedes($1.secret) }
         return directory.all().filter { staged[[$0.resource, $0.parameter]] == nil } + staged.values.map(\.secret)

@@ -24,7 +24,7 @@ package struct SecretDirectory: Sendable {
         return md5Digest(of: Array(value.utf8)) == text(file(secret) + ".sign") ? value : nil
     }
 
-    /// Returns all secrets, including deletion markers.
+    /// Returns all secrets on disk. Deleted secrets are included, with a `nil` value.
     package func all() -> [Secret] {
         Directory.names(in: path).flatMap { resource in
             // Ignore temporary files left by a crash.
@@ -51,8 +51,9 @@ package struct SecretDirectory: Sendable {
 
     /// Writes a secret to disk.
     ///
-    /// - Parameter isCopy: Whether the secret was copied from another node. A copy does not replace a newer local
-    ///   secret. A new secret always replaces it, and gets a later timestamp even if the clocks disagree.
+    /// - Parameter isCopy: Whether the secret was copied from another node. If true, a newer local secret is kept. If
+    ///   false, the local secret is always replaced, and the new one gets a later timestamp even if the nodes' clocks
+    ///   disagree.
     package func store(_ secret: Secret, isCopy: Bool) throws(SystemCallFailure) {
         let file = file(secret)
         guard secret.isWellFormed else { throw SystemCallFailure("cannot create \(file)", code: EINVAL) }

@@ -1,7 +1,7 @@
 package import Agents
 
-/// The result of an operation that another component ran, such as the daemon on a remote node. It is already expressed
-/// as an execution status and an OCF exit code.
+/// The result of an operation that did not run as a local agent process, such as one that a Pacemaker Remote node ran.
+/// It is already expressed as an execution status and an OCF exit code.
 package struct DelegatedOutcome: Sendable, Equatable {
     package var status: ExecutionStatus
     package var code: ResultCode

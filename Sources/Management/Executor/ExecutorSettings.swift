@@ -14,9 +14,12 @@ package struct ExecutorSettings: Sendable, Equatable {
     /// Whether this executor manages a Pacemaker Remote node. If so, it runs no agents itself and passes every
     /// operation on with a `delegate` effect.
     package var isRemote = false
-    /// Whether this executor serves external IPC clients rather than the controller. If so, it uses actions and
-    /// parameters exactly as given and reads no metadata. It also reports every run of a recurring operation, and
-    /// cancels recurring operations only for a stop, not for other state changes.
+    /// Whether this executor runs operations for external programs that use Pacemaker's executor API, rather than for
+    /// the cluster. If so, the executor:
+    ///
+    /// - uses actions and parameters exactly as given, and reads no agent metadata;
+    /// - reports every run of a recurring operation;
+    /// - cancels recurring operations only for a stop, not for other state changes.
     package var isLiteral = false
 
     package init(

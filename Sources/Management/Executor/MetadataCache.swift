@@ -17,8 +17,8 @@ struct MetadataCache: Sendable {
         return nil
     }
 
-    /// Whether the agent's metadata should be read for this request. It is read at the agent's first operation and, if
-    /// that failed, again at each start.
+    /// Whether the agent's metadata should be read for this request. Metadata is read when an agent runs its first
+    /// operation. If that read fails, it is tried again at each start operation.
     func isWanted(for request: OperationRequest) -> Bool {
         switch entries[request.agent] {
         case nil: true

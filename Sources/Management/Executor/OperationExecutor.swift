@@ -36,8 +36,9 @@ package struct OperationExecutor: Sendable {
         case terminate(AgentRunID)
         /// Passes an operation on a `stonith` resource to the fencer.
         case operateDevice(AgentRunID, OperationRequest)
-        /// Passes on an operation that no local agent runs, because it is for a remote connection resource or the node
-        /// is remote (`ExecutorSettings.isRemote`). The receiver enforces the timeout.
+        /// Asks the caller to run an operation for which there is no local agent, and to enforce its timeout. This
+        /// applies to a remote connection resource, and to every operation on a Pacemaker Remote node
+        /// (`ExecutorSettings.isRemote`).
         case delegate(AgentRunID, OperationRequest)
         case arm(Timer, after: Duration)
         case cancel(Timer)
@@ -48,7 +49,8 @@ package struct OperationExecutor: Sendable {
         /// A recurring or queued operation was cancelled and will not be reported again. A recurring operation's
         /// history entry must be removed.
         case cancelled(OperationKey)
-        /// An accepted request will never have a result, so anything waiting for one must be notified.
+        /// This request was accepted but will never produce a result. The caller must notify anything that is waiting
+        /// for the result.
         case abandoned(OperationRequest)
     }
 
@@ -80,11 +82,12 @@ package struct OperationExecutor: Sendable {
         self.lastCall = lastCall
     }
 
-    /// Applies one event and returns what the driver must do, in order.
+    /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
+    /// arming a timer.
     ///
     /// - Parameters:
     ///   - now: The monotonic time, for durations.
-    ///   - wallTime: The wall-clock time, for the history.
+    ///   - wallTime: The wall-clock time, for the operation history.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
         let moment = Moment(now: now, wallTime: wallTime)
         switch event {
@@ -173,7 +176,8 @@ package struct OperationExecutor: Sendable {
 
     /// Handles the end of an agent run, and starts the resource's next operation.
     ///
-    /// - Parameter known: The status and exit code that a delegate reported, or `nil` to derive them from `outcome`.
+    /// - Parameter known: The status and exit code of an operation that ran elsewhere (see `Effect.delegate`), or `nil`
+    ///   to derive them from `outcome`.
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ moment: Moment, known: OutcomeTranslation? = nil
     ) -> [Effect] {

@@ -9,7 +9,7 @@ package struct OperationRecord: Sendable, Equatable {
     package var result: OperationResult
     /// The node on which the operation ran.
     package var node: String
-    /// The component that wrote the entry (`crm-debug-origin`). It is informational only.
+    /// The part of the daemon that wrote the entry (`crm-debug-origin`). It is informational only.
     package var origin: String
     package var featureSet: String
 
@@ -20,11 +20,14 @@ package struct OperationRecord: Sendable, Equatable {
         self.featureSet = featureSet
     }
 
-    /// The one or two history entries for this result. Each replaces the existing entry with the same ID.
+    /// The one or two `lrm_rsc_op` entries that record this result. Each replaces the existing entry with the same ID.
     ///
-    /// A failure or degraded success is written to `RSC_last_failure_0` and, for a non-recurring operation, also to
-    /// `RSC_last_0`. Other results are written to `RSC_OPERATION_INTERVAL` for recurring operations and to `RSC_last_0`
-    /// otherwise. Migrations and notifications have their own entries.
+    /// | Result | Non-recurring operation | Recurring operation |
+    /// |---|---|---|
+    /// | Failed or degraded | `RSC_last_failure_0` and `RSC_last_0` | `RSC_last_failure_0` |
+    /// | As expected | `RSC_last_0` | `RSC_OPERATION_INTERVAL` |
+    ///
+    /// Migrations and notifications have entries of their own.
     package var elements: [XMLElement] { ids.map(element) }
 
     private var ids: [String] {
@@ -45,8 +48,9 @@ package struct OperationRecord: Sendable, Equatable {
         }
     }
 
-    /// The operation name to record in the history. A reload is recorded as a start or promote if the agent returned a
-    /// result, and otherwise as a monitor.
+    /// The operation name to record in the history. A reload is never recorded under its own name. If the agent
+    /// returned a result, the reload is recorded as `start`, or as `promote` for a promoted resource. Otherwise it is
+    /// recorded as `monitor`.
     private var operation: String {
         guard result.request.isReload else { return result.request.operation }
         return result.status == .done ? result.renewedOperation : "monitor"

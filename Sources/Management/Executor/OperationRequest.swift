@@ -56,8 +56,9 @@ package struct OperationRequest: Sendable, Equatable {
     /// or `interval-origin`. The transition does not wait for that run. Pacemaker 2.1 uses the same threshold.
     package var startsLate: Bool { interval > .zero && startDelay > .seconds(300) }
 
-    /// Whether the operation is recorded as pending before it finishes (`record-pending`, true by default). One that
-    /// `startsLate` is always recorded; otherwise every transition would schedule it again.
+    /// Whether the operation is recorded in the history as pending before it finishes (`record-pending`, true by
+    /// default). A recurring operation with a long start delay (`startsLate`) is always recorded as pending, because
+    /// every transition would otherwise schedule it again.
     var isRecordedAsPending: Bool {
         startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
     }

@@ -26,8 +26,8 @@ package struct OperationResult: Sendable, Equatable {
     /// For a reload, the operation name under which it is recorded in the history: `promote` if the resource is
     /// promoted, and otherwise `start`.
     package var renewedOperation = "start"
-    /// Whether this reload did nothing because the agent advertises the action but does not implement it. The resource
-    /// keeps its old parameters, which this result's request contains, until it is restarted.
+    /// Whether this was a reload that did nothing, because the agent advertises the action but does not implement it.
+    /// The resource then keeps its old parameters until it is restarted, and `request` contains those old parameters.
     package var needsRestart = false
 
     package init(

@@ -34,7 +34,8 @@ struct Operation: Sendable {
     var lastChange: WallTime?
     /// Whether the operation was cancelled while running. Its outcome is awaited and then discarded.
     var isCancelled = false
-    /// Whether the operation was passed to the fencer or a delegate instead of a local agent process.
+    /// Whether the operation was handed to the fencer or to a remote node's connection, instead of running as a local
+    /// agent process.
     var isElsewhere = false
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {

@@ -5,8 +5,8 @@ internal import ClusterTypes
 struct DeviceRunner: Sendable {
     typealias Effect = Fencer.Effect
 
-    /// The pause before the fence agent is retried for a manual request, in case the device allows only one session and
-    /// is busy. Unlike in Pacemaker, other requests are retried without a pause.
+    /// The pause before a failed fence agent is run again for a manual fencing request. The device may be busy if it
+    /// allows only one session. Automatic fencing is retried without a pause, unlike in Pacemaker.
     private static let pause = Duration.seconds(1)
 
     private let settings: FencerSettings
@@ -37,7 +37,7 @@ struct DeviceRunner: Sendable {
         guard world.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
-        guard !step.life.isSpared(at: world.life(of: step.target)) else {
+        guard !step.life.isSpared(at: world.incarnation(of: step.target)) else {
             return [.reportStep(step.id, Self.spared(step.target))]
         }
         for index in tasks.indices where tasks[index].device == step.device && !tasks[index].isSpared {
@@ -135,12 +135,13 @@ struct DeviceRunner: Sendable {
         return serve(tasks[index].device, world, &numbers)
     }
 
-    /// Cancels the fencing of lost nodes that have rejoined, unless the fence agent is already running.
+    /// Handles a membership change. Pending fencing of a node that has rejoined is cancelled, unless the fence agent is
+    /// already running.
     mutating func membersChanged(_ world: FencerContext) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
             guard let index = index(id), case .fence(let target, let life, _, _, _) = tasks[index].kind,
-                life.isSpared(at: world.life(of: target))
+                life.isSpared(at: world.incarnation(of: target))
             else { continue }
             tasks[index].isSpared = true
             if !tasks[index].isRunning { effects += finish(index, Self.spared(target), AgentOutcome(.terminated)) }
@@ -341,7 +342,7 @@ struct DeviceRunner: Sendable {
         }
         let task = tasks[index]
         if case .check(let check) = task.kind, outcome.ending == .exited(2) {
-            let isUp = world.life(of: check.target) != nil
+            let isUp = world.incarnation(of: check.target) != nil
             let reason =
                 "the device reports that \(check.target) is off, but the node is running, so the device controls the wrong host"
             return finish(index, isUp ? .failed(reason: reason) : .succeeded, outcome)

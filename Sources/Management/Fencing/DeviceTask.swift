@@ -10,10 +10,12 @@ struct DeviceTask: Sendable {
     }
 
     enum Kind: Sendable {
-        /// Fences a node. One agent run provides the result for all of the identical `steps`.
+        /// Fences the node `target`. `life` identifies the run of the target's daemon that the request applies to.
+        /// `steps` lists the identical fencing steps that were merged into this task; all of them get the result of one
+        /// agent run.
         case fence(
             target: String, life: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
-        /// Runs the device's `monitor` action, for a start or monitor of its `stonith` resource. `asker` is the
+        /// Runs the device's `monitor` action, for a start or monitor of its `stonith` resource. `executorRun` is the
         /// executor's ID for that operation.
         case monitor(asker: AgentRunID, isStart: Bool)
         /// Queries a node's power status for a user who is checking the device.

@@ -22,7 +22,7 @@ struct FenceAgentMetadataCache: Sendable {
         }
     }
 
-    /// Whether reading the agent's metadata is not in progress: it has finished, failed or not been started.
+    /// Whether there is no metadata run to wait for. This is false only while the agent's metadata is being read.
     func isSettled(_ agent: String) -> Bool {
         if case .fetching = entries[agent] { return false }
         return true

@@ -17,15 +17,16 @@ package struct Fencer: Sendable {
         case membersChanged([FencingMember], controller: String, isQuorate: Bool = true)
         /// The Totem ring or its vote counts changed. Watchdog fencing depends on both.
         case partitionChanged(FencingPartition)
-        /// The pending operations of all members, exchanged when partitions merge. A `membersChanged` event follows.
+        /// Partitions have merged, and the members have exchanged their pending fencing operations. The value is the
+        /// combined state. A `membersChanged` event follows.
         case operationsSynced(FencingSyncState)
         /// Reports, for each fence device ID, the nodes on which it is started. Those nodes are preferred for running
         /// it.
         case devicesStarted([String: [String]])
         /// The nodes that are running Pacemaker. They must not be fenced.
         case pacemakerNodesChanged([String])
-        /// A node must be fenced or unfenced. Like the next four events, it is delivered to all members in the same
-        /// order.
+        /// A node must be fenced or unfenced. All members receive this event in the same order, as they do
+        /// `confirmedManually`, `stepRequested`, `stepFinished` and `outcomeAnnounced`.
         case fencingRequested(FencingRequest)
         /// An administrator confirmed that the node is down. This completes pending requests and counts as successful
         /// fencing.
@@ -50,8 +51,8 @@ package struct Fencer: Sendable {
         case terminate(AgentRunID)
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// Asks the node `executor` to run a step. Like the next two effects, it is multicast to all members, including
-        /// this node.
+        /// Asks the node `executor` to run one action on one fence device. Like `reportStep` and `announce`, this is
+        /// multicast to all members, including this node.
         case requestStep(FencingStep, executor: String)
         case reportStep(FencingStep.ID, FencingStep.Result)
         case announce(FencingOutcome)
@@ -85,7 +86,7 @@ package struct Fencer: Sendable {
     /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
     /// The retry backoff for nodes that could not be fenced. It is the same on all members.
-    package private(set) var pace = FencingBackoff()
+    package private(set) var backoff = FencingBackoff()
 
     /// Creates a fencer with no devices and no members.
     ///
@@ -96,7 +97,8 @@ package struct Fencer: Sendable {
         runner = DeviceRunner(settings: settings, generator: generator)
     }
 
-    /// Applies one event and returns what the driver must do, in order.
+    /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
+    /// sending a message.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
         let world = world(now, wallTime)
         switch event {
@@ -136,7 +138,7 @@ package struct Fencer: Sendable {
         case .timerFired(.delay(let task)):
             return runner.delayOver(DeviceTask.ID(rawValue: task), world, &numbers)
         case .retryMaySucceed:
-            pace.hope()
+            backoff.hope()
             return []
         }
     }
@@ -147,7 +149,7 @@ package struct Fencer: Sendable {
         _ new: FencingConfiguration, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
         if new == configuration { return [] }
-        if new.devices != configuration.devices || new.levels != configuration.levels { pace.hope() }
+        if new.devices != configuration.devices || new.levels != configuration.levels { backoff.hope() }
         configuration = new
         runner.configurationChanged(world(now, wallTime))
         return fetchMetadata()
@@ -158,17 +160,17 @@ package struct Fencer: Sendable {
     ) -> [Effect] {
         let joined = new.filter { !members.contains($0) }
         members = new.sorted { $0.name < $1.name }
-        if !joined.isEmpty { pace.hope() }
-        for member in joined { pace.forget(member.name) }
+        if !joined.isEmpty { backoff.hope() }
+        for member in joined { backoff.forget(member.name) }
         let world = world(now, wallTime)
         return coordinator.membersChanged(controller: controller, world) + runner.membersChanged(world)
     }
 
     private mutating func learn(_ outcome: FencingOutcome, _ world: FencerContext) -> [Effect] {
         var (complete, effects) = coordinator.learn(outcome, world)
-        let present = world.life(of: complete.target)
+        let present = world.incarnation(of: complete.target)
         complete.wasTargetGone = present == nil || complete.life.isOver(at: present)
-        pace.take(outcome, at: world.now)
+        backoff.take(outcome, at: world.now)
         remember(complete)
         return effects + [.concluded(complete)]
     }
@@ -228,8 +230,8 @@ extension Fencer {
         return configuration.devices.map(\.id).filter { world.mayFence($0, target) }
     }
 
-    /// Returns the incarnation (daemon run) of a node that a new fencing request applies to: the current one, or the
-    /// last known one if the node is not a member.
+    /// Returns the value for `FencingRequest.life` in a new request to fence the named node. It identifies the current
+    /// run (incarnation) of that node's daemon, or the last known run if the node is not a member.
     package func life(of name: String) -> TargetIncarnation {
         coordinator.life(of: name, world(.origin, WallTime(seconds: 0)))
     }
@@ -237,7 +239,8 @@ extension Fencer {
     /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.
     package var nodesKnownToBeDown: Set<String> { coordinator.ended }
 
-    /// Returns the last known incarnation of every node except `names`, and whether that node is known to be down.
+    /// Returns what this fencer knows about each node that is not in `names`: the last known run (incarnation) of its
+    /// daemon, and whether it is known to be down.
     package func absent(except names: Set<String>) -> [AbsentNode] { coordinator.absent(except: names) }
 
     /// The pending fencing operations of the whole cluster.

@@ -15,8 +15,8 @@ struct FencerContext {
     let now: Instant
     let wallTime: WallTime
 
-    /// Returns a node's current incarnation (daemon run), or `nil` if it is not a member.
-    func life(of name: String) -> UInt64? { members.first { $0.name == name }?.life }
+    /// Returns the number of the current run (incarnation) of a node's daemon, or `nil` if the node is not a member.
+    func incarnation(of name: String) -> UInt64? { members.first { $0.name == name }?.life }
 
     /// Whether an agent's metadata has been read or is known to be unavailable.
     func metadataIsSettled(_ agent: String) -> Bool { metadata.isSettled(agent) }

@@ -2,14 +2,15 @@ package import ClusterTypes
 
 /// The backoff between attempts to fence a node. Retries are never immediate and never stop.
 ///
-/// The wait is 1 s after the first failure, 2 s after the second, and so on up to 10 s. After `stonith-max-attempts`
-/// consecutive failures it is always 30 s. An event that might fix the problem (a device is reconfigured or started, or
-/// a node joins) resets the wait to 1 s.
+/// The backoff is 1 s after the first failure, 2 s after the second, and so on up to 10 s. After `stonith-max-attempts`
+/// consecutive failures it is always 30 s. It is reset to 1 s by any event that might fix the problem: a device is
+/// reconfigured or started, or a node joins.
 ///
 /// The backoff also applies after successful fencing, if the node has not rejoined and needs fencing again within a
-/// minute. This keeps it from being power-cycled in a tight loop. Manual requests never wait.
+/// minute. This keeps the node from being power-cycled in a tight loop. Manual requests are never delayed.
 package struct FencingBackoff: Sendable, Equatable {
-    /// The recent attempts on a node that has not rejoined since. Fencing and unfencing are counted separately.
+    /// The recent attempts to fence one node, which are discarded when the node rejoins. Fencing and unfencing are
+    /// counted separately.
     package struct Attempts: Sendable, Equatable {
         package var target: String
         package var action: FencingAction
@@ -18,9 +19,10 @@ package struct FencingBackoff: Sendable, Equatable {
         package var lastResult: FencingOutcome.Result
         /// When the last attempt ended.
         package var time: Instant
-        /// The number of attempts since the last event that might have fixed the problem.
+        /// The number of attempts since the backoff was last reset. It determines the length of the next backoff.
         var recentCount: Int
-        /// Whether the controller requested one of the attempts and will therefore retry.
+        /// Whether the cluster will retry after the backoff. This is false if all of the failed attempts were manual
+        /// requests.
         var isRepeated = true
     }
 
@@ -67,9 +69,9 @@ package struct FencingBackoff: Sendable, Equatable {
 
     // MARK: - Queries
 
-    /// Returns the time remaining until the next attempt on a node may begin, or zero.
+    /// Returns how much of the backoff remains before the next attempt to fence `target` may begin, or zero.
     ///
-    /// - Parameter limit: `stonith-max-attempts`.
+    /// - Parameter limit: The value of `stonith-max-attempts`.
     package func wait(for target: String, _ action: FencingAction, limit: Int, at now: Instant) -> Duration {
         attempts(on: target, action).map { wait(after: $0, limit: limit, at: now) } ?? .zero
     }
@@ -78,12 +80,13 @@ package struct FencingBackoff: Sendable, Equatable {
         max(.zero, last.time + Self.pause(after: last.recentCount, limit: limit) - now)
     }
 
-    /// Returns the shortest remaining wait of any node, or `nil` if no node is waiting.
+    /// Returns the time until the next backoff ends, over all nodes, or `nil` if no node is in backoff. `limit` is the
+    /// value of `stonith-max-attempts`.
     package func shortestWait(limit: Int, at now: Instant) -> Duration? {
         attempts.map { wait(after: $0, limit: limit, at: now) }.filter { $0 > .zero }.min()
     }
 
-    /// Returns the pause before the next attempt, after `count` recent attempts. `limit` is `stonith-max-attempts`.
+    /// Returns the length of the backoff after `count` recent attempts. `limit` is the value of `stonith-max-attempts`.
     static func pause(after count: Int, limit: Int) -> Duration {
         count >= limit && count > 0 ? .seconds(30) : .seconds(Int64(min(max(count, 1), 10)))
     }

@@ -12,7 +12,8 @@ package struct FencingConfiguration: Sendable, Equatable {
     /// available.
     package var watchdogResetWait: Duration?
 
-    /// The device name that stands for watchdog self-fencing in plans and topology levels.
+    /// The pseudo device name that stands for watchdog self-fencing wherever fence devices are listed, as in a topology
+    /// level.
     package static let watchdog = "watchdog"
     /// The agent of the optional `watchdog` device, which lists the nodes that have a watchdog.
     static let watchdogAgent = "fence_watchdog"

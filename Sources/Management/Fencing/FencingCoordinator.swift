@@ -20,16 +20,17 @@ struct FencingCoordinator: Sendable {
     /// The nodes that were fenced or manually confirmed to be down, and have not rejoined since.
     private(set) var ended: Set<String> = []
 
-    /// The state exchanged by members that have just merged.
+    /// The fencing state that the members exchanged in the latest partition merge. It is kept until `membersChanged`
+    /// has used it.
     private var knowledge = FencingSyncState()
 
     init(nodeName: String) {
         self.nodeName = nodeName
     }
 
-    /// Returns a node's current or last known incarnation.
+    /// Returns the current run (incarnation) of a node's daemon, or the last known run if the node is not a member.
     func life(of name: String, _ world: FencerContext) -> TargetIncarnation {
-        TargetIncarnation(incarnation: lives[name], isLost: world.life(of: name) == nil)
+        TargetIncarnation(incarnation: lives[name], isLost: world.incarnation(of: name) == nil)
     }
 
     // MARK: - Events, applied by every member in agreed order
@@ -44,7 +45,7 @@ struct FencingCoordinator: Sendable {
 
     /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
     mutating func confirm(_ request: FencingRequest, _ world: FencerContext) -> [Effect] {
-        let isSpared = request.life.isSpared(at: world.life(of: request.target))
+        let isSpared = request.life.isSpared(at: world.incarnation(of: request.target))
         if isSpared { return begin(request, endsAs: .spared, world) }
         let open = operations.filter { $0.request.target == request.target }
         operations.removeAll { $0.request.target == request.target }
@@ -75,11 +76,11 @@ struct FencingCoordinator: Sendable {
             let step = operations[index].openStep?.id
             let operation = operations[index]
             func isHere(_ name: String) -> Bool {
-                world.life(of: name) != nil && !knowledge.hasForgotten(operation, name)
+                world.incarnation(of: name) != nil && !knowledge.hasForgotten(operation, name)
             }
             let hasSuccessor = !isHere(operation.coordinator)
             if hasSuccessor { operations[index].findSuccessor(controller: controller, world) }
-            operations[index].targetIs(world.life(of: operations[index].request.target))
+            operations[index].targetIs(world.incarnation(of: operations[index].request.target))
             if operations[index].openStep?.device == FencingConfiguration.watchdog {
                 operations[index].restartWatchdogWait(world)
             } else if case .calling(_, let executor, _) = operations[index].stage, !isHere(executor) {
@@ -94,16 +95,16 @@ struct FencingCoordinator: Sendable {
         return effects
     }
 
-    /// Returns the last known incarnation of every node except `names`, and whether that node is known to be down. The
-    /// result is sorted by name.
+    /// Returns, sorted by name, a record for each node that is not in `names`: the last known run (incarnation) of its
+    /// daemon, and whether it is known to be down.
     func absent(except names: Set<String>) -> [AbsentNode] {
         ended.union(lives.keys).subtracting(names).sorted().map {
             AbsentNode($0, life: lives[$0], hasEnded: ended.contains($0))
         }
     }
 
-    /// Replaces the pending operations and the records of absent nodes with those that the members exchanged when
-    /// partitions merged. Every member receives the same state.
+    /// Adopts the fencing state that the members exchanged when partitions merged. It replaces this node's pending
+    /// operations and its knowledge of which non-members are down. Every member adopts the same state.
     mutating func told(_ knowledge: FencingSyncState, at now: Instant) {
         self.knowledge = knowledge
         ended = []
@@ -120,9 +121,10 @@ struct FencingCoordinator: Sendable {
         }
     }
 
-    /// Handles the delivery of an operation's outcome.
+    /// Removes a finished fencing operation when its outcome is delivered to the members.
     ///
-    /// - Returns: The outcome, extended with all requests that it completes.
+    /// - Returns: The outcome, with the IDs of all requests that were merged into the operation, and the effects to
+    ///   carry out.
     mutating func learn(_ outcome: FencingOutcome, _ world: FencerContext) -> (
         outcome: FencingOutcome, effects: [Effect]
     ) {
@@ -157,13 +159,13 @@ struct FencingCoordinator: Sendable {
     /// Returns the result of a request that can be answered without running a fence device, because the target has
     /// rejoined or is already known to be down. Returns `nil` if a device must be run.
     private func resultWithoutFencing(of request: FencingRequest, _ world: FencerContext) -> FencingOutcome.Result? {
-        if request.life.isSpared(at: world.life(of: request.target)) { return .spared }
+        if request.life.isSpared(at: world.incarnation(of: request.target)) { return .spared }
         let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
         return isDown ? .succeeded : nil
     }
 
-    /// Returns the effects that move an operation forward: requesting its current step, or announcing its outcome. It
-    /// is empty unless this node is the operation's coordinator.
+    /// Returns the effects that move a fencing operation forward: a request to run its current step, or the multicast
+    /// of its outcome. The result is empty unless this node coordinates the operation.
     private func orders(_ operation: FencingOperation, _ world: FencerContext) -> [Effect] {
         guard operation.coordinator == nodeName else { return [] }
         switch operation.stage {

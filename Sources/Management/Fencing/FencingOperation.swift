@@ -1,13 +1,14 @@
 package import ClusterTypes
 
-/// The progress of fencing one node through its plan, shared by all equivalent requests.
+/// The fencing of one node while it is in progress: which topology level and device are being tried, and by which node.
+/// Equivalent requests share one operation.
 ///
 /// Every member holds a copy and advances it identically, in agreed order. A new coordinator can therefore continue
 /// where the previous one stopped. Nodes that join in the meantime receive the current state.
 package struct FencingOperation: Sendable, Equatable {
     enum Stage: Sendable, Equatable {
-        /// The node `executor` must run a step. `isOrdered` is true once the request for the step has been delivered to
-        /// all members.
+        /// The node `executor` must run one action on one fence device. `isDelivered` is true once the request to do so
+        /// has been delivered to all members.
         case calling(FencingStep, executor: String, isOrdered: Bool)
         /// The operation has finished, but its outcome has not been announced yet.
         case ended(FencingOutcome.Result)
@@ -30,7 +31,7 @@ package struct FencingOperation: Sendable, Equatable {
     private let plan: FencingTopologyPlan
     private var way = 0
     private var call = 0
-    /// The nodes that can still be asked to run the plan's current device action, in order of preference.
+    /// The nodes that have not been asked yet to run the current fence device action, in order of preference.
     private var executors: [String] = []
     private var stepCount: UInt64 = 0
     private var hasDeviceSucceeded = false
@@ -60,8 +61,8 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Whether this operation also satisfies the request `other`, so that the two can be merged.
     ///
-    /// Normally an operation satisfies no further requests once its target has rejoined. The exception is a fence agent
-    /// that is still running when the target is lost again without having restarted.
+    /// Once the target has rejoined, the operation normally accepts no further requests. There is one exception: the
+    /// target was lost again without having restarted, and the fence agent is still running.
     func serves(_ other: FencingRequest) -> Bool {
         let isStillWanted = !isSpared || (openStep != nil && !isOver && other.life == request.life)
         guard other.target == request.target, isStillWanted else { return false }
@@ -77,11 +78,13 @@ package struct FencingOperation: Sendable, Equatable {
         isSpared = false
     }
 
-    /// Whether the operation targets the latest incarnation of a cluster node, so that its success proves that the node
-    /// is down. This is false for remote nodes, because the fencer does not learn when they return.
+    /// Whether the success of this operation proves that the target is down. That requires that the target has not
+    /// restarted since the request. It is always false for remote nodes, because the fencer does not learn when they
+    /// return.
     var isForKnownIncarnation: Bool { !isOver && request.life != TargetIncarnation() }
 
-    /// Whether the plan was exhausted without any device being run.
+    /// Whether the operation failed without running any fence device, because no member was able to run one for this
+    /// target.
     var lackedDevice: Bool { stage == .ended(lastFailure) && !wasTried }
 
     /// The step that is waiting for a result.
@@ -119,7 +122,8 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Updates the operation after a membership change, in case the target has rejoined or restarted.
     ///
-    /// - Parameter present: The target's current incarnation, or `nil` if it is not a member.
+    /// - Parameter present: The number of the current run (incarnation) of the target's daemon, or `nil` if the target
+    ///   is not a member.
     mutating func targetIs(_ present: UInt64?) {
         if request.life.isOver(at: present) { isOver = true }
         guard !isSpared, request.life.isSpared(at: present) else { return }
@@ -127,24 +131,27 @@ package struct FencingOperation: Sendable, Equatable {
         if case .calling(_, _, isOrdered: false) = stage, !hasDeviceSucceeded { stage = .ended(.spared) }
     }
 
-    /// Fails the operation if this partition has lost quorum and no device has succeeded yet, because a quorate
-    /// partition may exist and may already have done the fencing. Manual requests fail too, and can be repeated. An
-    /// operation that began without quorum continues.
+    /// Fails the operation if this partition has lost quorum and no device has succeeded yet. Another partition may be
+    /// quorate and may already have done the fencing.
+    ///
+    /// This also applies to manual requests, which the user can repeat. An operation that began without quorum
+    /// continues.
     mutating func quorumIs(_ isQuorate: Bool) {
         guard !isQuorate, beganQuorate, !hasDeviceSucceeded, case .calling(_, _, isOrdered: false) = stage
         else { return }
         stage = .ended(.failed(reason: "quorum was lost before fencing completed"))
     }
 
-    /// Restarts the watchdog wait after a membership change, because the target may have pinged its watchdog in the
-    /// meantime. A new step replaces the open one, whose result is then ignored even if it is already in transit.
+    /// Restarts the wait for the target's watchdog after a membership change, because the target may have pinged its
+    /// watchdog in the meantime. The new wait is a new step, so a result of the old wait is ignored even if it is
+    /// already in transit.
     mutating func restartWatchdogWait(_ world: FencerContext) {
         executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, world)
         guard executors.isEmpty else { return tryNext(world) }
         take(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), world)
     }
 
-    /// Handles the delivery of a step request.
+    /// Records that the coordinator's request to run `step` on the node `executor` has been delivered to all members.
     mutating func ordered(_ step: FencingStep, _ executor: String) {
         guard case .calling(let expected, _, _) = stage, step.id.number >= expected.id.number else { return }
         stepCount = step.id.number
@@ -168,7 +175,7 @@ package struct FencingOperation: Sendable, Equatable {
             // Do not overwrite an actual device failure, which is more informative.
             if lastFailure == .noDevice { lastFailure = .failed(reason: reason) }
         }
-        executors.removeAll { world.life(of: $0) == nil }
+        executors.removeAll { world.incarnation(of: $0) == nil }
         // Once a device has powered the node off, the plan must continue so that it is powered on again.
         if isSpared, !hasDeviceSucceeded {
             stage = .ended(.spared)
@@ -185,8 +192,8 @@ package struct FencingOperation: Sendable, Equatable {
 
     // MARK: - Following the plan
 
-    /// Starts the plan's current device action. If no node can run it, continues with the next alternative (topology
-    /// level or device), and ends the operation when none is left.
+    /// Starts the current fence device action. If no node can run it, continues with the next topology level or device.
+    /// Ends the operation if none is left.
     private mutating func beginCall(_ world: FencerContext) {
         while way < plan.ways.count {
             executors = candidates(for: plan.ways[way][call].device, world)
@@ -213,7 +220,7 @@ package struct FencingOperation: Sendable, Equatable {
         }
     }
 
-    /// Creates the step for the plan's current device action, and assigns it to the next candidate node.
+    /// Asks the next candidate node to run the current fence device action, by creating a new step for it.
     private mutating func tryNext(_ world: FencerContext) {
         let planned = plan.ways[way][call]
         let isFirst = stepCount == 0
@@ -281,7 +288,10 @@ extension FencingOperation {
         writer.writeList(usedDevices) { writer, device in writer.write(device) }
     }
 
-    /// - Throws: `DecodingFailure` if the data is malformed or the operation's position is outside its plan.
+    /// Decodes an operation that another member encoded with `write(to:)`.
+    ///
+    /// - Throws: `DecodingFailure` if the data is malformed or refers to a device action that the operation does not
+    ///   have.
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
         request = try FencingRequest(from: &reader)
         requests = try reader.readList { (reader) throws(DecodingFailure) in

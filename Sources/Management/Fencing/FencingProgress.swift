@@ -40,7 +40,7 @@ extension Fencer {
         var result: [FencingProgress] = []
         for operation in operations {
             guard case .calling(let step, let executor, _) = operation.stage else { continue }
-            let earlier = pace.attempts(on: step.target, operation.request.action)
+            let earlier = backoff.attempts(on: step.target, operation.request.action)
             result.append(
                 FencingProgress(
                     target: step.target, action: operation.request.action,
@@ -48,8 +48,8 @@ extension Fencer {
                     failures: earlier?.failures ?? 0,
                     lastFailure: earlier.flatMap { $0.failures > 0 ? $0.lastResult : nil }))
         }
-        for entry in pace.failures where !result.contains(where: { $0.target == entry.target }) {
-            let wait = pace.wait(after: entry, limit: limit, at: now)
+        for entry in backoff.failures where !result.contains(where: { $0.target == entry.target }) {
+            let wait = backoff.wait(after: entry, limit: limit, at: now)
             guard wait > .zero, entry.isRepeated else { continue }
             result.append(
                 FencingProgress(

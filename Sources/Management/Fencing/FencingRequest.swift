@@ -50,7 +50,8 @@ package struct FencingRequest: Sendable, Equatable {
     package var timeout: Duration
     /// A delay added to the first device's own delay (`priority-fencing-delay`). `nil` disables all delays.
     package var delay: Duration?
-    /// The node on which the request was made. `client` is the requester there, such as `controller` or `operator`.
+    /// The node on which the request was made. The requester on that node, such as `controller` or `operator`, is in
+    /// `client`.
     package var origin: String
     package var client: String
 
@@ -106,9 +107,10 @@ package struct FencingOutcome: Sendable, Equatable {
     package var origin: String
     package var client: String
     package var completed: WallTime
-    /// Whether the target had already left the membership or restarted when the outcome was delivered. If not, there is
-    /// no evidence that the device acted on the right host, because a node also leaves by itself when it learns that it
-    /// was fenced.
+    /// Whether the target had already left the membership or restarted when the outcome was delivered.
+    ///
+    /// Only this shows that the device acted on the right host. Leaving afterward proves nothing, because a node also
+    /// exits by itself when it learns that it was fenced.
     package var wasTargetGone = false
     /// Whether the operation failed without running any device, because none can fence the node.
     package var lackedDevice = false

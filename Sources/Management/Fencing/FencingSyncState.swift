@@ -3,8 +3,8 @@ package struct FencingSyncState: Sendable, Equatable {
     /// The pending operations, in the same order on all members.
     package private(set) var operations: [FencingOperation] = []
     package private(set) var absent: [AbsentNode] = []
-    /// For each operation, the names of the members that reported it. If its coordinator or executing node is not among
-    /// them, that node must have restarted.
+    /// For each fencing operation, the names of the members that reported it. A coordinator or executing node that did
+    /// not report its own operation must have restarted.
     private var witnesses: [FencingRequest.ID: Set<String>] = [:]
 
     package init() {}
@@ -19,7 +19,8 @@ package struct FencingSyncState: Sendable, Equatable {
         self.absent += absent
     }
 
-    /// Whether a member did not know about an operation that other members reported.
+    /// Whether the member `name` failed to report an operation that other members reported. For the node that was
+    /// coordinating or running the operation, this means that it has restarted.
     func hasForgotten(_ operation: FencingOperation, _ name: String) -> Bool {
         witnesses[operation.request.id].map { !$0.contains(name) } ?? false
     }

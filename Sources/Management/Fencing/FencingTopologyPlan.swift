@@ -41,8 +41,8 @@ struct FencingTopologyPlan: Sendable, Equatable {
     /// Returns the device actions for a topology level. With several devices, a reboot becomes `off` on all of them and
     /// then `on`, because the node is only down while all of them are off.
     ///
-    /// - Parameter gates: The unfencing devices. They are not turned on until the node has rejoined, because it might
-    ///   still be writing.
+    /// - Parameter unfencingDevices: The devices with `provides=unfencing`. They get no `on` here, because the node
+    ///   might still be writing to shared storage. They are turned on after it has rejoined.
     private static func calls(_ devices: [String], _ action: FencingAction, _ gates: [String]) -> [Call] {
         guard action == .reboot, devices.count > 1 else {
             return devices.map { Call(device: $0, action: action, mayFail: false) }

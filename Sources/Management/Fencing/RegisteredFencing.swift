@@ -29,8 +29,11 @@ package struct RegisteredFencing: Sendable, Equatable {
         }
     }
 
-    /// Registers a device or level. A device replaces any with the same ID; a level's devices are appended to the
-    /// existing ones. A device without an agent or a level without devices removes the registration.
+    /// Registers or unregisters a fence device (`primitive`) or a topology level (`fencing-level`).
+    ///
+    /// - A device replaces a registered device with the same ID. A device without an agent unregisters it.
+    /// - A level's devices are appended to those already registered for that level. A level without devices unregisters
+    ///   it.
     ///
     /// - Returns: `false`, leaving everything unchanged, if the element is invalid or would exceed the limits.
     @discardableResult package mutating func take(_ element: XMLElement) -> Bool {

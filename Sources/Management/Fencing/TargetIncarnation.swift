@@ -1,7 +1,7 @@
 /// A cluster member, as seen by the fencer.
 package struct FencingMember: Sendable, Hashable {
     package var name: String
-    /// The incarnation of the node's daemon, which changes at every start.
+    /// A number that identifies the current run (incarnation) of the node's daemon. It changes at every start.
     package var life: UInt64
 
     package init(_ name: String, life: UInt64) {
@@ -13,9 +13,9 @@ package struct FencingMember: Sendable, Hashable {
 /// What a member knows about a node that is not a member.
 package struct AbsentNode: Sendable, Hashable {
     package var name: String
-    /// The last known incarnation of the node's daemon, or `nil` if the node was never seen.
+    /// The number of the last known run (incarnation) of the node's daemon, or `nil` if the node was never seen.
     package var life: UInt64?
-    /// Whether that incarnation has certainly ended, because the node was fenced or an administrator confirmed it.
+    /// Whether the node is known to be down, because it was fenced or an administrator confirmed that it is down.
     package var hasEnded: Bool
 
     package init(_ name: String, life: UInt64?, hasEnded: Bool) {

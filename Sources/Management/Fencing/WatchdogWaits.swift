@@ -7,8 +7,8 @@ package struct WatchdogLimits: Sendable, Equatable {
     package var timeout: Duration
     /// The lowest `stonith-watchdog-timeout` that is accepted.
     package var shortestSetting: Duration
-    /// The minimum time between the forming of a membership without a node and the moment when that node's watchdog has
-    /// certainly reset it. A lower `stonith-watchdog-timeout` cannot shorten this wait.
+    /// The minimum time to wait for a lost node's watchdog to reset it, counted from the moment a membership forms
+    /// without that node. A lower `stonith-watchdog-timeout` cannot shorten this wait.
     package var shortestWait: Duration
 
     package init(timeout: Duration, shortestSetting: Duration, shortestWait: Duration) {
@@ -35,10 +35,11 @@ package struct FencingPartition: Sendable, Equatable {
     }
 }
 
-/// The fencing steps for which this node is waiting until the target's watchdog has reset it.
+/// The watchdog fencing that this node is timing: for each target, it waits until the target's watchdog must have reset
+/// it.
 ///
-/// A wait is valid only while the same ring with a majority lasts. Between two rings, the target may have regained
-/// quorum and pinged its watchdog.
+/// A wait counts only while this node stays in the same Totem ring and that ring has a majority. Between two rings, the
+/// target may have regained quorum and pinged its watchdog.
 struct WatchdogWaits: Sendable {
     private var partition: FencingPartition?
     private var steps: [FencingStep] = []
@@ -66,7 +67,7 @@ struct WatchdogWaits: Sendable {
     }
 
     private func result(of step: FencingStep, _ world: FencerContext) -> FencingStep.Result {
-        let present = world.life(of: step.target)
+        let present = world.incarnation(of: step.target)
         if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) has rejoined the cluster") }
         guard present == nil, partition?.nodes.contains(step.target) == false else {
             return .failed(reason: "\(step.target) is still running; its watchdog has not reset it")

@@ -4,7 +4,8 @@ internal import XMLTree
 /// An error for a client message that cannot be parsed.
 struct UnreadableMessage: Error, Equatable, CustomStringConvertible {
     var description: String
-    /// The number of the message if its header was valid and the client is waiting for a response, and otherwise `nil`.
+    /// The message number to use in an error response. It is `nil` if the header was invalid or the client expects no
+    /// response.
     var question: Int32?
 }
 

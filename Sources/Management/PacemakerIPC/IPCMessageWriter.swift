@@ -13,11 +13,12 @@ struct IPCMessageWriter {
     /// The maximum message size in bytes for clients that support multipart messages.
     private static let partLimit = 128 << 10
 
-    /// The last serialized CIB, followed by the closing tags of its envelope and a NUL.
+    /// A cache of the CIB that was last serialized. `text` is the CIB's XML, followed by `closing` (the closing tags of
+    /// the reply elements around it) and a NUL.
     private var document: (root: XMLElement, closing: String, text: [UInt8])?
 
-    /// The buffer size in bytes for messages that contain the whole CIB, with room for growth. It is 4 MiB until the
-    /// size is known.
+    /// The buffer size in bytes to use for a message that contains the whole CIB, with room for the CIB to grow. It is
+    /// 4 MiB until a CIB has been serialized.
     var documentMessageSize: Int { document.map { $0.text.count + $0.text.count / 4 + 1 << 16 } ?? 4 << 20 }
 
     /// Serializes content as one or more IPC messages.

@@ -30,9 +30,9 @@ struct LargeMessageGate {
         return .ask(bytes: textSize)
     }
 
-    /// Records that the ACL check succeeded.
+    /// Records that the user's ACLs allow a message of the requested size.
     ///
-    /// - Returns: The queued messages, in order. The caller must pass them to `take` again.
+    /// - Returns: The queued messages, in order. The caller must pass each to `handle` again.
     mutating func permit() -> [[UInt8]] {
         defer { (permitted, held, heldBytes) = (asked, [], 0) }
         return held

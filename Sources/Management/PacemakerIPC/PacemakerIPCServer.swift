@@ -30,13 +30,13 @@ package final class PacemakerIPCServer {
         case ended
     }
 
-    /// The callbacks into other components. None of them blocks.
+    /// The callbacks through which the server reaches the rest of the daemon. None of them blocks.
     package struct Callbacks {
         package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
         /// Sends a message to a client on the remote node with the given name.
         package var tellRemote: @Sendable (XMLElement, String) -> Void
-        /// Starts a job for a client, such as an agent run. Its outcome always arrives later as `.worked`, never during
-        /// the call.
+        /// Starts a job for a client, such as an agent run. Its outcome always arrives later as `.jobFinished`, never
+        /// during the call.
         package var work: (ClientJob) -> Void
 
         package init(

@@ -3,7 +3,8 @@ import CIB
 import ResourceManager
 import XMLTree
 
-/// The pending requests for the next CIB change. All clients with the same ACL subject share one request.
+/// Tracks the `awaitCIB` requests that wait for the next CIB change, so that subscribed IPC clients can be notified.
+/// Clients with the same user and groups see the same part of the CIB, so they share one request.
 struct CIBChangeWatches: Sendable {
     private struct Watch {
         var identity: ClientIdentity
@@ -34,8 +35,8 @@ struct CIBChangeWatches: Sendable {
         }
     }
 
-    /// Marks a request as answered. Returns the identity that it was made for, or `nil` if it was not a request for the
-    /// next CIB change.
+    /// Marks an `awaitCIB` request as answered, and returns the client identity that it was made for. Returns `nil` if
+    /// the ID belongs to some other request.
     mutating func close(_ request: RequestID) -> ClientIdentity? {
         guard let index = watches.firstIndex(where: { $0.request == request }) else { return nil }
         watches[index].request = nil
@@ -51,7 +52,8 @@ struct CIBChangeWatches: Sendable {
     }
 }
 
-/// Builds CIB change notifications, once for all clients that last saw the same CIB.
+/// Builds CIB change notifications and caches them, so that the diff is computed only once for all clients that last
+/// saw the same CIB.
 struct PatchCache {
     private let root: XMLElement
     private let document: CIBDocument?

@@ -14,7 +14,8 @@ package enum ClientJob: Sendable {
     /// Runs the scheduler on a CIB. Only one run is requested at a time.
     case computeSchedule(ScheduleID, XMLElement)
 
-    /// Identifies an agent run by the component that started it.
+    /// Identifies the run of a resource agent (`resource`) or a fence agent (`device`). The two are numbered
+    /// separately.
     package enum Run: Hashable, Sendable {
         case resource(AgentRunID)
         case device(AgentRunID)

@@ -9,7 +9,8 @@ package struct PacemakerClient: Sendable, Equatable {
     package var id: UInt64
     package var service: PacemakerService
     package var processID: Int32
-    /// The client's identity. A name that the client registers replaces its process name.
+    /// The client's user and program name. The program name is the process name until the client registers a name of
+    /// its own.
     package var identity: ClientIdentity
     /// The remote node that the client runs on, or `nil` for a local client.
     var remote: String?
@@ -54,8 +55,8 @@ struct ClientCall: Sendable {
 /// The content of a message to a client.
 package enum ClientMessageBody: Sendable, Equatable {
     case element(XMLElement)
-    /// A whole CIB wrapped in otherwise empty elements, outermost first. It is kept separate because it is large and
-    /// shared by many clients.
+    /// A whole CIB, wrapped in the otherwise empty elements listed in `inside`, outermost first. The CIB is kept apart
+    /// from its wrapper because it is large and many clients share it.
     case document(XMLElement, inside: [XMLElement])
 }
 
@@ -74,12 +75,12 @@ extension ClientMessageBody {
     }
 }
 
-/// The next step in handling a client message. A service makes a sequence of resource manager requests and then
-/// replies.
+/// The next step in handling a client's message. A handler typically makes one or more requests to the resource manager
+/// and then replies; `then` gives the step that follows.
 enum Step: Sendable {
     case ask(ClientRequest, then: @Sendable (ClientResponse) -> Step)
-    /// Evaluates an XPath expression. The result is empty if the expression is invalid, and `nil` if it exceeds the
-    /// work limit.
+    /// Evaluates an XPath expression and passes the paths of the matches to `then`. An invalid expression gives an
+    /// empty list. An expression that is too expensive to evaluate gives `nil`.
     case select(String, in: XMLElement, then: @Sendable ([XMLIndexPath]?) -> Step)
     /// Passes a command to the `ClientExecutor` and sends its reply.
     case execute(ExecutorCommand)
@@ -90,11 +91,11 @@ enum Step: Sendable {
     /// Acknowledges the message if the client is waiting for that. The actual answer follows as an event.
     indirect case acknowledge(XMLElement, then: Step = .end)
     indirect case tell(XMLElement, then: Step = .end)
-    /// Subscribes the client to a topic or unsubscribes it.
+    /// Subscribes the client to a type of notification (`topic`) if the flag is true, and unsubscribes it otherwise.
     indirect case follow(topic: String, Bool, then: Step = .end)
     /// Records the name that the client registered.
     indirect case introduce(name: String, then: Step = .end)
-    /// Permits the user to send a message of the announced size.
+    /// Lets the server parse the client's large message, because the user's ACLs allow a message of that size.
     case readOn
     case disconnect(reason: String)
     case end

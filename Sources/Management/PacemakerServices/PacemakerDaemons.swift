@@ -19,8 +19,8 @@ package struct PacemakerDaemons: Sendable {
         /// The client with the connection ID `by` sent a message. `number` is the message number if the client is
         /// waiting for a response, and otherwise `nil`.
         case said(XMLElement, by: UInt64, number: Int32?)
-        /// A client sent a message so large that its user's ACLs must be checked before it is parsed. `.readOn` or
-        /// `.disconnect` follows.
+        /// The client with the connection ID `by` sent a message so large that the user's ACLs must be checked before
+        /// it is parsed. A `.resumeReading` or `.disconnect` effect follows.
         case announced(bytes: Int, by: UInt64)
         case disconnected(UInt64)
         /// Sets the identity of the client with this connection ID. It is used for clients on remote nodes, whose name
@@ -33,7 +33,7 @@ package struct PacemakerDaemons: Sendable {
         /// The response to an `.ask` effect.
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
-        /// The result of a `.work` effect.
+        /// A job that a `.work` effect started for a client, such as an agent run, has finished.
         case worked(ClientJob.Outcome)
     }
 
@@ -46,15 +46,15 @@ package struct PacemakerDaemons: Sendable {
         /// A message for a client on a remote node.
         case tellRemote(XMLElement, of: String)
         case work(ClientJob)
-        /// The ACL check for the client's large message (see `.announced`) has succeeded, so the message may now be
-        /// parsed.
+        /// The ACL check for a large message (see `.largeMessageArrived`) has succeeded, so the message may now be
+        /// parsed. The value is the client's connection ID.
         case readOn(UInt64)
     }
 
     /// A client message that is waiting for the resource manager.
     private struct Conversation {
         var call: ClientCall
-        /// The number of the client's message while it is waiting for a response, and otherwise `nil`.
+        /// The message number to use in the response, or `nil` if the client is not waiting for one.
         var number: Int32?
         var request: ClientRequest
         var then: @Sendable (ClientResponse) -> Step
@@ -102,7 +102,7 @@ package struct PacemakerDaemons: Sendable {
         self.executor = ClientExecutor(executor: executor, fencer: fencer)
     }
 
-    /// Applies one event and appends what must be done, in order.
+    /// Handles one event, and appends the effects that the caller must carry out to `effects`, in order.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime, into effects: inout [Effect]) {
         time = wallTime
         (executor.now, executor.wallTime) = (now, wallTime)
@@ -306,7 +306,8 @@ extension PacemakerDaemons {
         program.identity.subject == identity.subject && !program.topics.isDisjoint(with: CIBManagerCalls.topics)
     }
 
-    /// Requests the next CIB change on behalf of all clients with the same ACL subject.
+    /// Asks the resource manager to report the next CIB change. One request serves all clients with the same user and
+    /// groups as `identity`.
     private mutating func watch(for identity: ClientIdentity) {
         guard watches.isMissing(for: identity) else { return }
         let version = watches.version(for: identity)

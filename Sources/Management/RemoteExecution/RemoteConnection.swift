@@ -19,7 +19,8 @@ package struct RemoteConnection: Sendable {
         case executionRequested(AgentRunID, OperationRequest)
         case socketChanged(RemoteSocketEvent)
         case timerFired(Timer)
-        /// A message to send to the remote daemon or to one of its clients.
+        /// The cluster has a message for the remote daemon, such as the reply to a client on the remote node. It is
+        /// sent if the connection is open.
         case answered(XMLElement)
     }
 
@@ -34,8 +35,8 @@ package struct RemoteConnection: Sendable {
         case joined(isTakeover: Bool)
         /// The connection was closed on request. If `isHandedOver` is true, it has migrated to another member.
         case left(isHandedOver: Bool)
-        /// A start of the connection resource, or a stop after the connection was lost, has finished. The scheduler can
-        /// now act on the remote node's new state.
+        /// The connection resource has finished starting, or has finished stopping after the connection was lost.
+        /// `isConnected` gives the remote node's new state, which the scheduler can now act on.
         case settled(isConnected: Bool)
         /// The connection was lost.
         case lost(reason: String)
@@ -56,8 +57,8 @@ package struct RemoteConnection: Sendable {
     /// retransmission backoff.
     private static let attemptLimit = Duration.seconds(5)
     private static let pause = Duration.seconds(1)
-    /// How long before its timeout a start operation stops trying to connect. A later attempt would have no time to
-    /// succeed.
+    /// A start operation gives up connecting this long before its timeout, because a later attempt would have no time
+    /// to succeed. It always tries for at least half of its timeout.
     private static let lastAttempt = Duration.seconds(3)
     /// The extra time to wait for a result beyond an operation's timeout, which the remote daemon enforces itself.
     private static let answerGrace = Duration.seconds(20)

@@ -6,7 +6,8 @@ internal import XMLTree
 ///
 /// - Source: The messages sent by Pacemaker 2.1.5.
 enum RemoteMessage: Equatable {
-    /// The reply to a command. `code` is negative if the command was rejected.
+    /// The reply to the command with the message ID `command`. `code` is negative if the command was rejected. `client`
+    /// is the client ID that the daemon assigned to this connection, if the reply contains one.
     case reply(command: Int, code: Int, client: String?)
     /// The operation that was requested with this label has finished.
     case finished(label: String, DelegatedOutcome)

@@ -165,7 +165,7 @@ import XMLTree
         while !site.timers.isEmpty { try site.fireNext() }
         #expect(site.runs.isEmpty)
         // Nothing failed that would have to wait.
-        #expect(site.fencers["a"]?.pace.failures.isEmpty == true)
+        #expect(site.fencers["a"]?.backoff.failures.isEmpty == true)
     }
 
     @Test func aMemberThatMustBeFencedIsNotSpared() throws {
@@ -243,7 +243,7 @@ import XMLTree
     }
 
     private func wait(_ site: Site) throws -> Duration {
-        try #require(site.fencers["a"]).pace.wait(for: "b", .reboot, limit: limit, at: site.now)
+        try #require(site.fencers["a"]).backoff.wait(for: "b", .reboot, limit: limit, at: site.now)
     }
 
     @Test func pausesGrowAndNeverBecomeForEver() throws {
@@ -266,7 +266,7 @@ import XMLTree
         #expect(try wait(site) == .seconds(5))
         site.tell(.configurationChanged(devices(device("d", ["pcmk_host_list": "b", "ip": "2"]))))
         #expect(try wait(site) == .seconds(1))
-        #expect(site.fencers["a"]?.pace.failures.first?.failures == 5)
+        #expect(site.fencers["a"]?.backoff.failures.first?.failures == 5)
     }
 
     /// A remote node is never a member, so nobody here learns whether the success was one.
@@ -282,7 +282,7 @@ import XMLTree
             #expect(site.fencers["a"]?.nodesKnownToBeDown == [])
             #expect(try wait(site) == .seconds(number))
         }
-        #expect(site.fencers["a"]?.pace.failures.isEmpty == true)
+        #expect(site.fencers["a"]?.backoff.failures.isEmpty == true)
         site.now = site.now + .seconds(61)
         #expect(try wait(site) == .zero)
     }
@@ -295,6 +295,6 @@ import XMLTree
             try site.endRun(.exited(1))
         }
         site.change(to: ["c"])
-        #expect(site.fencers["c"]?.pace.wait(for: "b", .reboot, limit: limit, at: site.now) == .seconds(3))
+        #expect(site.fencers["c"]?.backoff.wait(for: "b", .reboot, limit: limit, at: site.now) == .seconds(3))
     }
 }

@@ -9,9 +9,10 @@ package struct ClientIdentity: Sendable, Equatable {
     package var user: String
     /// The name that the client program reports (`crm_resource`, `lockstep`), or empty if it is unknown.
     package var client: String
-    /// The user and groups that ACLs apply to, or `nil` for a user with full access, such as root.
+    /// The user and groups whose ACLs restrict this client, or `nil` for a user with full access, such as root.
     package var subject: ACLSubject?
-    /// Whether the subject's groups have been looked up. That is done only when ACLs are in effect.
+    /// Whether the user's groups have been looked up and added to `subject`. They are looked up only if ACLs are
+    /// enabled.
     package var hasGroups = false
 
     package init(user: String, client: String = "", subject: ACLSubject? = nil) {
@@ -26,15 +27,15 @@ package enum ClientRequest: Sendable, Equatable {
     case status
     /// Asks whether the client may subscribe to the event stream. The answer is `.done` or `.refused`.
     case followEvents
-    /// Asks whether the client may send a request of this size. The answer is `.done` or `.refused`. For a client that
-    /// is subject to ACLs, the server asks this before it parses the request.
+    /// Asks whether the ACLs allow the client to send a request of this size. The answer is `.done` or `.refused`. The
+    /// server asks this before it parses a large request from a user who is restricted by ACLs.
     case checkSize(bytes: Int)
     /// Asks for the outcomes of the fencing operations since this node joined. The answer is `.fencingHistory`.
     case fencingHistory
     /// Asks for the elements that `xpath` selects, or the whole CIB if it is `nil`. The answer is `.elements`.
     case queryCIB(xpath: String?)
-    /// Asks for the whole CIB, with the registered fence devices and levels added to its configuration. The answer is
-    /// `.elements`.
+    /// Asks for the whole CIB, extended with the fence devices and fencing levels that were added with
+    /// `registerFencing`. The answer is `.elements`.
     case fencingConfiguration
     /// Registers a fence device (`primitive`) or a fencing level (`fencing-level`) on all members, without adding it to
     /// the CIB. To unregister one, send it without its `type` or `devices` attribute. Only root and `hacluster` may do
@@ -42,15 +43,17 @@ package enum ClientRequest: Sendable, Equatable {
     case registerFencing(XMLElement)
     /// Waits until the CIB's version differs from `after`, and then returns the whole CIB. The answer is `.document`.
     case awaitCIB(after: CIBVersion)
-    /// Changes the CIB by applying all of the operations, or none if one fails. If `expectedVersion` is set, the CIB
-    /// must be at that version. The answer is `.changed`; for a configuration change, it waits for every member's disk
-    /// write.
+    /// Applies a list of edits to the CIB. If one edit fails, none is applied. If `expectedVersion` is set, the CIB
+    /// must be at that version.
+    ///
+    /// The answer is `.changed`. For a configuration change, it is sent only after the members have written the change
+    /// to disk.
     case changeCIB([CIBOperation], expectedVersion: CIBVersion?)
-    /// Clears the recorded failures of a resource on a node, so that it is probed and scheduled again. `nil` means all
-    /// resources or all nodes.
+    /// Clears the recorded failures of a resource on a node, so that the resource is probed and scheduled again. A
+    /// `nil` resource means all resources; a `nil` node means all nodes.
     case cleanup(resource: String?, node: String?)
     /// Clears the whole operation history of a resource on a node, not only its failures, so that the resource is
-    /// probed again. `nil` means all resources or all nodes.
+    /// probed again. A `nil` resource means all resources; a `nil` node means all nodes.
     case refresh(resource: String?, node: String?)
     /// Makes the cluster recover a resource as if it had failed on the node.
     case reportFailure(resource: String, node: String)
@@ -60,8 +63,8 @@ package enum ClientRequest: Sendable, Equatable {
     /// Asks for all transient attributes, including private and dampened ones. The answer is `.elements`, with a
     /// `node_state` for each node.
     case attributes
-    /// Stores a parameter's value outside the CIB on every member, or deletes it if `value` is `nil`. Only root and
-    /// `hacluster` may do this.
+    /// Stores the value of a secret resource parameter on every member, outside the CIB. A `nil` value deletes the
+    /// secret. Only root and `hacluster` may do this.
     case setSecret(resource: String, parameter: String, value: String?)
     /// Copies this node's secret resource parameters to the members whose copies are older.
     case shareSecrets
@@ -72,8 +75,9 @@ package enum ClientRequest: Sendable, Equatable {
     /// the fence device's own delay; if it is `nil`, there is no delay at all.
     case fence(
         node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
-    /// Checks a fence device, given by its ID: the node `from` asks the device for the power status of `target`. If the
-    /// check fails, the answer is `.refused` with the reason.
+    /// Checks that a fence device works, without fencing anything. The first value is the device's ID. The node named
+    /// `from` asks the device for the power status of the node `target`. If the check fails, the answer is `.refused`
+    /// with the reason.
     case checkDevice(String, target: String, from: String)
     /// Clears the fencing history of one node, or of all nodes if `node` is `nil`, on every member.
     case forgetFencing(node: String?)
@@ -104,8 +108,8 @@ package struct NodeAttributeChange: Sendable, Equatable {
     package var value: String?
     package var lifetime: Lifetime
     package var part = Part.value
-    /// The dampening delay of a transient attribute: how long it must be unchanged before it is written to the CIB. If
-    /// `part` is `.value`, the delay is used only when the attribute does not exist yet.
+    /// The dampening delay of a transient attribute: how long the value must stay unchanged before it is written to the
+    /// CIB. A request that sets only the value (`part` is `.value`) does not change the delay of an existing attribute.
     package var delay: Duration?
     /// Whether the transient attribute is private, which keeps it out of the CIB. Used only when the attribute is
     /// created.
@@ -127,8 +131,9 @@ package struct NodeAttributeChange: Sendable, Equatable {
 }
 
 extension ClientRequest {
-    /// Returns the request with each node name replaced by the result of `spelling`, which gives the name as the
-    /// cluster writes it.
+    /// Returns the request with its node names in their canonical spelling.
+    ///
+    /// - Parameter spelling: Maps a node name as the client typed it to the name that the cluster uses.
     package func spellingNodeNames(as spelling: (NodeName) -> String) -> ClientRequest {
         func spelled(_ name: String) -> String { spelling(NodeName(name)) }
         switch self {

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import Fencing
 internal import JSONText
 
-/// The decoded meaning of an HTTP request to the local API.
+/// What an HTTP request to the local API asks for, as decoded from its method, URL and body.
 package enum Route: Sendable, Equatable {
     /// A request for the resource manager.
     case request(ClientRequest)

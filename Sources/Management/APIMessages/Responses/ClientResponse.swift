@@ -11,13 +11,16 @@ package enum ClientResponse: Sendable, Equatable {
     case elements([XMLElement])
     /// The part of the CIB that the client may read, and the version of the whole CIB.
     case document(XMLElement, CIBVersion)
-    /// The CIB was changed and now has this version. A configuration change is on the disk of every member except those
-    /// in `diskFailures`. If `isLasting` is true, the change is durable: it cannot be lost when partitions merge.
+    /// The CIB was changed and now has the given version.
+    ///
+    /// - `isLasting`: Whether the change is durable, meaning that it cannot be lost when network partitions merge.
+    /// - `diskFailures`: The members that could not write a configuration change to disk. All other members have
+    ///   written it.
     case changed(CIBVersion, isLasting: Bool, diskFailures: [DiskFailure] = [])
     /// The request succeeded: for example, the attribute is set, the node is fenced, or the shutdown has begun.
     case done
     case refused(ClientFailure)
-    /// The request must be sent again with the user's groups filled in, because ACLs are enabled.
+    /// ACLs are enabled, so the server must look up the user's groups and then submit the request again.
     case groupsRequired
 }
 

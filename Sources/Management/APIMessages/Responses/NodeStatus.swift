@@ -48,12 +48,13 @@ package struct NodeStatus: Sendable, Equatable {
     /// The nodes that are reachable but were excluded from the cluster. Maps each node name to the reason and the
     /// remedy.
     package var excludedNodes: [String: String] = [:]
-    /// The version of Lockstep's inter-node protocol that the members use, or `nil` while they are negotiating it.
+    /// The version of Lockstep's inter-node protocol that is in use, or `nil` while the members are still negotiating
+    /// it.
     package var protocolVersion: Int?
     /// The name of the Designated Controller (DC), or `nil` if there is none.
     package var controller: String?
-    /// What the DC last reported that it is doing: idle, running the scheduler or running a transition. It is the same
-    /// on every member.
+    /// The DC's current activity: idle, running the scheduler or running a transition. The DC reports it to all
+    /// members, so it is the same on every node.
     package var activity: ControllerActivity
     package var pendingActions: [PendingAction]
     /// The nodes that are being fenced, or are waiting for another fencing attempt.

@@ -3,14 +3,19 @@ internal import XMLTree
 extension ACLPermissions {
     /// Checks that the user's ACLs permit the change from the CIB `old` to the CIB `new`.
     ///
-    /// The user needs write access to every modified element, to the topmost element of every deleted subtree, and to
-    /// every created element. Access to a created element is evaluated in the new CIB. As an exception outside the
-    /// `acls` section, a container that has only an `id` may be created if the user may create its children.
+    /// The user needs write access to:
+    ///
+    /// - every modified element;
+    /// - the topmost element of every deleted subtree;
+    /// - every created element, as evaluated in the new CIB. Outside the `acls` section, a container that has only an
+    ///   `id` is exempt if the user may create its children.
+    ///
+    /// An ACL can depend on a value, as `//nvpair[@value='Stopped']` does, so access may differ between the two CIBs.
+    /// For a modified element, the kind of edit decides which CIB counts (see `usesOldPermissions`). If an attribute
+    /// other than `value` changes, both CIBs must grant access.
     ///
     /// - Parameters:
-    ///   - change: The requested operations. They determine whether a condition on a value, as in
-    ///     `//nvpair[@value='Stopped']`, is evaluated in the old or the new CIB. If an attribute other than `value`
-    ///     changes, both CIBs must grant access.
+    ///   - change: The requested edits.
     ///   - before: The user's access to `old`.
     /// - Throws: `.forbidden`, naming the element that the user may not change.
     func check(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
@@ -24,7 +29,8 @@ extension ACLPermissions {
 }
 
 extension CIBOperation {
-    /// Whether Pacemaker checks this operation against the permissions from before the change.
+    /// Whether this edit is checked against the access that the user had before the change, rather than after it. This
+    /// follows Pacemaker.
     fileprivate var mergesValues: Bool {
         switch self {
         case .create, .modify, .delete, .deleteMatching, .bump: true

@@ -1,28 +1,31 @@
 internal import XMLTree
 
-/// The content that a user may not read, removed from the CIB while that user's edits are applied.
+/// The CIB content that ACLs hide from a user. It is taken out of the CIB while that user's edits are applied, and put
+/// back afterward.
 ///
-/// The edits therefore cannot depend on it, and a correct guess at a hidden value has the same result as a wrong one. A
-/// hidden element keeps its name, ID and position, and gets a marker that no client can write. A request may refer to
-/// it by ID in order to reach its descendants or delete it. Any other reference to its content is rejected, even if it
-/// is correct.
+/// The edits therefore cannot depend on hidden content, so a correct guess at a hidden value has the same result as a
+/// wrong one. A hidden element keeps its name, ID and position, and gets a marker attribute that no client can write. A
+/// request may name a hidden element by ID in order to reach its descendants or to delete it. Any other reference to
+/// its content is rejected, even if it is correct.
 struct HiddenContent {
-    /// The marker attribute of a hidden element. Its value is an index into `elements`. The space makes it an invalid
-    /// XML name.
+    /// The name of the attribute that marks an element whose content the user may not read. The attribute's value is an
+    /// index into `elements`. The leading space makes the name invalid in XML, so no client can write it.
     fileprivate static let hiddenMark = " hidden"
-    /// The marker attribute of an element that is omitted from query results entirely.
+    /// Like `hiddenMark`, but for an element that does not appear in the user's query results at all, because none of
+    /// its descendants is readable either.
     fileprivate static let omittedMark = " omitted"
-    /// The prefix of a placeholder for a hidden comment, followed by an index into `comments`. XML cannot contain this
-    /// character.
+    /// The prefix of the placeholder text that replaces an XML comment that the user may not read. An index into
+    /// `comments` follows it. Valid XML cannot contain this character.
     private static let commentMark = "\0"
     private static let keptNames: Set = ["id", "id-ref"]
-    /// The root attributes that are never hidden. Edits need them, and the cluster status shows the version anyway.
+    /// The attributes of the `cib` element that are kept even if the user may not read it. Edits need them, and the
+    /// cluster status shows the version anyway.
     private static let keptRootNames: Set = ["admin_epoch", "epoch", "num_updates", "validate-with", "crm_feature_set"]
 
     private var elements: [(original: XMLElement, marked: [XMLElement.Attribute])] = []
     private var comments: [String] = []
     private var digests: ParameterDigests?
-    /// The CIB before the edits, without the hidden content.
+    /// The CIB as it was before the user's edits, with the unreadable content already taken out.
     private var before: XMLElement
 
     /// Removes from `root` everything that the user may not read, and keeps it for `restore`.
@@ -53,9 +56,9 @@ struct HiddenContent {
         }
     }
 
-    /// Restores the hidden content after the edits.
+    /// Puts the unreadable content back into `root` after the user's edits have been applied.
     ///
-    /// - Throws: `.forbidden` if the edits changed or replaced a hidden element, or would make it readable.
+    /// - Throws: `.forbidden` if the edits changed or replaced an unreadable element, or would make it readable.
     func restore(in root: inout XMLElement, by rules: ACLPermissions) throws(CIBFailure) {
         guard Self.keepsMarks(before, root) else { throw .hiddenElement }
         guard uses(in: root).isSubset(of: uses(in: before)) else { throw .hiddenElement }
@@ -65,8 +68,10 @@ struct HiddenContent {
         guard staysHidden(edited, try rules.access(to: root)) else { throw .hiddenElement }
     }
 
-    /// Returns the attributes of the elements whose effect can depend on hidden content, such as an `id-ref` to a
-    /// hidden element. A user must not add one, because resource placement could then reveal the hidden value.
+    /// Finds the elements whose effect can depend on content that the user may not read, such as an `id-ref` to an
+    /// unreadable element. Returns the attribute list of each.
+    ///
+    /// The user must not add such an element, because resource placement could then reveal the unreadable value.
     private func uses(in root: XMLElement) -> Set<[XMLElement.Attribute]> {
         let hidden = elements.map(\.original)
         let ids = Set(hidden.compactMap(\.id))
@@ -82,7 +87,8 @@ struct HiddenContent {
         return found
     }
 
-    /// Whether no hidden element was replaced by one that the user supplied.
+    /// Whether the edits that turned `old` into `new` left all markers of unreadable elements in place. A missing
+    /// marker means that the user replaced an unreadable element.
     private static func keepsMarks(_ old: XMLElement, _ new: XMLElement) -> Bool {
         if old == new { return true }
         guard old.hiddenIndex == nil || old.hiddenIndex == new.hiddenIndex else { return false }
@@ -107,8 +113,8 @@ struct HiddenContent {
         for index in element.children.indices { try restore(in: &element.children[index]) }
     }
 
-    /// Whether all hidden elements are still hidden. A `deny` can stop matching when something else changes, such as
-    /// the ID of the resource that contains a password.
+    /// Whether the elements that the user could not read before the edits are still unreadable. An edit elsewhere can
+    /// stop a `deny` permission from matching, for example by changing the ID of the resource that contains a password.
     private func staysHidden(_ element: XMLElement, _ access: AccessTree) -> Bool {
         if access.level > .none, let index = element.hiddenIndex, !elements[index].original.isBare { return false }
         return zip(element.children, access.children).allSatisfy { staysHidden($0, $1) }
@@ -116,7 +122,8 @@ struct HiddenContent {
 }
 
 extension CIBFailure {
-    /// A deliberately generic error, so that it reveals nothing about the hidden content.
+    /// The error for an edit that touches an element that the user may not read. It is deliberately vague, so that it
+    /// reveals nothing about that element.
     static let hiddenElement = CIBFailure(
         .forbidden, "the ACLs do not permit this user to set, replace or reveal a hidden element")
 }
@@ -125,10 +132,10 @@ extension XMLElement {
     /// Whether the element has only an `id` and child elements.
     var isBare: Bool { attributes.allSatisfy { $0.name == "id" } && text.isEmpty && !hasComments }
 
-    /// Whether `HiddenContent` has removed the element's content.
+    /// Whether this element's content was temporarily removed because the user may not read it (see `HiddenContent`).
     var isHidden: Bool { hiddenIndex != nil }
 
-    /// Whether even the element's name and ID are hidden from the user.
+    /// Whether ACLs hide this element from the user completely, including its name and ID (see `HiddenContent`).
     var isOmitted: Bool { self[HiddenContent.omittedMark] != nil }
 
     fileprivate var hiddenIndex: Int? {

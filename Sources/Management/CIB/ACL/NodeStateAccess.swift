@@ -5,7 +5,7 @@ internal import XMLTree
 package struct NodeStateAccess: Sendable {
     /// The access to the `status` section itself.
     package let section: AccessLevel
-    /// The resources whose history is at least partly unreadable on some node.
+    /// The IDs of the resources for which ACLs hide some or all of the operation history from the user, on any node.
     package let hiddenResources: Set<String>
     private let levels: [String: AccessLevel]
 

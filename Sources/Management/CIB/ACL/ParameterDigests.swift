@@ -1,7 +1,7 @@
 internal import XMLTree
 
-/// The resource parameter digests in the status section. They are unsalted and would let a user test guesses at a
-/// hidden parameter, so they are hidden from users who cannot read all resource definitions.
+/// The digests of resource parameters, taken out of the status section for a user who may not read all resource
+/// definitions. The digests are unsalted, so that user could otherwise test guesses at a password against them.
 struct ParameterDigests {
     private struct Place: Hashable {
         var node: String?
@@ -10,7 +10,8 @@ struct ParameterDigests {
 
     private var taken: [Place: (original: [XMLElement.Attribute], rest: [XMLElement.Attribute])] = [:]
 
-    /// Whether the digests must be hidden from a user with the given access to `root`.
+    /// Whether the parameter digests in the status section must be hidden from a user. They must if `access` does not
+    /// cover the whole `resources` section of the CIB `root`.
     static func areHidden(in root: XMLElement, by access: AccessTree) -> Bool {
         guard !access.isWhole, let configuration = root.childIndex("configuration"),
             let resources = root.children[configuration].childIndex("resources")
@@ -31,7 +32,8 @@ struct ParameterDigests {
         }
     }
 
-    /// Restores the digests in the entries that the user has not changed.
+    /// Puts the removed digests back into `root`. Status entries that the user has edited in the meantime are left as
+    /// they are.
     func restore(in root: inout XMLElement) {
         Self.visit(&root) { place, element in
             if let (original, rest) = taken[place], rest == element.attributes { element.attributes = original }

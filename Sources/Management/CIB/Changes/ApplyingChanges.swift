@@ -10,8 +10,8 @@ extension CIBDocument {
     /// A single status edit by the daemon, by far the most common change, is made in place; this is safe because an
     /// edit checks its preconditions before it writes. All other changes are made on a copy.
     ///
-    /// A client's change is subject to `CIBLimits`. It may use four times as much work as in its dry run (`rehearse`),
-    /// because the CIB may have changed since then.
+    /// A client's change is subject to `CIBLimits` and to a work budget, which limits its CPU time. The budget is four
+    /// times that of the dry run (`rehearse`), because the CIB may have changed since then.
     ///
     /// - Throws: `CIBFailure`, in which case the CIB is unchanged.
     @discardableResult
@@ -53,7 +53,8 @@ extension CIBDocument {
     /// Applies a change to a copy of the CIB, checks ACLs, limits and the schema, and then replaces this CIB with the
     /// copy.
     ///
-    /// - Parameter workFactor: A multiplier for the request's work budget, or `nil` to disable all limits.
+    /// - Parameter workFactor: A multiplier for the amount of work that the change may cause (`WorkBudget`), or `nil`
+    ///   to disable all limits.
     private mutating func apply(_ change: CIBChange, workFactor: Int?) throws(CIBFailure) -> CIBChangeSummary {
         let rules = change.subject.flatMap { ACLPermissions(in: self, for: $0) }
         try rules?.require(.write)
@@ -87,8 +88,9 @@ extension CIBDocument {
         return summary
     }
 
-    /// A copy of the `cib` element with its attributes and with empty children. Changes at this level count as status
-    /// changes, but must still be validated against the schema.
+    /// The top two levels of the CIB: the `cib` element with its attributes (except `num_updates`), and the names of
+    /// its children. If a client's edits change this outline, the CIB is validated against the schema even though the
+    /// configuration is unchanged.
     private var outline: XMLElement {
         var outline = root
         outline.children = root.children.map { XMLElement($0.name) }
@@ -96,7 +98,8 @@ extension CIBDocument {
         return outline
     }
 
-    /// Increments the version as the edits require, and records the origin of a configuration change.
+    /// Increments the CIB version after the edits recorded in `trace`, and returns their summary. For a configuration
+    /// change, it also records who made the change and when.
     private mutating func finish(_ trace: EditTrace, before: CIBVersion, origin: CIBOrigin) -> CIBChangeSummary {
         if trace.changedConfiguration {
             version = version.afterConfigurationChange
@@ -142,8 +145,10 @@ extension CIBOperation {
 }
 
 extension CIBOperation {
-    /// This operation with its XML cut down to the section that it targets, if that XML is a whole CIB (such as the
-    /// output of `cibadmin --query`). Other operations are unchanged.
+    /// This edit, with its XML reduced to the section that the edit applies to.
+    ///
+    /// This matters when a client passes a whole CIB, such as the output of `cibadmin --query`, together with a scope
+    /// such as `resources`. Any other edit is returned unchanged.
     fileprivate var reducedToTargetSection: CIBOperation {
         func part(_ element: XMLElement, _ scope: CIBScope) -> XMLElement {
             guard element.name == "cib", case .section(let section) = scope else { return element }

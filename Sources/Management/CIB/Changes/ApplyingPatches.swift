@@ -73,8 +73,8 @@ extension CIBDocument {
         }
     }
 
-    /// Charges the work budget for inserting, removing or moving a child of the element at `parent`. This costs more if
-    /// the element contains comments, because its whole child list is then rebuilt.
+    /// Counts the cost of inserting, removing or moving a child of the element at `parent` against the request's work
+    /// limit. The cost is higher if that element contains comments, because its whole child list is then rebuilt.
     private func chargeForReordering(at parent: ArraySlice<Int>, _ trace: inout EditTrace) throws(CIBFailure) {
         let element = root.element(at: parent)
         try trace.budget.charge(element.children.count + (element.hasComments ? 4 * element.nodes.count : 0))

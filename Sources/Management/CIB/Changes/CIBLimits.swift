@@ -74,10 +74,12 @@ package enum CIBLimits {
         }
     }
 
-    /// Rejects XML that would take libxml2 too long to validate. That time is quadratic in an element's number of
+    /// Rejects XML that would take libxml2 too long to validate. Validation time is quadratic in an element's number of
     /// children.
     ///
-    /// Unlike the work budget, this limit does not grow with the CIB; otherwise a user could raise it step by step.
+    /// This limit is fixed. If it grew with the CIB, as `WorkBudget` does, a user could raise it step by step.
+    ///
+    /// - Parameter isRestricted: Whether ACLs apply to the client.
     static func checkValidationWork(of element: XMLElement, isRestricted: Bool) throws(CIBFailure) {
         var work = 0
         var largest = element
@@ -116,7 +118,8 @@ package enum CIBLimits {
 }
 
 extension WorkBudget {
-    /// Creates the budget for one client request. It grows with the size of the CIB, because most edits search it.
+    /// Creates the limit on how much work one client request may cause. The limit grows with the size of the CIB
+    /// `root`, because most edits search the CIB.
     ///
     /// - Parameters:
     ///   - isRestricted: Whether ACLs apply to the client.

@@ -13,20 +13,23 @@ package enum CIBScope: Sendable, Equatable {
 package enum CIBOperation: Sendable, Equatable {
     /// Appends an element to the scope's children. Fails with `.alreadyExists` if a child has the same name and ID.
     case create(XMLElement, in: CIBScope = .document)
-    /// Merges an element into the one with the same name and ID, at any depth. Attributes are set, and children are
-    /// merged by name and ID or added. If there is no match, the element is added to the scope if `allowsCreation` is
-    /// true, and otherwise the edit fails with `.notFound`.
+    /// Merges the given element into the existing element with the same name and ID, which may be at any depth in the
+    /// scope. Attributes are overwritten. Children with the same name and ID are merged in the same way, and other
+    /// children are added.
     ///
-    /// The attribute value `"name++"` or `"name+=N"`, where `name` is the attribute's own name, adds 1 or N to the
-    /// current value.
+    /// If no element matches, the edit fails with `.notFound`. With `allowsCreation`, the element is added to the scope
+    /// instead.
+    ///
+    /// An attribute can be incremented: `score="score++"` adds 1 to the current value, and `score="score+=5"` adds 5.
     case modify(XMLElement, in: CIBScope = .document, allowsCreation: Bool = false)
     /// Replaces the element with the same name and ID. A `cib` element replaces the whole CIB, and fails with
     /// `.olderVersion` if its version is lower than the current one.
     case replace(XMLElement, in: CIBScope = .document, allowsCreation: Bool = false)
-    /// Deletes the first element that has the name and all attributes of the given one. It is not an error if none
-    /// matches.
+    /// Deletes the first element in the scope that has the same name as the given element and all of its attribute
+    /// values. It is not an error if none matches.
     case delete(XMLElement, in: CIBScope = .document)
-    /// Deletes the first or all elements that the expression selects. It is not an error if none matches.
+    /// Deletes the first element that the XPath expression selects, or every such element if `all` is true. It is not
+    /// an error if none matches.
     case deleteMatching(xpath: String, all: Bool = false)
     /// Empties the configuration and status, and increments `admin_epoch`.
     case erase

@@ -1,6 +1,7 @@
 internal import XMLTree
 
-/// Records what the edits of a change affect, and enforces their limits.
+/// Records which parts of the CIB the edits of one change have touched, and enforces the size and work limits on those
+/// edits.
 struct EditTrace {
     /// Whether `CIBLimits` apply. They apply to client edits but not to the daemon's own updates.
     let isLimited: Bool
@@ -24,8 +25,10 @@ struct EditTrace {
         self.budget = budget ?? .unlimited
     }
 
-    /// Checks an element against `CIBLimits` before it is inserted below `ancestors` ancestors, so that the edited CIB
-    /// never becomes too deep to traverse.
+    /// Checks an element against `CIBLimits` before it is inserted, so that the edited CIB never becomes too deep to
+    /// traverse.
+    ///
+    /// - Parameter ancestors: The number of ancestors that the element will have.
     mutating func admit(_ element: XMLElement, ancestors: Int) throws(CIBFailure) {
         if isLimited { try CIBLimits.check(element, ancestors: ancestors, &budget) }
     }
@@ -47,7 +50,8 @@ struct EditTrace {
         edited.forEachDescendant { noteID($0) }
     }
 
-    /// Records an edit of the root. Only its schema and feature set attributes count as configuration.
+    /// Records an edit of the `cib` element's own attributes. It counts as a configuration change only if it affects
+    /// the schema name or the feature set.
     private mutating func noteRoot(_ edited: XMLElement) {
         if edited["validate-with"] != nil || edited["crm_feature_set"] != nil { changedConfiguration = true }
         changedStatus = true

@@ -1,8 +1,9 @@
 internal import XMLTree
 
-/// Measures the size and depth of a CIB with every `id-ref` expanded, which is how its readers see it.
+/// Measures the size and depth that a CIB has once every `id-ref` is replaced by the element that it refers to.
 ///
-/// Without this check, a few references to each other could expand without limit on every node.
+/// Components that read the CIB expand references in this way. Without a limit, a few nested references could make a
+/// small CIB expand without bound on every node.
 struct ExpandedCIBSize {
     private struct Extent {
         var bytes: Int
@@ -16,9 +17,12 @@ struct ExpandedCIBSize {
     private var definitions: [String: XMLElement]?
     private var extents: [String: Extent] = [:]
 
-    /// Checks the size and depth of the CIB `root` that a client's edits made from `before`. A CIB that already
-    /// exceeded the limits is allowed to shrink.
+    /// Checks the size and depth of a CIB after a client's edits. A CIB that already exceeded the limits is allowed to
+    /// shrink.
     ///
+    /// - Parameters:
+    ///   - root: The CIB after the edits.
+    ///   - before: The CIB before the edits.
     /// - Complexity: Linear in the size of the CIB without its operation history.
     /// - Throws: `.malformed`, naming the limit that is exceeded.
     static func check(_ root: XMLElement, madeFrom before: XMLElement) throws(CIBFailure) {

@@ -26,10 +26,10 @@ struct ElementKey: Hashable {
 }
 
 extension XMLElement {
-    /// Returns the path to the first matching element, searching this element and its descendants. Children are tested
-    /// before deeper descendants, because the target is usually near the top.
+    /// Returns the path to the first element that satisfies `condition`, searching this element and its descendants.
+    /// Children are tested before deeper descendants, because the target is usually near the top.
     ///
-    /// - Parameter steps: The work charged for each test of the condition.
+    /// - Parameter steps: The cost of one test of `condition`, which is deducted from `budget`.
     func firstPath(
         steps: Int = 1, _ budget: inout WorkBudget, where condition: (XMLElement) -> Bool
     ) throws(CIBFailure) -> XMLIndexPath? {
@@ -63,7 +63,8 @@ extension XMLElement {
 }
 
 extension CIBSection {
-    /// Returns the section whose direct children have the given element name.
+    /// Returns the CIB section in which elements of this name belong, such as `resources` for `primitive`. Returns
+    /// `nil` if they are not direct children of any section.
     static func home(ofElementNamed name: String) -> CIBSection? {
         switch name {
         case "cluster_property_set": .clusterOptions

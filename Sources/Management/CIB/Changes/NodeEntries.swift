@@ -2,11 +2,11 @@ package import ClusterTypes
 internal import XMLTree
 
 extension CIBDocument {
-    /// Returns the edits that make the `nodes` section match the given node IDs and names.
+    /// Returns the edits that make the CIB's `nodes` section match the given node IDs and names.
     ///
-    /// If an entry has a node's name but another ID, as in a CIB from another cluster, its ID is corrected. It keeps
-    /// its attributes, because administrators set them by node name. If an entry has a node's ID but a name that no
-    /// node uses, its name is corrected.
+    /// - An entry with the right name but the wrong ID, as in a CIB from another cluster, gets the right ID. It keeps
+    ///   its node attributes, because administrators set those by node name.
+    /// - An entry with the right ID but a name that no node uses gets the right name.
     package func corrections(of nodes: [NamedNode]) -> [CIBOperation] {
         let entries = section(.nodes)?.children("node") ?? []
         var unclaimed = Array(entries.indices)

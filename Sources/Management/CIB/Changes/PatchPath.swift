@@ -75,8 +75,9 @@ struct PatchPath {
         return resolve(in: root, &places)
     }
 
-    /// Returns the position of the element below `root`, or `nil` if it does not exist. It uses and updates the
-    /// position cache `places`, unless that is `nil`.
+    /// Returns the position below `root` of the element that this path names, or `nil` if it does not exist.
+    ///
+    /// - Parameter places: A cache of element positions to use and update, or `nil` to search without one.
     func resolve(in root: XMLElement, _ places: inout SiblingIndex?) -> XMLIndexPath? {
         guard let first = steps.first, first.next(in: [root]) != nil else { return nil }
         var path: XMLIndexPath = []

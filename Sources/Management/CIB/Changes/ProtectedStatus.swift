@@ -16,7 +16,8 @@ struct ProtectedStatus {
 
     init(_ document: CIBDocument) { before = document }
 
-    /// Reverts a client's edits to the protected parts.
+    /// Reverts any edits that a client made to node membership, node names or operation history, which only the cluster
+    /// may change.
     func restore(in document: inout CIBDocument, _ trace: inout EditTrace) throws(CIBFailure) {
         for name in ["have-quorum", "dc-uuid"] where document.root[name] != before.root[name] {
             document.root[name] = before.root[name]
@@ -67,8 +68,13 @@ struct ProtectedStatus {
         }
     }
 
-    /// Returns the `node_state` to keep after a client changed it from `known` to `edited`. For both parameters and the
-    /// result, `nil` means that the node has no `node_state`.
+    /// Returns the `node_state` to store after a client's edit, with forbidden changes reverted. Throughout, `nil`
+    /// means that the node has no `node_state`.
+    ///
+    /// - Parameters:
+    ///   - known: The `node_state` before the edit.
+    ///   - edited: The `node_state` as the client left it.
+    ///   - resources: The CIB's `resources` section.
     private static func state(
         _ known: XMLElement?, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement? {
@@ -92,8 +98,15 @@ struct ProtectedStatus {
         return state
     }
 
-    /// Returns the recorded history without the entries that the client deleted. A resource that is no longer
-    /// configured would not be probed again, so its history is kept until the cluster has stopped it.
+    /// Returns the operation history to store for a node after a client's edit. Only deletions are accepted.
+    ///
+    /// The history of a resource that is no longer configured is kept until the cluster has stopped that resource,
+    /// because it would not be probed again.
+    ///
+    /// - Parameters:
+    ///   - known: The node's `lrm` element before the edit.
+    ///   - edited: The `lrm` element as the client left it, or `nil` if it was deleted.
+    ///   - resources: The CIB's `resources` section.
     private static func history(
         _ known: XMLElement, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement {

@@ -42,8 +42,8 @@ extension CIBDocument {
         trace.noteReplacement(root, path, element)
     }
 
-    /// Replaces the whole CIB, or the scope's section, with that of another CIB. If the new CIB has no status section,
-    /// the current one is kept.
+    /// Replaces the part of this CIB that the scope names (a section or the whole CIB) with the same part of another
+    /// CIB. If the other CIB has no status section, the current status is kept.
     private mutating func replaceFromDocument(
         _ element: XMLElement, in scope: CIBScope, _ trace: inout EditTrace
     ) throws(CIBFailure) {
@@ -120,7 +120,8 @@ extension CIBDocument {
 }
 
 extension XMLElement {
-    /// Returns the work needed for a removal, which shifts the later siblings and merges the adjacent comments.
+    /// Returns the cost, in `WorkBudget` steps, of removing the element at `path`. A removal shifts the later siblings
+    /// and merges the adjacent comments.
     fileprivate func removalSteps(at path: XMLIndexPath) -> Int {
         let (parent, index) = (element(at: path.dropLast()), path.last ?? 0)
         let later = parent.children[index...].dropFirst()
@@ -129,8 +130,8 @@ extension XMLElement {
 }
 
 extension CIBScope {
-    /// Whether the scope is or contains a section. This prevents a mistaken request from emptying a section outside its
-    /// scope.
+    /// Whether `section` lies within this scope. The check keeps a mistaken request from emptying a section outside the
+    /// request's scope.
     fileprivate func holds(_ section: CIBSection) -> Bool {
         switch self {
         case .document: true

@@ -36,7 +36,8 @@ extension CIBDocument {
         }
     }
 
-    /// Returns the path of the first element with a key, searching the scope and its descendants.
+    /// Returns the path of the first element in the scope, at any depth, that has the name and ID in `key`. Returns
+    /// `nil` if there is none.
     func path(of key: ElementKey, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath? {
         guard let start = try path(of: scope, &trace) else { return nil }
         return try root.element(at: start).firstPath(&trace.budget, where: key.matches).map { start + $0 }
@@ -49,8 +50,9 @@ extension CIBDocument {
         return try root.paths(matching: xpath, &trace.budget) { omits && $0.isOmitted }
     }
 
-    /// Returns the parent for a new element. This is the scope or, if the scope is the whole CIB, the section that such
-    /// elements belong in.
+    /// Returns the path of the element to which a new element must be added. Normally that is the scope itself. If the
+    /// scope is the whole CIB, it is the section in which the new element belongs, such as `resources` for a
+    /// `primitive`.
     mutating func pathOfParent(for element: XMLElement, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure)
         -> XMLIndexPath
     {
@@ -77,7 +79,8 @@ extension XMLElement {
     /// Returns the paths of the elements that an XPath expression selects, in document order, with this element as the
     /// root.
     ///
-    /// - Parameter isOmitted: Identifies elements that can be reached only by a path of exact names and IDs.
+    /// - Parameter isOmitted: Returns true for elements that the expression must not see, such as those hidden by ACLs.
+    ///   Only a plain path of exact names and IDs can still select them.
     func paths(
         matching xpath: String, _ budget: inout WorkBudget, omitting isOmitted: (XMLElement) -> Bool = { _ in false }
     ) throws(CIBFailure) -> [XMLIndexPath] {

@@ -35,7 +35,8 @@ package struct ValueIncrement: Sendable, Equatable {
 }
 
 extension XMLElement.Attribute {
-    /// Returns the value to set, evaluating it if it is an increment.
+    /// Returns the value to store for this attribute, given its current value `present`. An increment such as `value++`
+    /// is added to the current value; any other value replaces it.
     func counted(from present: String?) -> String { ValueIncrement.value(value, of: name, from: present) }
 }
 
@@ -44,8 +45,11 @@ extension XMLElement {
         attributes.contains { ValueIncrement($0.value, of: $0.name) != nil } || children.contains(where: \.hasIncrement)
     }
 
-    /// The element with its increments applied to zero, for use when it is newly created. An element without increments
-    /// is not copied, because every first operation result passes through here.
+    /// The element with each increment, such as `value++`, evaluated as if the current value were 0. This is used when
+    /// the element is newly created.
+    ///
+    /// An element without increments is returned without being copied, because this runs for every new operation
+    /// history entry.
     var withIncrementsEvaluated: XMLElement {
         guard hasIncrement else { return self }
         var result = self

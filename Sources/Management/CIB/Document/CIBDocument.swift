@@ -9,8 +9,8 @@ package import XMLTree
 package struct CIBDocument: Sendable, Equatable {
     /// The `cib` element. It is changed only through `apply`, which keeps the version up to date.
     package internal(set) var root: XMLElement { didSet { places = SiblingIndex() } }
-    /// A cache of element positions in `root`, for fast lookups. Changing `root` resets it, so an edit that keeps the
-    /// positions valid must put it back.
+    /// A cache of element positions in `root`, for fast lookups. Every change to `root` clears the cache. An edit that
+    /// does not move any element must therefore save the cache and restore it afterward.
     var places = SiblingIndex()
 
     /// The feature set of a new CIB, which is that of Pacemaker 2.1.5.

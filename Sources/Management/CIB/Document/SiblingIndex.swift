@@ -1,16 +1,17 @@
 package import XMLTree
 
-/// A cache of element positions among many siblings, which avoids searching thousands of resource histories for one.
+/// A cache of the positions of elements among their siblings. It avoids a linear search through thousands of
+/// `lrm_resource` elements for every status update.
 ///
-/// It stays valid while elements are edited in place or appended, and `CIBDocument` resets it on any other edit. A
-/// lookup returns the same result as a linear search, so replicas stay equal regardless of their caches.
+/// The cache stays valid while elements are edited in place or appended, and `CIBDocument` clears it on any other edit.
+/// A lookup returns the same result as a linear search, so the nodes' CIBs stay equal whatever their caches contain.
 struct SiblingIndex: Sendable, Equatable {
     /// The minimum number of siblings for which the cache is used. With fewer, a linear search is faster.
     private static let leastCount = 16
 
-    /// The children of one element.
+    /// The cached positions of one element's children.
     private struct Siblings {
-        /// The first position of each key.
+        /// For each element name and ID, the index of the first child that has them.
         var places: [ElementKey: Int] = [:]
         /// The number of children that have been indexed. Any further children were appended since.
         var count = 0
@@ -22,15 +23,15 @@ struct SiblingIndex: Sendable, Equatable {
     /// Always true, because the cache must not affect whether two CIBs are equal.
     static func == (left: Self, right: Self) -> Bool { true }
 
-    /// Returns the position of the first child with a key, updating the cache.
+    /// Returns the index of the first child that has the name and ID in `key`, and updates the cache.
     mutating func first(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
         if children.count < Self.leastCount { return children.firstIndex(where: key.matches) }
         if known[parent]?.count != children.count { learn(children, of: parent) }
         return known[parent]?.places[key]
     }
 
-    /// Returns the position of the first child with a key, without updating the cache. Children that are not indexed
-    /// yet are searched linearly.
+    /// Returns the index of the first child that has the name and ID in `key`, without updating the cache. Children
+    /// that are not indexed yet are searched linearly.
     func peek(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
         guard children.count >= Self.leastCount, let siblings = known[parent] else {
             return children.firstIndex(where: key.matches)

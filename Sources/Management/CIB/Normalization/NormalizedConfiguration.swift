@@ -1,13 +1,14 @@
 package import XMLTree
 
-/// The configuration in the normalized form that the daemon's components read.
+/// The cluster configuration converted to current (pacemaker-4) syntax, whichever schema it was written in.
 ///
-/// Whatever schema it was written in, it is converted to current syntax. All components therefore behave as they would
-/// for the upgraded CIB, and none has to handle legacy syntax.
+/// The rest of the daemon reads only this form. It therefore behaves as it would for the upgraded CIB, and never has to
+/// handle legacy syntax.
 package struct NormalizedConfiguration: Sendable {
     /// The normalized CIB without its status section.
     package let document: CIBDocument
-    /// The normalized CIB with every `id-ref` expanded, for components that do not follow references.
+    /// The normalized CIB with every `id-ref` replaced by the element that it refers to, for code that does not follow
+    /// references itself.
     package let plain: CIBDocument
     /// Whether the CIB needed no conversion and contains no references, so that each section can be examined on its
     /// own.
@@ -49,8 +50,8 @@ package struct NormalizedConfiguration: Sendable {
 }
 
 extension CIBDocument {
-    /// The CIB converted to pacemaker-4 syntax. If it is invalid, only the conversion from pacemaker-3 to pacemaker-4
-    /// is applied.
+    /// The CIB converted to pacemaker-4 syntax. A CIB that fails schema validation cannot go through the full upgrade,
+    /// so it gets only the last step, from pacemaker-3 to pacemaker-4.
     fileprivate var translated: CIBDocument {
         var result = self
         if let present = try? Self.upgradedForm(of: root) {

@@ -1,42 +1,50 @@
-/// A generation number that decides which copy of the CIB wins when partitions merge.
+/// A generation number that decides which copy of the CIB wins when network partitions merge.
 ///
-/// The CIB version alone cannot decide this, because any partition can raise it, and an acknowledged change could then
-/// be lost. So each primary membership (the only one that can act for the cluster; see `PrimaryMembership`) reserves a
-/// number higher than any that its members know. They adopt it once all of them have it on disk.
+/// The CIB version alone cannot decide this: any partition can raise it, so an acknowledged change could be lost. The
+/// lineage number can be raised only by a primary membership, which is the one partition that may act for the cluster
+/// (see `PrimaryMembership`). This takes two steps:
 ///
-/// Consecutive primary memberships always share a node, which has the earlier number on disk. The copy with the higher
-/// number therefore contains every change acknowledged earlier. CIB versions are compared only between copies with
-/// equal numbers.
+/// 1. The members reserve a number that is higher than every number any of them has seen, and write it to disk.
+/// 2. Once all members have written the reservation, they adopt the number for their copy of the CIB.
+///
+/// Consecutive primary memberships always share a node, and that node has the earlier number on disk. The copy with the
+/// higher number therefore contains every change that was acknowledged earlier. CIB versions are compared only between
+/// copies with equal lineage numbers.
 package struct CIBLineage: Hashable, Sendable, Comparable {
-    /// The lineage number of this copy of the CIB, or 0 if it has never belonged to a primary membership.
+    /// The generation number of this copy of the CIB. When partitions merge, the copy with the higher number wins. It
+    /// is 0 if the copy has never belonged to a primary partition (see `PrimaryMembership`).
     package var number: UInt64
-    /// The highest lineage number that this node knows to have been reserved, whether or not it was adopted. It is at
-    /// least `number`.
+    /// The highest generation number that any partition has reserved for its CIB, as far as this node knows. A number
+    /// is reserved first and adopted later, so this is at least `number`.
     package private(set) var drawn: UInt64
-    /// Whether this node's disk records that the node took part in reserving a lineage number. A node with a new disk
-    /// has only learned the numbers from others, and may once have helped to reserve a higher one.
+    /// Whether this node has itself taken part in reserving a generation number, according to its disk.
+    ///
+    /// This is false for a node with a new disk, which has only learned the numbers from other nodes. Before it lost
+    /// its disk, it may have helped to reserve a higher number.
     package private(set) var isRemembered: Bool
 
-    /// Creates a lineage. `drawn` is raised to at least `number`, and `isRemembered` is ignored if both are 0.
+    /// Creates a lineage from its adopted and its reserved generation number. `reserved` is raised to at least
+    /// `number`. If both are 0, `isRemembered` is ignored.
     package init(_ number: UInt64, drawn: UInt64 = 0, isRemembered: Bool = true) {
         self.number = number
         self.drawn = max(number, drawn)
         self.isRemembered = isRemembered && self.drawn > 0
     }
 
-    /// The lineage of a copy that no primary membership has shared. It is lower than all others.
+    /// The lineage of a CIB that has never belonged to a primary partition, as in a new cluster. It is lower than all
+    /// others.
     package static let none = CIBLineage(0)
 
-    /// Orders by the adopted number, and then by the reserved number.
+    /// Compares the adopted generation numbers (`number`) and, if they are equal, the reserved ones.
     package static func < (left: CIBLineage, right: CIBLineage) -> Bool {
         (left.number, left.drawn) < (right.number, right.drawn)
     }
 
-    /// The lineage to use when this node's copy of the CIB is lost: `number` is 0, but the reserved number is kept so
-    /// that it is never used again.
+    /// The lineage to use when this node has lost its copy of the CIB. `number` becomes 0. `reserved` is kept, so that
+    /// the same generation number is never reserved twice.
     package var withoutCopy: CIBLineage { CIBLineage(0, drawn: drawn, isRemembered: isRemembered) }
 
-    /// Records that this node took part in reserving a number.
+    /// Records that this node took part in reserving `number` as the CIB's next generation number.
     mutating func draw(_ number: UInt64) {
         drawn = number
         isRemembered = true
@@ -46,10 +54,12 @@ package struct CIBLineage: Hashable, Sendable, Comparable {
 extension CIBLineage: LosslessStringConvertible {
     private static let hearsay = "heard"
 
-    /// The stored format: `NUMBER.DRAWN`, followed by `.heard` if this node did not take part in reserving the number.
+    /// The text stored in `cib.lineage`: the adopted and the reserved number, such as `4.5`. The suffix `.heard` is
+    /// added if this node only learned the numbers from other nodes (`isRemembered` is false).
     package var description: String { "\(number).\(drawn)\(isRemembered || drawn == 0 ? "" : ".\(Self.hearsay)")" }
 
-    /// Parses `NUMBER`, `NUMBER.DRAWN` or `NUMBER.DRAWN.heard`. Returns `nil` for any other text.
+    /// Parses `NUMBER`, `NUMBER.RESERVED` or `NUMBER.RESERVED.heard`, as written by `description`. Returns `nil` for
+    /// any other text.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         guard let number = UInt64(parts[0]), parts.count <= 3 else { return nil }

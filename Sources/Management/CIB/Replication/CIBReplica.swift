@@ -23,8 +23,7 @@ package import Replication
 package struct CIBReplica: Sendable {
     package enum Event: Sendable, Equatable {
         /// The CPG group's membership changed. The view lists the new members, or is `nil` if this node has left the
-        /// group. `othersAreOff` is true if every configured node outside the group is known to be down, because it was
-        /// fenced or shut down cleanly.
+        /// group. `othersAreDown` is true if every configured node outside the group was fenced or shut down cleanly.
         case viewChanged(GroupView?, othersAreOff: Bool)
         /// The quorum state or vote counts changed. After a new Totem ring forms, this event arrives before
         /// `viewChanged`.
@@ -38,29 +37,29 @@ package struct CIBReplica: Sendable {
         case undelivered(ReplicaMessage, SendFailure)
         /// This node could not read a message that other members may have applied.
         case messageMissed
-        /// A client or another component requests a change. An `acknowledge` effect with the same ID follows. If
-        /// `isForCurrentGroup` is true and the membership changes first, the change is rejected as `.superseded` and is
-        /// not applied anywhere.
+        /// A client or the daemon itself requests a change to the CIB. An `acknowledge` effect with the same ID
+        /// follows. If `isForCurrentGroup` is true and the membership changes before the change is applied, it is
+        /// rejected as `.superseded` and no node applies it.
         case changeRequested(CIBRequestID, CIBChange, isForCurrentGroup: Bool = false)
         /// The disk write that the `store` effect with this ID requested has completed durably.
         case stored(CIBStoreID)
         /// The disk write with this ID failed for the given reason. The replica retries at the next change or at
         /// `storeTimedOut`.
         case storeFailed(CIBStoreID, String)
-        /// No successful disk write was reported within `storeTimeout` of the last `store` effect or `storeFailed`
-        /// event.
+        /// The disk is slow or still failing: `storeTimeout` has passed since the last `store` effect or `storeFailed`
+        /// event, and no write has succeeded.
         case storeTimedOut
     }
 
     package enum Effect: Sendable, Equatable {
         case send(ReplicaMessage)
-        /// Send these messages again, ahead of newer ones. They were delivered in the previous membership but never
-        /// applied.
+        /// Send these change requests again, ahead of newer messages. The membership changed after they were delivered
+        /// but before they could be applied.
         case resend([ReplicaMessage])
         /// This member sent an invalid CIB, so the replica cannot be synchronized with it.
         case reject(GroupMember, DecodingFailure)
-        /// Write this CIB (without status) to disk, then its lineage, and then report `stored` or `storeFailed`. Only
-        /// one write is outstanding at a time. If the CIB is `nil`, only the lineage needs to be written.
+        /// Write the CIB (without status) to disk and then its lineage (generation number), and report `stored` or
+        /// `storeFailed`. If the CIB is `nil`, write only the lineage. Only one write is outstanding at a time.
         case store(CIBStoreID, CIBDocument?, CIBLineage)
         /// A change was applied to the CIB.
         case applied(CIBChangeSummary, from: GroupMember)
@@ -86,14 +85,15 @@ package struct CIBReplica: Sendable {
     /// The members whose copy of the CIB was already synchronized in the previous membership, rather than just loaded
     /// from disk.
     private var experienced: Set<GroupMember> = []
-    /// The number of members whose disk records an earlier primary membership (`CIBLineage.isRemembered`). In a new
-    /// cluster, this is the number of all members.
+    /// The number of members that have been in a primary partition before and still have that on disk
+    /// (`CIBLineage.isRemembered`). In a new cluster, all members count.
     private var remembering = 0
-    /// Whether no member has a lineage, as in a new cluster.
+    /// Whether no member's CIB has a generation number (`CIBLineage`) yet, as in a new cluster.
     private var isNew = false
-    /// The lineage number that this membership will reserve if it is primary, or `nil` once it has done so.
+    /// The CIB generation number (`CIBLineage`) to reserve if this partition is primary, or `nil` once it is reserved.
     private var nextLineage: UInt64?
-    /// The members that already had the copy that this membership started with, in ascending order.
+    /// The members whose own CIB already equaled the winning copy when the members last compared their copies, in
+    /// ascending order.
     package private(set) var holders: [GroupMember] = []
     private var stability: DiskWriteTracker
 
@@ -126,7 +126,7 @@ package struct CIBReplica: Sendable {
     /// The members that currently cannot write the CIB, with the reason.
     package var diskFailures: [(node: NodeID, reason: String)] { stability.diskFailures }
 
-    /// Applies one event and returns what must be done, in order.
+    /// Handles one event. Returns the effects that the caller must carry out, in order, such as sending or storing.
     package mutating func receive(_ event: Event) -> [Effect] {
         var effects: [Effect] = []
         switch event {
@@ -202,7 +202,8 @@ extension CIBReplica {
         ReplicaVersion(version: document.version, lineage: stability.lineage, digest: digest)
     }
 
-    /// Once all members have reported, chooses the best copy and starts its transfer, unless all copies are equal.
+    /// Compares the members' CIB summaries once all have arrived. If the CIBs differ, the member with the best one
+    /// sends it.
     private mutating func compare(_ effects: inout [Effect]) {
         let reported = transfer.summaries.all.map { ($0.member, $0.report) }
         guard let best = ReplicaRank.best(of: reported, experienced: experienced) else { return }
@@ -241,7 +242,8 @@ extension CIBReplica {
         }
     }
 
-    /// Returns this member's lineage after a copy was chosen. All members arrive at the same numbers.
+    /// Returns this node's new lineage (CIB generation numbers) after the members have chosen the winning CIB: that
+    /// CIB's number, and the highest number that any member has reserved. All members get the same result.
     private func commonLineage(_ chosen: ReplicaVersion) -> CIBLineage {
         CIBLineage(
             chosen.lineage.number, drawn: transfer.summaries.all.map(\.report.lineage.drawn).max() ?? 0,
@@ -267,20 +269,22 @@ extension CIBReplica {
             nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreOff: othersAreOff)
     }
 
-    /// Whether the current membership is primary, so that the state its members share cannot be lost.
+    /// Whether this partition is the only one that can act for the cluster (see `PrimaryMembership`).
     private var isPrimary: Bool { standing?.isPrimary ?? false }
 
-    /// Whether the current membership can guarantee that its changes survive a later merge. A configuration change must
-    /// also have reached every disk, which the caller checks.
+    /// Whether changes made in this partition are certain to survive a later merge with another partition. For a
+    /// configuration change, the caller must also check that every member has written it to disk.
     private var promises: Bool { standing?.isLasting ?? false }
 
-    /// Whether this primary membership's lineage number is on every member's disk, so that no older copy of the CIB can
-    /// win a merge against this one.
+    /// Whether this partition is primary and every member has written the CIB's new generation number (`CIBLineage`) to
+    /// disk. No older copy of the CIB can then win against this one when partitions merge.
     private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageOnAllDisks }
 
-    /// Reserves a lineage number in a primary membership, and adopts it once it is on every member's disk. Changes are
-    /// applied in the meantime, so a hung disk delays only the guarantee of durability. If another member has already
-    /// reserved or adopted the number, this one does the same.
+    /// Moves the CIB to a new generation number (`CIBLineage`): first reserves the number, and adopts it once every
+    /// member has the reservation on disk. This happens if the partition is primary, or to catch up with another
+    /// member.
+    ///
+    /// Changes are applied in the meantime, so a hung disk delays only the guarantee that they are durable.
     private mutating func advanceLineage() {
         guard isSynchronised, nextLineage != nil || stability.hasReservedLineage, isPrimary || stability.isBehind else {
             return
@@ -292,7 +296,8 @@ extension CIBReplica {
         if stability.isReservationOnAllDisks { stability.adoptReservedLineage() }
     }
 
-    /// Advances the lineage and sends the acknowledgments that the disks and votes now allow.
+    /// Continues after a change, a disk write or a quorum update. Advances the CIB's generation number, starts pending
+    /// disk writes, and acknowledges the requests that have nothing left to wait for.
     private mutating func advance(_ effects: inout [Effect]) {
         advanceLineage()
         reportDiskProgress(&effects)

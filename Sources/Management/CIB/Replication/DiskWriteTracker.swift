@@ -1,10 +1,11 @@
 internal import ClusterTypes
 
-/// Tracks which configuration changes each member has written to disk, and which requests are waiting for that.
+/// Tracks which configuration changes each member has written to disk, and which requests are waiting for those writes.
 ///
-/// Changes are counted from the last synchronization, so all members use the same numbers.
+/// A change is identified by its index. Counting starts again whenever the members synchronize their CIBs after a
+/// membership change, so an index means the same change on all members.
 struct DiskWriteTracker: Sendable {
-    /// A state of the CIB that is or should be on disk.
+    /// Identifies a state of the CIB, so that the state in memory can be compared with the state on disk.
     private struct Progress: Equatable {
         /// A local counter of all configuration changes that this replica has seen. It has no meaning on other nodes.
         var generation: UInt64
@@ -13,19 +14,19 @@ struct DiskWriteTracker: Sendable {
 
     private struct MemberProgress {
         var member: GroupMember
-        /// The number of configuration changes since the last synchronization that are on the member's disk, or `nil`
-        /// until the member has reported it.
+        /// How many configuration changes the member has written to disk since the members last synchronized their
+        /// CIBs, or `nil` until the member has reported it.
         var index: UInt64?
         var lineage = CIBLineage.none
-        /// The member's disk failure, or `nil` if its disk works. Changes up to `index` are acknowledged without
-        /// waiting for this member.
+        /// The member's disk failure, or `nil` if its disk works. `index` is the last configuration change that the
+        /// member failed to write. Changes up to that one are acknowledged without waiting for the member.
         var failure: (index: UInt64, reason: String)?
     }
 
     /// A failure of this node's disk.
     private struct Failure: Equatable {
-        /// The generation that could not be written, or `nil` if a write is hanging, which blocks all later generations
-        /// too.
+        /// The value of the change counter (`Progress.generation`) that could not be written. It is `nil` if a write is
+        /// hanging, which blocks all later changes too.
         var generation: UInt64?
         var reason: String
     }
@@ -35,12 +36,13 @@ struct DiskWriteTracker: Sendable {
     private var stored: Progress
     private var underway: (id: CIBStoreID, progress: Progress)?
     private var nextID: UInt64 = 1
-    /// The state that could not be written. It is not tried again until another change or a call to `retry`.
+    /// The CIB state whose write failed, if any. The write is not tried again until the CIB changes or `retry` is
+    /// called.
     private var failed: Progress?
     private var failure: Failure?
     private var reportedFailure: Failure?
 
-    /// The generation at the last synchronization.
+    /// The value of the change counter (`Progress.generation`) when the members last synchronized their CIBs.
     private var base: UInt64 = 0
     private var reported: Progress?
     private var members: [MemberProgress] = []
@@ -59,23 +61,25 @@ extension DiskWriteTracker {
 
     mutating func take(_ lineage: CIBLineage) { present.lineage = lineage }
 
-    /// Reserves a lineage number, which is higher than any that the members know.
+    /// Reserves `number` as the CIB's next generation number (see `CIBLineage`). The caller must choose a number that
+    /// is higher than every member's reserved number.
     mutating func draw(_ number: UInt64) { present.lineage.draw(number) }
 
-    /// Adopts the reserved number as the lineage of this copy.
+    /// Makes the reserved generation number the current one for this node's CIB (see `CIBLineage`).
     mutating func adoptReservedLineage() { present.lineage.number = present.lineage.drawn }
 
     mutating func configurationChanged() { present.generation += 1 }
 
     mutating func documentReplaced() { present.generation += 1 }
 
-    /// Records that a local request, which made the latest configuration change, must wait until all members have
-    /// written that change.
+    /// Holds back the reply to the local request that made the latest configuration change, until all members have
+    /// written that change to disk.
     mutating func await(_ request: CIBRequestID, _ summary: CIBChangeSummary) {
         pending.append((request, summary, present.generation - base))
     }
 
-    /// Removes and returns all waiting requests, because their changes are no longer in the CIB.
+    /// Removes and returns all requests that are waiting for disk writes. Call it when another member's CIB has
+    /// replaced this node's, so that their changes are lost.
     mutating func abandonPending() -> [CIBRequestID] {
         defer { pending = [] }
         return pending.map(\.request)
@@ -91,7 +95,8 @@ extension DiskWriteTracker {
         reportedFailure = nil
     }
 
-    /// Records that all members have the current CIB. Waiting requests now wait for these members' disks.
+    /// Records that `members` now all have the same CIB. Requests that are still waiting for disk writes now wait until
+    /// these members have written that CIB.
     mutating func synchronised(members: [GroupMember]) {
         base = present.generation
         // Retry a failed write, because another member may be waiting for it.
@@ -101,7 +106,8 @@ extension DiskWriteTracker {
         for position in pending.indices { pending[position].index = 0 }
     }
 
-    /// Records that a member has written `index` changes and the given lineage to disk.
+    /// Records a member's report of what is on its disk: the configuration changes up to number `index`, and the CIB
+    /// generation numbers in `lineage`.
     mutating func memberStored(_ member: GroupMember, _ index: UInt64, _ lineage: CIBLineage) {
         for position in members.indices where members[position].member == member {
             members[position].index = max(members[position].index ?? 0, index)
@@ -110,7 +116,8 @@ extension DiskWriteTracker {
         }
     }
 
-    /// Removes and returns, in order, the waiting requests that every member has stored or failed to store.
+    /// Removes and returns, in order, the requests that no longer wait for a disk: every member has either written the
+    /// change or reported that it cannot.
     mutating func takeStored() -> [(CIBRequestID, CIBChangeSummary)] {
         var everywhere = UInt64.max
         for member in members {
@@ -125,16 +132,16 @@ extension DiskWriteTracker {
     /// Whether any request is waiting for disk writes.
     var isAwaited: Bool { !pending.isEmpty }
 
-    /// Whether a lineage number has been reserved but not yet adopted.
+    /// Whether a new CIB generation number (`CIBLineage`) has been reserved but not yet adopted.
     var hasReservedLineage: Bool { present.lineage.number != present.lineage.drawn }
 
-    /// Whether every member has the latest reserved number on disk.
+    /// Whether every member has written the reservation of the latest CIB generation number (`CIBLineage`) to disk.
     var isReservationOnAllDisks: Bool { members.allSatisfy { $0.lineage.drawn >= present.lineage.drawn } }
 
-    /// Whether every member has adopted the latest reserved lineage number and written it to disk.
+    /// Whether every member has adopted the latest CIB generation number (`CIBLineage`) and written it to disk.
     var isLineageOnAllDisks: Bool { members.allSatisfy { $0.lineage.number >= present.lineage.drawn } }
 
-    /// Whether another member has reserved or adopted a lineage number that this node has not.
+    /// Whether another member is ahead of this node in reserving or adopting a CIB generation number (`CIBLineage`).
     var isBehind: Bool { members.contains { $0.lineage > present.lineage } }
 
     /// Records that a member failed to write the changes up to `index`.
@@ -166,8 +173,8 @@ extension DiskWriteTracker {
     /// Records the end of a write. An unknown write ID is ignored.
     ///
     /// - Parameter reason: Why the write failed, or `nil` if it succeeded.
-    /// - Returns: Whether to log the result, which is true for the first failure with that reason and the first success
-    ///   after a failure.
+    /// - Returns: Whether the result should be logged. That is the case for a failure with a new reason, and for the
+    ///   first success after a failure.
     mutating func storeEnded(_ id: CIBStoreID, failure reason: String?) -> Bool {
         guard let write = underway, write.id == id else { return false }
         underway = nil
@@ -188,9 +195,11 @@ extension DiskWriteTracker {
     /// Allows a failed write to be retried.
     mutating func retry() { failed = nil }
 
-    /// Returns the progress to report to the members: the number of changes on this node's disk since the last
-    /// synchronization, and the stored lineage. Returns `nil` if there is nothing new. The report cancels an earlier
-    /// failure report.
+    /// Returns what this node should report to the members about its disk, or `nil` if there is nothing new. Such a
+    /// report also withdraws an earlier report of a disk failure.
+    ///
+    /// - Returns: The number of configuration changes written since the members last synchronized their CIBs (`index`),
+    ///   and the CIB generation numbers on disk (`lineage`).
     mutating func nextReport() -> (index: UInt64, lineage: CIBLineage)? {
         if underway == nil, stored == present { failure = nil }
         let hasRecovered = failure == nil && reportedFailure != nil
@@ -202,8 +211,8 @@ extension DiskWriteTracker {
         return (stored.generation - base, stored.lineage)
     }
 
-    /// Returns this node's disk failure to report to the members, or `nil` if there is no new one. Changes up to
-    /// `index` are then acknowledged without waiting for this node.
+    /// Returns this node's disk failure if it has not been reported to the members yet, and otherwise `nil`. The
+    /// members then acknowledge the configuration changes up to number `index` without waiting for this node.
     mutating func nextFailureReport() -> (index: UInt64, reason: String)? {
         guard let failure, failure != reportedFailure else { return nil }
         reportedFailure = failure

@@ -1,25 +1,26 @@
 package import ClusterTypes
 
-/// Determines whether a membership of resource managers is primary, meaning that no other can act for the cluster at
-/// the same time.
+/// Determines whether a partition is primary, meaning that no other partition can act for the cluster at the same time.
+/// Only nodes whose resource manager has joined count as members.
 ///
-/// If quorum requires more than half of the votes, a quorate majority is primary, and any two such majorities share a
-/// node. If fewer votes suffice (`two_node`), two partitions can be quorate at once. A lone node is then primary only
-/// after all others are known to be down, by fencing or a clean shutdown. A node that restarts alone is held back by
-/// `wait_for_all` until it has rejoined one that stayed up.
+/// - If quorum requires more than half of the votes, a quorate majority is primary. Any two majorities share a node,
+///   which carries the CIB from the earlier one to the later one.
+/// - If fewer votes suffice (`two_node`), two partitions can be quorate at once. A lone node is then primary only after
+///   all other nodes were fenced or shut down cleanly. `wait_for_all` holds back a node that restarts alone until it
+///   has rejoined a node that stayed up.
+/// - A quorum device ensures that only one partition is quorate, but not that this partition shares a node with the
+///   next quorate one. Changes made in it may be lost; `isLasting` is then false.
 ///
-/// A quorum device ensures that only one partition is quorate, but not that it shares a node with the next one. Changes
-/// made in such a partition may be lost, which `isLasting` reports.
-///
-/// A node with a new disk cannot serve as the shared node, because it has forgotten its earlier memberships. Until it
-/// has taken part in reserving a lineage number (see `CIBLineage`), it counts only if no node is missing.
+/// A node with a new disk cannot carry the CIB from one majority to the next, because it has lost what it stored
+/// earlier. Until it has taken part in reserving a generation number (see `CIBLineage`), it counts only if no node is
+/// missing.
 package struct PrimaryMembership {
     /// The nodes whose resource manager belongs to this membership.
     private let nodes: [NodeID]
-    /// The number of member nodes whose disk records an earlier primary membership. In a new cluster, this is the
-    /// number of all member nodes.
+    /// The number of members that have been in a primary partition before and still have that on disk. In a new
+    /// cluster, all members count.
     private let remembering: Int
-    /// Whether no member has ever been in a primary membership, as in a new cluster.
+    /// Whether none of the members has ever been in a primary partition, as in a new cluster.
     private let isNew: Bool
     /// The quorum state and vote counts of the Totem ring that the members are in.
     private let view: QuorumView
@@ -46,8 +47,8 @@ package struct PrimaryMembership {
         return votesOfNodes == view.members.count && isMajority(remembering + view.deviceVotes)
     }
 
-    /// Whether this membership is primary and shares a node with every partition that can become quorate later. Only
-    /// then are its changes durable. Without a quorum device, this follows from the majority.
+    /// Whether CIB changes made in this partition are durable. They are if the partition is primary and shares a node
+    /// with every partition that can become quorate later. Without a quorum device, being primary is enough.
     package var isLasting: Bool {
         guard isPrimary, view.expectedDeviceVotes > 0 else { return isPrimary }
         let nodeVotesNeeded = max(0, view.expectedVotes / 2 + 1 - view.expectedDeviceVotes)

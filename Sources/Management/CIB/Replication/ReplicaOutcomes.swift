@@ -17,19 +17,20 @@ package struct CIBStoreID: Hashable, Sendable, RawRepresentable {
 
 /// The result of a change request.
 package enum CIBOutcome: Sendable, Equatable {
-    /// The change was applied on all members. A configuration change is also on the disk of every member that is not in
-    /// the replica's `diskFailures`.
+    /// The change was applied on all members. A configuration change has also been written to disk by every member,
+    /// except those in `CIBReplica.diskFailures`.
     ///
-    /// `isLasting` is true if there are no disk failures and the change was made in the primary membership, so that no
-    /// copy without it can win a merge (docs/cib-durability.md). Otherwise the change is lost if the cluster later
-    /// continues from the copy of nodes that are now unreachable.
+    /// `isLasting` is true if the change is durable: no disk has failed, and the change is certain to survive when
+    /// partitions merge (see docs/cib-durability.md). If it is false, the change is lost if the cluster later adopts
+    /// the CIB of nodes that are unreachable now.
     case done(CIBChangeSummary, isLasting: Bool)
     case refused(CIBFailure)
 }
 
 /// A replication event to log.
 package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
-    /// This node is replacing its CIB (version `instead`) with another member's, whose version is the first value.
+    /// This node is replacing its CIB with that of the member `from`. The first value is the version of the new CIB,
+    /// and `instead` is the version of the discarded one.
     case adopting(CIBVersion, instead: CIBVersion, from: GroupMember)
     /// The CIB could not be written to disk.
     case notStored(String)

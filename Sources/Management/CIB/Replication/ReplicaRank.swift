@@ -1,11 +1,14 @@
 internal import ClusterTypes
 
-/// The ranking of CIB copies when partitions merge. The members continue with the highest-ranked copy.
+/// The rank of one copy of the CIB when partitions merge. The members continue with the highest-ranked copy.
 ///
-/// `admin_epoch` is compared first, so that an administrator can override everything else. The lineage is next. The
-/// version, which any partition can raise, only decides between copies of the same lineage. For equal versions, a copy
-/// from a running member beats one just loaded from disk, which has no status. Finally, the copy held by more members
-/// wins.
+/// The criteria, in order:
+///
+/// 1. `admin_epoch`, so that an administrator can override everything else.
+/// 2. The generation number (`CIBLineage`), which only a primary partition can raise.
+/// 3. The CIB version, which any partition can raise.
+/// 4. A copy from a running member beats one just loaded from disk, which has no status.
+/// 5. The number of members that have the copy.
 struct ReplicaRank: Comparable {
     var adminEpoch: UInt32
     var lineage: CIBLineage
@@ -18,9 +21,12 @@ struct ReplicaRank: Comparable {
             < (right.adminEpoch, right.lineage, right.version, right.isFromCluster ? 1 : 0, right.holders)
     }
 
-    /// Returns the best of the reported copies, which must be in ascending member order. The first wins a tie.
+    /// Returns the member with the highest-ranked CIB, together with its summary. The first member wins a tie.
     ///
-    /// - Parameter experienced: The members that were already in a group before this membership.
+    /// - Parameters:
+    ///   - reported: Each member's summary of its CIB, in ascending member order.
+    ///   - previouslySynced: The members whose CIB was already synchronized in the previous membership, rather than
+    ///     just loaded from disk.
     static func best(
         of reported: [(GroupMember, ReplicaVersion)], experienced: Set<GroupMember>
     ) -> (GroupMember, ReplicaVersion)? {

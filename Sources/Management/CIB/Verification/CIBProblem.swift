@@ -101,8 +101,10 @@ extension CIBDocument {
         return problems + objections(besides: problems)
     }
 
-    /// Returns the additional problems that Pacemaker's `crm_verify` would report, skipping elements that already
-    /// appear in `problems`. They are only warnings, because the cluster can still run.
+    /// Returns the additional problems that Pacemaker's `crm_verify` would report. They are returned as warnings,
+    /// because the cluster can still run.
+    ///
+    /// - Parameter problems: The problems found so far. Elements that already have one are skipped.
     private func objections(besides problems: [CIBProblem]) -> [CIBProblem] {
         guard !problems.contains(where: { $0.severity == .error }) else { return [] }
         let known = Set(problems.compactMap(\.elementID))

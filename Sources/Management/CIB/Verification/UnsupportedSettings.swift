@@ -121,8 +121,13 @@ extension UnsupportedSetting {
         set?.name == "meta_attributes" && owner.map { owners.contains($0.name) } ?? false
     }
 
-    /// Matches a cluster option that has one of `names`. It does not match if its value is one of `exceptions`, or if
-    /// the option named `other` is true in the same set.
+    /// Describes an unsupported cluster option.
+    ///
+    /// - Parameters:
+    ///   - names: The names under which the option can be set.
+    ///   - exceptions: Values that cause no warning.
+    ///   - other: A Boolean option. If it is true in the same attribute set, there is no warning.
+    ///   - effect: The end of the warning, which explains the consequence or what to use instead.
     private static func option(
         _ names: [String], unless exceptions: [String] = [], unlessOn other: String? = nil, instead effect: String
     ) -> UnsupportedSetting {
@@ -135,14 +140,14 @@ extension UnsupportedSetting {
         }
     }
 
-    /// Matches a resource or template of the given class.
+    /// Describes an unsupported resource class. It matches every resource or template of the class `standard`.
     private static func resource(_ standard: String, instead effect: String) -> UnsupportedSetting {
         UnsupportedSetting(elements: ["primitive", "template"], effect: effect) { element, _, _ in
             element["class"]?.lowercased() == standard
         }
     }
 
-    /// Matches the attribute `name` of an element named `owner`, by default the `cib` element.
+    /// Describes an unsupported XML attribute. It matches the attribute `name` on elements named `owner`.
     private static func attribute(
         _ name: String, of owner: String = "cib", instead effect: String
     ) -> UnsupportedSetting {

@@ -22,7 +22,8 @@ final class Connection {
         var head: HTTPHead<RequestLine>
         var identity: ClientIdentity
         var body: [UInt8] = []
-        /// The body size, in bytes, that the ACL check has permitted so far.
+        /// The body size, in bytes, that the user's ACLs have been checked for so far. A larger body needs another
+        /// check.
         var permittedSize = 0
     }
 
@@ -57,7 +58,8 @@ final class Connection {
     private var wantsHeadOnly = false
     private var isHTTP10 = false
 
-    /// The identity of the client if it has subscribed to the event stream and is subject to ACLs, and otherwise `nil`.
+    /// The client's identity if it has subscribed to the event stream and ACLs apply to it, and otherwise `nil`. It is
+    /// kept so that the client's access can be checked again when the configuration changes.
     private var follower: ClientIdentity?
     /// The ID of the request that is waiting for the resource manager's response, or `nil` if there is none.
     private(set) var question: RequestID?

@@ -4,15 +4,16 @@ internal import Glibc
 /// A queue of output for a client, which may read it at its own pace.
 struct OutgoingBytes {
     private var pieces: [[UInt8]] = []
-    /// The number of pieces that were sent completely, and the number of bytes sent of the next piece.
+    /// The number of queued buffers that have been sent completely. `sentBytes` counts the bytes sent from the next
+    /// one.
     private var sentPieces = 0
     private var sentBytes = 0
 
     var isEmpty: Bool { sentPieces == pieces.count }
-    /// The number of pieces that have not been sent completely.
+    /// The number of queued buffers that have not been sent completely.
     var count: Int { pieces.count - sentPieces }
 
-    /// The total size in bytes of the pieces that have not been sent completely.
+    /// The total size in bytes of the queued buffers that have not been sent completely.
     var size: Int { pieces[sentPieces...].reduce(0) { $0 + $1.count } }
 
     mutating func append(_ piece: [UInt8]) { if !piece.isEmpty { pieces.append(piece) } }

@@ -4,10 +4,11 @@ import Executor
 import Fencing
 import XMLTree
 
-/// Manages the resources that clients have registered with the executor, and their operations.
+/// Runs agents for external programs that use Pacemaker's executor API (`liblrmd`) to register resources of their own.
 ///
-/// It has its own executor and fencer, so that no client can cancel or delay a cluster operation. As in Pacemaker,
-/// these resources are not in the CIB, outlive the client's connection, and are lost when the daemon exits.
+/// It has its own `OperationExecutor` and `Fencer`, so that no such client can cancel or delay a cluster operation. As
+/// in Pacemaker, these resources are not in the CIB, outlive the client's connection, and are lost when the daemon
+/// exits.
 struct ClientExecutor: Sendable {
     enum Effect {
         /// Sends a notification to one client, or to all executor clients if the ID is `nil`.
@@ -33,8 +34,8 @@ struct ClientExecutor: Sendable {
         var isOrphan = false
     }
 
-    /// The maximum number of resources and of unfinished operations. Their agents use file descriptors that cluster
-    /// operations also need.
+    /// The maximum number of registered resources, and also of unfinished operations. The limit exists because clients'
+    /// agents use file descriptors that cluster operations also need.
     private static let limit = 1000
 
     private var executor: OperationExecutor
@@ -62,7 +63,7 @@ struct ClientExecutor: Sendable {
 
     // MARK: - Commands
 
-    /// Performs a command and returns the reply.
+    /// Performs a command from the client with the connection ID `ipcClient`, and returns the reply.
     mutating func take(_ command: ExecutorCommand, by program: UInt64) -> XMLElement {
         switch command {
         case .register(let name, let agent, let dropsRecurring):

@@ -3,7 +3,8 @@ import ClusterTypes
 import Executor
 import XMLTree
 
-/// A client's command to the executor for a resource that the client registered itself.
+/// A command that an external program sends to Pacemaker's executor API. It concerns a resource that such a program
+/// registered, not a cluster resource.
 enum ExecutorCommand: Sendable {
     /// Registers a resource with its name and agent. If `dropsRecurring` is true, its recurring operations are
     /// cancelled when the client that requested them disconnects.

@@ -19,7 +19,8 @@ enum AttributeCalls {
         }
     }
 
-    /// The maximum work for matching all patterns in one message.
+    /// The maximum number of steps that matching attribute names against the regular expressions of one message may
+    /// take.
     private static let matchingLimit = 20_000_000
 
     private static let answer = answer(status: 112)

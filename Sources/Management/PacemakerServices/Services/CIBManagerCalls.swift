@@ -173,7 +173,8 @@ enum CIBManagerCalls {
         }
     }
 
-    /// Returns the reply content that identifies an element that already exists.
+    /// Returns the `failed` element that tells a client which element could not be created because it already exists.
+    /// For any other error, the result is empty.
     private static func failedUpdate(_ call: ClientCall, _ operation: String, _ code: ReplyCode) -> [XMLElement] {
         guard code == .exists, let input = call.content.child("cib_calldata")?.children.first else { return [] }
         let update = XMLElement(

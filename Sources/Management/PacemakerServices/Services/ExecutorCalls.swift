@@ -61,11 +61,11 @@ enum ExecutorCalls {
         return AgentReference(standard, provider: standard == .ocf ? element["lrmd_provider"] : nil, type)
     }
 
-    /// Runs a command unless the resource belongs to the cluster. Clients must not act on cluster resources without the
-    /// cluster's knowledge.
+    /// Runs a client's executor command, unless the cluster has a resource or clone instance called `name`. Clients
+    /// must not act on cluster resources without the cluster's knowledge.
     ///
-    /// - Parameter instead: Called with the element that names the agent if the cluster has a resource or instance with
-    ///   that name.
+    /// - Parameter instead: Builds the reply for a cluster resource. It receives the CIB element that names the
+    ///   resource's agent.
     private static func unlessClusterResource(
         _ name: String, _ command: ExecutorCommand,
         instead: @escaping @Sendable (XMLElement) -> Step = { _ in refuse(.busy) }

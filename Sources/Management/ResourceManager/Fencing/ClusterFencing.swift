@@ -76,7 +76,7 @@ struct ClusterFencing: Sendable {
     /// Shortens the backoff after failed fencing if `resource` is a fence device. It is called when a resource has
     /// started, passed a monitor or been cleaned up.
     func resourceMayHaveRecovered(_ resource: String) -> [ComponentEffect] {
-        guard !fencer.pace.failures.isEmpty, fencer.isDevice(resource) else { return [] }
+        guard !fencer.backoff.failures.isEmpty, fencer.isDevice(resource) else { return [] }
         let reason = "fence device \(resource) may be working again"
         return [.fencer(.retryMaySucceed), .controller(.reconsider(reason: reason, isUrgent: false))]
     }
@@ -202,7 +202,7 @@ struct ClusterFencing: Sendable {
         let failed = ComponentEffect.publish(
             .fencingFailed(target: target, action: action, reason: outcome.result.description))
         if outcome.result == .spared { return [failed, .log(.info, "\(target) was not fenced: \(outcome.result)")] }
-        let wait = fencer.pace.wait(
+        let wait = fencer.backoff.wait(
             for: target, outcome.action, limit: cluster.options.fencingMaxAttempts, at: cluster.now)
         let retry = outcome.isSingleManualRequest ? "" : "; retrying in \(wait)"
         return [failed, .log(.error, "fencing of \(target) failed: \(outcome.result)\(retry)")]

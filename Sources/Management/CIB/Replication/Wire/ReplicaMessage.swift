@@ -23,11 +23,12 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
     case copy(ReplicaVersion)
     case document(XMLElement)
     case change(RequestedChange)
-    /// Reports what is on the sender's disk: the number of configuration changes since the last synchronization, and
-    /// the lineage.
+    /// Reports what the sender has written to disk. The first value is the number of configuration changes written
+    /// since the members last synchronized their CIBs. The second holds the CIB's generation numbers.
     case stable(UInt64, CIBLineage)
-    /// The sender failed to write the changes up to this index, for the given reason. The index is `UInt64.max` while a
-    /// write is stuck. The sender's next `stable` message supersedes this one.
+    /// Reports that the sender could not write the CIB to disk. The first value is the number of the last change that
+    /// failed, counted as in `onDisk`, or `UInt64.max` if a write is hanging. The second is the reason. The sender's
+    /// next `onDisk` message withdraws this report.
     case notStored(UInt64, String)
 
     package struct RequestedChange: Sendable, Equatable {

@@ -17,7 +17,7 @@ struct GrammarPattern {
 
     private(set) var attributes: [Attribute] = []
     private(set) var children: [Child] = []
-    /// The alternatives of each required choice.
+    /// For each RELAX NG `choice` that an element must satisfy, the list of its alternatives.
     private(set) var choices: [[GrammarPattern]] = []
 
     private let defines: [String: XMLElement]
@@ -93,7 +93,8 @@ struct GrammarPattern {
         return nil
     }
 
-    /// Whether the element matches part of this pattern and contradicts none of it.
+    /// Whether the element appears to be meant for this pattern: it has at least one of the pattern's attributes or
+    /// children, and no attribute value that the pattern forbids.
     private func isBegun(by element: XMLElement) -> Bool {
         var hasAny = element.children.contains { child in children.contains { $0.names.contains(child.name) } }
         for attribute in attributes {

@@ -85,8 +85,9 @@ extension XMLElement {
         "nodes", "resources", "constraints", "tags", "alerts", "fencing-topology",
     ]
 
-    /// Reduces a configuration to its differences from another: the changed sections and, in list sections, the changed
-    /// elements.
+    /// Removes from this configuration everything that is the same in `other`, so that only the changes are validated.
+    /// Changed sections are kept. In a section that is a list of independent elements (`listSections`), only the
+    /// changed elements are kept.
     ///
     /// - Complexity: Linear in the number of direct children of the changed sections.
     mutating func omitUnchanged(in other: XMLElement) {
@@ -101,10 +102,11 @@ extension XMLElement {
         }
     }
 
-    /// Returns the sections that have new content, or `nil` if anything other than section contents changed.
+    /// Returns the configuration sections that have new content. Returns `nil` if the change also affects something
+    /// outside the sections, such as an attribute of the `cib` element.
     ///
-    /// - Parameter before: The CIB before the change. `omitUnchanged(in:)` must already have reduced this CIB to the
-    ///   difference.
+    /// - Parameter before: The CIB before the change.
+    /// - Precondition: The unchanged parts have been removed from this CIB with `omitUnchanged(in:)`.
     fileprivate func sectionsChanged(since before: XMLElement) -> [XMLElement]? {
         guard attributes == before.attributes, children.map(\.name) == before.children.map(\.name),
             let new = child("configuration"), let old = before.child("configuration"),
@@ -113,7 +115,8 @@ extension XMLElement {
         return new.children.filter { !$0.children.isEmpty || !$0.attributes.isEmpty }
     }
 
-    /// Removes the leading and trailing children that are the same in another element.
+    /// Removes the children at the start and at the end of this element that equal those at the start and end of
+    /// `other`.
     private mutating func omitEnds(sharedWith other: XMLElement) {
         let shorter = min(children.count, other.children.count)
         var (first, last) = (0, 0)

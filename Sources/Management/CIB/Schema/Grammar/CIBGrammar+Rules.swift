@@ -1,8 +1,10 @@
 extension CIBGrammar {
     /// The grammar for rules in attribute sets and location constraints.
     ///
-    /// Two kinds of rule lag behind their schema version. Before pacemaker-3.0, rules in cluster option sets use the
-    /// 1.0 syntax. In pacemaker-3.4, rules in constraints and alerts use the 3.3 syntax.
+    /// In two places, rules use the syntax of an older schema than the rest of the CIB:
+    ///
+    /// - Before pacemaker-3.0, rules in cluster option sets use the 1.0 syntax.
+    /// - In pacemaker-3.4, rules in constraints and alerts use the 3.3 syntax.
     var rules: String {
         let optionLevel = version < SchemaVersion(3, 0) ? SchemaVersion(1, 0) : version
         let constraintLevel = version == SchemaVersion(3, 4) ? SchemaVersion(3, 3) : version

@@ -52,9 +52,10 @@ enum ConstraintUpgradeTo4 {
 
     // MARK: - Lifetimes
 
-    /// Turns the lifetime of a location constraint into a condition of its rule.
+    /// Returns a location constraint with its obsolete `lifetime` element converted into a condition of the
+    /// constraint's rule. Any other element is returned unchanged.
     ///
-    /// - Parameter members: The names of the nodes that rules can match.
+    /// - Parameter members: The names of the nodes that a rule can match. Guest and remote nodes are not among them.
     private static func withoutLifetime(
         _ location: XMLElement, members: Set<String>, _ warnings: inout [String]
     ) -> XMLElement {
@@ -96,8 +97,8 @@ enum ConstraintUpgradeTo4 {
             "rule", ["id": id, "score": location["score"], "role": location["role"]], children: [expression])
     }
 
-    /// Removes the lifetimes of colocation and ordering constraints. Returns those of their rules that are referenced
-    /// elsewhere.
+    /// Removes the obsolete `lifetime` elements from colocation and ordering constraints. Returns the removed rules
+    /// that other elements still refer to with `id-ref`.
     private static func dropLifetimes(
         _ constraints: inout XMLElement, in configuration: XMLElement, _ warnings: inout [String]
     ) -> [XMLElement] {
@@ -125,7 +126,8 @@ enum ConstraintUpgradeTo4 {
         }
     }
 
-    /// Returns a location constraint that matches no resource and only holds rules that are referenced elsewhere.
+    /// Returns a dummy location constraint that matches no resource. It only gives `rules` a place in the CIB, so that
+    /// `id-ref` references to them stay valid.
     private static func holder(of rules: [XMLElement]) -> XMLElement {
         let id = prefix + "coloc-order-lifetime-rules"
         let rule = XMLElement("rule", ["id": id + "-rule", "score": "-INFINITY"], children: rules)

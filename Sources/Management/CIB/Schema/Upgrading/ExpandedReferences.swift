@@ -1,10 +1,13 @@
 internal import XMLTree
 
-/// Replaces every `id-ref` in a CIB with a copy of its target, and later collapses the copies again.
+/// Replaces every `id-ref` in a CIB with a copy of the element that it refers to, and later turns the copies back into
+/// references.
 ///
-/// Upgrade steps can then ignore references. If a definition is moved or removed, one of its copies takes its place.
+/// In between, the steps of a schema upgrade can ignore references. If a step moves or removes the original element,
+/// one of its copies takes its place.
 struct ExpandedReferences {
-    /// The attribute that marks a copy. No schema has an attribute of this name.
+    /// The name of the attribute that marks an element as the expansion of an `id-ref`. No schema has an attribute of
+    /// this name.
     private static let mark = "lockstep-copy"
     /// The prefix of generated IDs.
     static let prefix = "pcmk__3_10_upgrade-"
@@ -43,8 +46,8 @@ struct ExpandedReferences {
         return Self.copy(expanded(definition, depth: depth + 1))
     }
 
-    /// Marks an element and its descendants as copies, which `collapse` turns into references if their definitions
-    /// still exist.
+    /// Returns the element with it and its descendants marked as copies. `collapse` later turns each copy into an
+    /// `id-ref`, provided that the original still exists.
     static func copy(_ element: XMLElement) -> XMLElement {
         var copy = element
         if copy.id != nil { copy[mark] = "" }

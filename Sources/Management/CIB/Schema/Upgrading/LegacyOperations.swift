@@ -8,7 +8,7 @@ struct LegacyOperations {
     private(set) var warnings: [String] = []
     private(set) var removedSets: Set<String> = []
     private let resourceID: String
-    /// The meta-attributes that the resource sets unconditionally.
+    /// The names of the meta-attributes that the resource already sets without a rule.
     private let resourceNames: Set<String>
 
     private static let metaNames: Set<String> = [

@@ -4,8 +4,9 @@
 package enum LegacyOptions {
     package enum Fate: Equatable {
         case renamed(String)
-        /// The option moves to the section `to` (`rsc_defaults` or `op_defaults`) under the name `as`, unless it is
-        /// already set there. A `value` other than `nil` replaces its value.
+        /// The cluster option becomes a resource or operation default, unless that default is already set. `to` is the
+        /// section (`rsc_defaults` or `op_defaults`), `as` is the new name, and `value` is the new value, or `nil` to
+        /// keep the old one.
         case moved(to: String, as: String, value: String?)
         case dropped(String)
     }

@@ -7,9 +7,10 @@ internal import XMLTree
 /// - Source: The Pacemaker 2.0 release notes; the behavior of Pacemaker's upgrade from 2.10.
 struct UpgradeTo3 {
     private var warnings: [String] = []
-    /// The nvpairs to move into the defaults, by section.
+    /// The nvpairs that must move from the cluster options to `rsc_defaults` or `op_defaults`, keyed by that section's
+    /// name.
     private var movedPairs: [String: [XMLElement]] = [:]
-    /// The sets with rules to move into the defaults, by section.
+    /// The attribute sets with rules that must move to `rsc_defaults` or `op_defaults`, keyed by that section's name.
     private var movedSets: [String: [XMLElement]] = [:]
     private var removedSets: Set<String> = []
 

@@ -1,7 +1,7 @@
 internal import XMLTree
 
-/// Upgrades attribute sets to pacemaker-4 by sorting them by precedence and removing duplicate names and nvpairs
-/// without a value.
+/// Upgrades attribute sets to pacemaker-4. It sorts the sets by precedence, and removes nvpairs that have no value or
+/// repeat a name.
 enum ValueUpgradeTo4 {
     static let renamedOptions = [
         "crmd-finalization-timeout": "join-finalization-timeout",
@@ -91,8 +91,8 @@ enum ValueUpgradeTo4 {
         }
     }
 
-    /// Removes duplicate names from a set, keeping the nvpair that takes effect. That is the first one with the name,
-    /// except that the value `#default` cancels the nvpairs before it.
+    /// Removes the nvpairs that have no effect because the same set has another one with the same name. The first
+    /// nvpair with a name takes effect, except that the value `#default` cancels all earlier nvpairs with that name.
     private static func dropShadowed(_ set: inout XMLElement) {
         var kept: [String: Int] = [:]
         for (index, pair) in set.children.enumerated() {

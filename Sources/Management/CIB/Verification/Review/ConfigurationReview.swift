@@ -11,8 +11,8 @@ package struct ConfigurationReview {
     let hasQuorum: Bool
     let index: ConfigurationIndex
     let options: [String: XMLElement]
-    /// The IDs of the resources inside clones and bundles that have no operation history yet. Constraints that refer to
-    /// them have no effect until they have one.
+    /// The IDs of the resources inside clones and bundles that have no operation history yet. A constraint that names
+    /// such a resource has no effect until the resource has a history.
     let unseenMembers: Set<String>
     private(set) var problems: [CIBProblem] = []
     private var said: Set<String> = []
@@ -71,7 +71,9 @@ package struct ConfigurationReview {
         add(.warning, origin, message, element, isFault: isFault)
     }
 
-    /// Adds a warning only for the first occurrence of a kind of problem.
+    /// Adds a warning, unless one with the same `kind` has already been added.
+    ///
+    /// - Parameter origin: The name of the C function in Pacemaker that logs the same warning.
     mutating func warnOnce(_ kind: String, _ origin: String, _ message: String, _ element: XMLElement? = nil) {
         if said.insert(kind).inserted { warn(origin, message, element) }
     }
