@@ -20,7 +20,8 @@ package struct CIBGenerator {
         var features: Set<Feature> = []
     }
 
-    /// A group of related settings. Each generated CIB enables a random subset of them.
+    /// A group of related Pacemaker settings that the generator can use. Each generated CIB uses a random subset of
+    /// these groups.
     enum Feature: CaseIterable {
         case attributes, bundles, clones, colocations, colocationSets, failures, fencing, groups, guests, health,
             history

@@ -6,21 +6,24 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case loseDelivery = "lose-delivery"
     /// One message is delivered to one client twice.
     case repeatDelivery = "repeat-delivery"
-    /// The checker sees a ring deliver a message that was never sent.
+    /// The ring checker is told that a message was delivered although it was never sent.
     case forgeDelivery = "forge-delivery"
-    /// The checker does not see a ring deliver one of a node's own messages.
+    /// The ring checker is not told that one of a node's own messages was delivered to it.
     case hideOwnMessage = "hide-own-message"
-    /// The checker sees a ring deliver two messages in the wrong order on one node.
+    /// The ring checker is notified of two deliveries on one node in the wrong order.
     case swapRingDeliveries = "swap-ring-deliveries"
-    /// The checker sees a ring deliver a message after the messages that it caused.
+    /// The ring checker is notified of a delivery late, after the deliveries of messages that were sent in response to
+    /// it.
     case delayCause = "delay-cause"
-    /// The checker does not see one node's last delivery before a configuration change.
+    /// The ring checker is not notified of one node's last delivery before a Totem membership change.
     case shortenRing = "shorten-ring"
-    /// The checker does not see a transitional configuration.
+    /// The ring checker is not notified of one transitional configuration (the intermediate membership between two
+    /// Totem rings).
     case skipTransitional = "skip-transitional"
-    /// The checker sees a regular configuration with one member missing.
+    /// The ring checker is notified of a new Totem ring with one member missing from its member list.
     case hideMember = "hide-member"
-    /// Messages are sent with agreed delivery but reported to the checker as safe.
+    /// Messages are sent with Totem's "agreed" delivery guarantee, but the ring checker is told that they have the
+    /// stronger "safe" guarantee.
     case promiseSafety = "promise-safety"
     /// Disks acknowledge writes of the ring sequence number but lose them in the next crash.
     case forgetRingSequence = "forget-ring-sequence"
@@ -41,7 +44,8 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case forgetDocuments = "forget-documents"
     /// The scheduler blocks while its node's disk is frozen.
     case waitForDisk = "wait-for-disk"
-    /// The resource managers do not know about the reduced multicast size limit.
+    /// The simulation lowers the maximum multicast size but does not tell the resource managers, so they send messages
+    /// that are too large.
     case hidePayloadLimit = "hide-payload-limit"
     /// The resource managers wait an hour for an unresponsive member.
     case waitForSilentMember = "wait-for-silent-member"

@@ -30,13 +30,14 @@ package struct SimulationOptions: Sendable {
     package var lossPercent = 5
     /// Simulates two or four nodes with a quorum device, which breaks the tie in an even split.
     package var hasQuorumDevice = false
-    /// Uses watchdog fencing instead of a fence device. A quorum device, if any, then also stalls and loses its server.
+    /// Whether the cluster uses watchdog fencing instead of a fence device. If it also has a quorum device, the
+    /// simulator then makes that device stall and lose contact with its server at times.
     package var hasWatchdogs = false
     package var selfTest: CheckerSelfTest?
-    /// Whether users without write access send hostile requests in half of the hard runs (`--hard`).
+    /// Whether to simulate attacks by users without write access. They occur only with `--hard`, in half of the runs.
     package var allowsHostileUsers = true
-    /// The check whose failure ends the run early, or `nil` to always complete the run. It has no effect for checks
-    /// that are evaluated only at the end.
+    /// The check whose failure ends the run early, or `nil` to always complete the run. Checks that are evaluated only
+    /// at the end of a run cannot end it early.
     package var stopAtCheck: Violation.Promise?
     /// Whether the run has only simple random faults and fewer checks. Otherwise it is a "hard" run, which adds the
     /// faults of a `FaultProfile`.

@@ -3,7 +3,8 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// The read-only input of `ResourceManagerNode`'s components: the state of the cluster at the time of a call.
+/// A read-only snapshot of the cluster state. `ResourceManagerNode` passes one to each of its parts (membership,
+/// fencing, alerts and so on) whenever it calls them.
 struct ClusterView {
     let settings: ManagerSettings
     let document: CIBDocument
@@ -11,15 +12,18 @@ struct ClusterView {
     let options: ClusterOptions
     let phase: NodeLifecycle.Phase
     let incarnation: UInt64
-    /// The members of the resource managers' CPG group, including those that have not sent their `Hello` message yet.
+    /// The processes in the CPG group that the resource managers of all nodes join. Unlike `members`, this includes
+    /// newcomers that have not sent their state (`Hello` message) yet.
     let groupMembers: [GroupMember]
-    /// The cluster members, as of the last time that all group members had exchanged their state (`Hello` messages).
+    /// The cluster members. After a membership change, this list is updated only once every member has sent its state
+    /// to the others (in a `Hello` message).
     let members: [DCElection.Member]
-    /// Whether all members have exchanged their state and have the same CIB.
+    /// Whether the last membership change is complete: all members have exchanged their state and have the same CIB.
     let isSettled: Bool
     /// Whether this node is the DC, and all members have exchanged their state and have the same CIB.
     let isSettledDC: Bool
-    /// Whether this node's controller is running transitions. A new DC may first wait for absent nodes.
+    /// Whether this node has started working as the DC. After a cold start, a newly elected DC first waits for absent
+    /// nodes, and this is `false` during that wait.
     let isControllerActive: Bool
     let isQuorate: Bool
     let now: Instant
@@ -71,8 +75,8 @@ struct ClusterView {
         return entry?.id.flatMap { UInt32($0) }.map { NodeID($0) }
     }
 
-    /// Returns a node name in the spelling (upper or lower case) that the cluster uses for that cluster node or remote
-    /// node.
+    /// Returns a node name with the capitalization that the cluster uses for the node. Node names are matched without
+    /// regard to case. This works for both cluster nodes and remote nodes.
     func configuredName(_ name: NodeName) -> String {
         if let node = node(named: name.description) { return self.name(of: node) }
         return name.spelling(among: document.status.children.compactMap { $0["uname"] })

@@ -5,17 +5,20 @@ import Executor
 import Fencing
 import RemoteExecution
 
-/// A request from a component to `ResourceManagerNode`, which passes it to the driver or to another component.
+/// An action requested by one of the parts of `ResourceManagerNode` (membership, fencing, alerts and so on). The parts
+/// return these values instead of calling each other or doing I/O. `ResourceManagerNode` then routes each one to
+/// another part or to the daemon's I/O layer.
 ///
 /// Effects are performed in order and depth first: all consequences of one effect come before the next effect.
 enum ComponentEffect {
-    /// An effect that is passed on unchanged to the driver, which performs the node's I/O.
+    /// Passes an effect unchanged to the daemon's I/O layer, which performs it.
     case emit(ResourceManagerNode.Effect)
     case publish(ClusterEvent.Kind)
     case exit(ExitReason)
     /// Sends a message to all members, including this node.
     case send(ManagerMessage)
-    /// Changes the CIB on behalf of this daemon. An empty list of operations does nothing.
+    /// Submits a CIB change on behalf of this daemon. `for` names the part of the daemon that waits for the outcome. An
+    /// empty list of operations does nothing.
     case change([CIBOperation], for: PendingCIBChanges.Requester = .unattended)
     case controller(Controller.Event)
     case fencer(Fencer.Event)
@@ -30,7 +33,8 @@ enum ComponentEffect {
     // The remaining cases complete a client request.
 
     case changeForClient(CIBChange, RequestID, ClientRequest)
-    /// Responds with the node's status, filtered by the client's ACLs if it has any.
+    /// Sends the node's status in response to a client request. The second value is the client's ACL access, which
+    /// filters the status; it is `nil` for an unrestricted client.
     case respondWithStatus(RequestID, NodeStateAccess?)
     case changeFiles(ClusterFileChange, RequestID)
     case beginShutdown

@@ -9,7 +9,7 @@ internal import Executor
 struct NodeLifecycle: Sendable {
     enum Phase: Sendable, Equatable {
         case unstarted
-        /// In the process group, or joining it.
+        /// The node is a cluster member or is joining the cluster.
         case running
         /// A shutdown was requested, and the cluster is moving resources away.
         case leaving
@@ -19,7 +19,8 @@ struct NodeLifecycle: Sendable {
         case ended
     }
 
-    /// How long a node that is asked to shut down while it is still joining waits to become a member.
+    /// How long a shutdown waits for this node to finish joining the cluster. A node that is stopped while joining
+    /// first tries to become a member, so that any resources on it can be moved away.
     private static let joinTimeout = Duration.seconds(10)
 
     private(set) var phase = Phase.unstarted
@@ -74,7 +75,8 @@ struct NodeLifecycle: Sendable {
         ]
     }
 
-    /// Restores the `shutdown` attribute if a change has erased it, as the DC does when it records that a node joined.
+    /// Sets this node's `shutdown` attribute again if a CIB change has erased it during a shutdown. This happens when
+    /// the DC records the node as newly joined, which resets its transient attributes.
     mutating func cibChanged(in cluster: ClusterView) -> [ComponentEffect] {
         guard phase == .leaving else { return [] }
         let hasAttribute = cluster.document.transientAttribute("shutdown", of: cluster.settings.node) != nil
@@ -82,11 +84,12 @@ struct NodeLifecycle: Sendable {
         return hadShutdownAttribute && !hasAttribute ? setShutdownAttribute(in: cluster) : []
     }
 
-    /// Leaves the CPG group, once the DC has permitted the shutdown.
+    /// Performs the last step of a clean shutdown: leaving the resource managers' CPG group. Call this once the DC has
+    /// permitted the shutdown.
     ///
-    /// - Parameter isFencing: Whether a fence agent is running on this node. If so, leaving is postponed, because
-    ///   another node would take over the request while the device is still acting, and the target would be fenced
-    ///   twice.
+    /// - Parameter isFencing: Whether a fence agent is running on this node. If so, the node does not leave yet.
+    ///   Otherwise another node would take over the fencing request while the device is still acting, and the target
+    ///   would be fenced twice.
     mutating func depart(isFencing: Bool) -> [ComponentEffect] {
         awaitsFenceAgent = isFencing
         if isFencing { return [] }

@@ -5,16 +5,18 @@ import CIB
 struct PendingCIBChanges: Sendable {
     enum Requester: Equatable, Sendable {
         case client(RequestID, ClientRequest)
-        /// This node's controller. Its next scheduler run must see the change.
+        /// The change was submitted by this node's controller. The scheduler does not run until the change has been
+        /// applied.
         case controller
-        /// This node's controller, for a change that records a node as lost, departed or fenced. Such a change is
-        /// dropped if the membership changes first, because new members may have newer information. The DC then decides
-        /// again.
+        /// The change was submitted by this node's controller, and records a node as lost, cleanly shut down or fenced.
+        ///
+        /// If the membership changes before the change is applied, the change is dropped, because new members may have
+        /// newer information about the node. The DC then evaluates the node's state again.
         case verdict
-        /// This node's executor, for a change of its operation history. The number identifies the edit in
-        /// `LocalHistory`.
+        /// The change was submitted by this node's executor, and updates the node's operation history. The number
+        /// identifies the change in `LocalHistory`.
         case ownHistory(UInt64)
-        /// The daemon itself, for a change whose completion nothing waits for.
+        /// The change was submitted by the daemon itself, and nothing waits for it to complete.
         case unattended
     }
 
@@ -23,7 +25,7 @@ struct PendingCIBChanges: Sendable {
 
     var isEmpty: Bool { changes.isEmpty }
 
-    /// Whether the controller has to wait for its own changes.
+    /// Whether the next scheduler run must wait, because CIB changes that the controller submitted are still pending.
     var blocksController: Bool { changes.contains { $0.requester == .controller || $0.requester == .verdict } }
 
     func isFromClient(_ id: CIBRequestID) -> Bool {

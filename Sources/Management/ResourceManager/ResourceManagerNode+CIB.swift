@@ -96,9 +96,10 @@ extension ResourceManagerNode {
         perform(configuration.newWarnings(in: document))
     }
 
-    /// Reads the parts of the configuration that rules can affect: cluster options, alerts and fence devices.
+    /// Reloads the parts of the configuration that can contain rules: cluster options, alerts and fence devices.
     ///
-    /// Rules depend on the time and on node attributes, so this is repeated before each scheduler run and each fencing.
+    /// A rule's result depends on the time and on node attributes, so this is called before every scheduler run and
+    /// every fencing request.
     mutating func evaluateRules() {
         let section = configuration.running.plain.configuration
         let rules = StandaloneRuleEvaluator(section, clock: cluster.clock)

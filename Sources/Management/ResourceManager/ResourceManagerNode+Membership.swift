@@ -35,7 +35,8 @@ extension ResourceManagerNode {
         settleMembership()
     }
 
-    /// Acts on a new membership once all members have exchanged their state and have the same CIB.
+    /// Completes a membership change: chooses the DC, publishes the joins and departures, and handles the messages that
+    /// were queued in the meantime. Does nothing until all members have exchanged their state and have the same CIB.
     mutating func settleMembership() {
         guard isSettled else { return }
         beginServingIfQuorate()
@@ -50,10 +51,11 @@ extension ResourceManagerNode {
         attributes.membershipSettled(in: cluster)
     }
 
-    /// Starts or resumes this node's work as DC, unless it is still waiting for nodes that may be starting.
+    /// Starts or resumes this node's work as DC. After a cold start, the DC first waits for absent nodes
+    /// (`dc-deadtime`).
     ///
-    /// The DC writes nothing while it waits. Otherwise a node that restarted alone would make its CIB newer than that
-    /// of the cluster that it is about to join.
+    /// The DC does not write to the CIB during that wait. Otherwise a node that restarted alone would raise its CIB
+    /// version above that of the running cluster, which it is about to join.
     mutating func actAsDC() {
         guard isSettledDC, lifecycle.phase != .departing else { return }
         perform(membership.awaitConfiguredNodes(in: cluster))
@@ -83,8 +85,8 @@ extension ResourceManagerNode {
         if view.isQuorate != (previous?.isQuorate ?? false) { perform(QuorumTracker.announce(view, in: cluster)) }
     }
 
-    /// Marks this node as an established member once it is synchronised and quorate. From then on, a joining node with
-    /// an incompatible protocol version is excluded instead of this one.
+    /// Marks this node as part of a working cluster once it is synchronised and has quorum. This decides which node
+    /// must leave if protocol versions are incompatible: from now on, it is the joining node and not this one.
     private mutating func beginServingIfQuorate() {
         if isSettled, quorum.isQuorate, quorum.view?.ring == channel.view?.ring { channel.beginServing(at: now) }
     }

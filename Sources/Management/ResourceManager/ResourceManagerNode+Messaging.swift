@@ -123,7 +123,8 @@ extension ResourceManagerNode {
         confirm(order.number, from: sender)
     }
 
-    /// Answers the client, if any, that was waiting for a message from this node to reach all members.
+    /// Sends a success response to the client request with this number, now that its cluster message has been
+    /// delivered. Does nothing if the message came from another node.
     private mutating func confirm(_ number: UInt64, from sender: GroupMember) {
         if sender == settings.member { perform(requests.complete(number)) }
     }

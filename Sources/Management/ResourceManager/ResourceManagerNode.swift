@@ -6,13 +6,15 @@ import Fencing
 import RemoteExecution
 import Replication
 
-/// The resource manager of one node: the replicated CIB, the controller, the executor and fencing as one value.
+/// The resource manager of one node. It combines the replicated CIB, the controller, the executor and fencing.
 ///
-/// It is pure logic, with no clock, no I/O and no randomness apart from the seed in its settings. The daemon and the
-/// simulator drive the same value: they pass in events and perform the resulting effects in order.
+/// It is a pure state machine, with no clock, no I/O and no randomness apart from the seed in its settings. The daemon
+/// and the simulator use it in the same way: they pass in events, and it returns effects (requests such as "run this
+/// agent") that they perform in order.
 ///
-/// This type only routes. All state belongs to its components, which keep it private. A component is called with a
-/// read-only `ClusterView` and returns `ComponentEffect`s; components never call each other's mutating methods.
+/// All state is private to the components stored in this type's properties, and this type only routes calls between
+/// them. A component is called with a read-only `ClusterView` and returns `ComponentEffect`s; components never call
+/// each other's mutating methods.
 package struct ResourceManagerNode: Sendable {
     var configuration: ActiveConfiguration
     var lifecycle = NodeLifecycle()
@@ -35,7 +37,7 @@ package struct ResourceManagerNode: Sendable {
     /// The time of the current event.
     private(set) var now = Instant.origin
     private(set) var wallTime = WallTime(seconds: 0)
-    /// The effects of the current event so far.
+    /// The effects collected so far while handling the current event. `receive` hands them to its caller.
     private var pending: [Effect] = []
 
     package init(settings: ManagerSettings) {
@@ -49,7 +51,8 @@ package struct ResourceManagerNode: Sendable {
         fencing = ClusterFencing(settings: settings)
     }
 
-    /// Applies one event and appends the effects that the driver must perform, in order.
+    /// Handles one event, and appends the resulting effects (messages to send, agents to run and so on) to `effects`.
+    /// The caller must perform them in order.
     ///
     /// - Parameter now: The monotonic clock. It must not decrease from call to call.
     /// - Parameter wallTime: The wall clock, for records that people read.
@@ -203,7 +206,8 @@ package struct ResourceManagerNode: Sendable {
 
     mutating func publish(_ kind: ClusterEvent.Kind) { emit(.publish(ClusterEvent(time: wallTime, kind: kind))) }
 
-    /// Tells the driver that the daemon must exit. All later events and effects are ignored.
+    /// Requests the daemon's exit. After this call, the resource manager ignores all events and produces no more
+    /// effects.
     mutating func exit(_ reason: ExitReason) {
         emit(.exit(reason))
         lifecycle.end()

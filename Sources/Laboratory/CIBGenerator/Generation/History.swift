@@ -3,7 +3,8 @@ internal import Scheduler
 package import XMLTree
 
 extension CIBGenerator {
-    /// Returns the CIB without duplicate operation results. Like a real cluster, it keeps the last result for each ID.
+    /// Returns the CIB without duplicate entries in the operation history. If several entries have the same ID, only
+    /// the last one is kept, as in a real cluster.
     package static func withoutRepeatedResults(_ element: XMLElement) -> XMLElement {
         var result = element
         if element.name == "lrm_resource" {

@@ -16,8 +16,8 @@ extension CIBMutator {
         }
     }
 
-    /// Adds a location constraint with `rsc-pattern`. The pattern is either inverted, or its submatch names a node
-    /// attribute in a rule.
+    /// Adds a location constraint that selects resources with a regular expression (`rsc-pattern`). It tests one of two
+    /// features: an inverted pattern, or a submatch that is used as a node attribute name in a rule.
     private mutating func addPatternLocation(_ cib: inout XMLElement) {
         let id = freshID("pattern")
         var location = XMLElement("rsc_location", ["id": id])

@@ -5,8 +5,8 @@ package import XMLTree
 package struct CIBMutator {
     var random: SeededGenerator
 
-    /// Whether to use all kinds of mutation. If `false`, only the basic kinds are used, so that the fuzzer's recorded
-    /// seeds still produce the same CIBs.
+    /// Whether to use all kinds of mutation. If `false`, only the basic kinds are used, so that a seed recorded by the
+    /// fuzzer keeps producing the same CIB.
     private let isWide: Bool
 
     package init(seed: UInt64, isWide: Bool = false) {

@@ -3,8 +3,8 @@ package import XMLTree
 
 /// Rewrites a CIB in the syntax of older schema versions, as found in clusters that are being migrated.
 ///
-/// Each construct is replaced with its own probability, so old and new syntax are mixed, as they are after years of
-/// editing.
+/// Whether each construct is rewritten is decided at random. The result therefore mixes old and new syntax, like a real
+/// CIB after years of editing.
 package struct LegacySyntaxRewriter {
     private var random: SeededGenerator
     private var pairNumber = 0
@@ -110,7 +110,8 @@ package struct LegacySyntaxRewriter {
         ]
     }
 
-    /// Adds a duplicate name to an attribute set. The first value takes precedence.
+    /// Adds a second `nvpair` with an existing name to an attribute set. The first of the two values is the one that
+    /// applies.
     private mutating func repeatPair(_ set: inout XMLElement) {
         guard random.chance(0.1), var pair = set.children.last(where: { $0.name == "nvpair" }), let id = pair.id,
             // Guest nodes are an exception: the last `remote-node` value is used.
@@ -122,7 +123,8 @@ package struct LegacySyntaxRewriter {
         set.children.append(pair)
     }
 
-    /// Sets the default stickiness with the legacy cluster option, and with `rsc_defaults` in the equivalent CIB.
+    /// Sets the default resource stickiness in both versions of the CIB. The legacy version (`former`) gets the old
+    /// cluster option, and the current version (`present`) gets an entry in `rsc_defaults`.
     private mutating func addDefaults(_ former: inout XMLElement, _ present: inout XMLElement) {
         let value = ["0", "1", "100", "INFINITY"][random.below(4)]
         func pair(_ name: String) -> XMLElement {

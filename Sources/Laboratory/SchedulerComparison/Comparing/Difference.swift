@@ -4,7 +4,8 @@ internal import ToolReports
 internal import TransitionGraph
 package import XMLTree
 
-/// The difference between two schedulers' results for a CIB, at the most significant level at which they differ.
+/// The difference between two schedulers' results for the same CIB. The results are compared at several levels of
+/// detail (see `Level`), and only the most significant level that differs is reported.
 package struct Difference: Sendable, Equatable {
     package enum Level: String, Sendable, CaseIterable { case summary, scores, graph, attributes, text }
 
@@ -12,10 +13,11 @@ package struct Difference: Sendable, Equatable {
     /// The differing lines, prefixed with `-` for the reference scheduler and `+` for ours.
     package let lines: [String]
 
-    /// Compares two schedulers' decisions at each level up to `deepest`. Returns `nil` if they are the same.
+    /// Compares two schedulers' decisions. Returns `nil` if they are the same.
     ///
-    /// - Parameter ours: Our scheduler's decisions, or `nil` if it rejected a CIB that the reference scheduler
-    ///   accepted.
+    /// - Parameters:
+    ///   - ours: Lockstep's decisions, or `nil` if it rejected a CIB that the reference scheduler accepted.
+    ///   - deepest: The finest level of detail to compare.
     package init?(reference: Decisions, ours: Decisions?, upTo deepest: Level = .graph) {
         guard let ours else {
             (level, lines) = (.summary, ["- accepted", "+ refused"])

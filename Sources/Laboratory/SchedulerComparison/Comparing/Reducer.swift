@@ -1,13 +1,14 @@
 package import XMLTree
 
-/// Minimizes a CIB while a predicate remains true, by removing one element at a time, starting with the largest.
+/// Shrinks a CIB to a small test case. It removes one element at a time, largest first, and keeps each removal if the
+/// CIB still shows the behaviour of interest (as tested by a predicate).
 package struct Reducer {
     private static let frame: Set<String> = [
         "configuration", "status", "crm_config", "nodes", "resources", "constraints",
     ]
 
     private let isInteresting: (XMLElement) -> Bool
-    /// The number of candidates that may still be tried.
+    /// How many more reduced CIBs may be tested before the reducer gives up.
     private var budget: Int
 
     package init(budget: Int = 600, while isInteresting: @escaping (XMLElement) -> Bool) {

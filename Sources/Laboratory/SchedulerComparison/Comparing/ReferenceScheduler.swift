@@ -3,12 +3,13 @@ package import XMLTree
 
 /// A scheduler's decisions for a CIB, normalized for comparison.
 package struct Decisions: Sendable, Equatable {
-    /// The lines under "Transition Summary", with white space collapsed. They are sorted because their order depends on
-    /// the implementation's tables.
+    /// The lines that `crm_simulate` prints under "Transition Summary", with white space collapsed. They are sorted,
+    /// because their original order varies between implementations.
     package var summary: [String]
-    /// The sorted allocation scores, without the name of the scheduler phase.
+    /// The allocation score lines that `crm_simulate` prints, sorted, and without the leading function name (such as
+    /// `pcmk__group_assign:`).
     package var scores: [String]
-    /// One line per action, listing its inputs.
+    /// The transition graph as text. Each line has one action and the actions that it waits for.
     package var graph: [String]
     /// The attributes of each action.
     package var attributes: [String]

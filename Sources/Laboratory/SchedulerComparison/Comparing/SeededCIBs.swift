@@ -3,8 +3,9 @@ internal import XMLTree
 
 /// Maps seeds to plausible CIBs, which are either generated or derived from files.
 struct SeededCIBs {
-    /// The CIB files to start from; if empty, CIBs are generated. A seed below the number of files selects that file
-    /// unchanged, and a higher seed selects a mutated file.
+    /// The CIB files to start from. If the list is empty, CIBs are generated instead.
+    ///
+    /// With N files, the seeds 0 to N-1 select the files unchanged. Each higher seed selects a file and mutates it.
     var files: [String] = []
 
     /// Returns the CIB for a seed. Prints an error and returns `nil` if its file cannot be read.

@@ -85,7 +85,8 @@ private struct FuzzTally {
     var documents = 0
     var violations = 0
     var deaths = 0
-    /// The number of CIBs that are not expected to converge, by reason.
+    /// The number of CIBs that never reached an idle state for a known reason (see `NonConvergence`), keyed by the name
+    /// of the reason.
     var exceptions: [String: Int] = [:]
 
     var summary: String {

@@ -1,10 +1,13 @@
 internal import Glibc
 internal import XMLTree
 
-/// Fuzzes a subset of the seeds. It prints each seed before using it, so that a crash can be attributed to that seed.
+/// Fuzzes the scheduler with a subset of the seeds, and reports to the parent process on standard output:
 ///
-/// The output is `# SEED` before each CIB, `! SEED TEXT` after an invariant violation, and `= SEED REASON` after a CIB
-/// that is not expected to converge.
+/// | Line | Meaning |
+/// |---|---|
+/// | `# SEED` | Work on this seed begins. If the process crashes, the last such line identifies the seed. |
+/// | `! SEED TEXT` | An invariant was violated. |
+/// | `= SEED REASON` | The cluster never became idle, for a known reason. |
 struct FuzzWorker {
     var seeds: StrideThrough<UInt64>
     var files: [String] = []
@@ -33,8 +36,8 @@ struct FuzzWorker {
         return 0
     }
 
-    /// Limits CPU time, which does not depend on system load. SIGPROF is not handled, so it kills the process. Zero
-    /// removes the limit.
+    /// Kills this process (with SIGPROF) once it has used the given number of seconds of CPU time. Zero removes the
+    /// limit. CPU time is used because, unlike elapsed time, it does not depend on the system load.
     private func allow(seconds: UInt32) {
         var timer = itimerval()
         timer.it_value.tv_sec = Int(seconds)

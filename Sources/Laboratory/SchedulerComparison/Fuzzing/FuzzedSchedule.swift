@@ -9,12 +9,16 @@ package enum FuzzedSchedule {
     /// The cluster must converge within this number of scheduler runs.
     private static let runLimit = 6
 
-    /// Schedules a CIB and returns a message for each violated invariant, including an unexplained failure to converge.
+    /// Runs the scheduler on a CIB and returns a message for each violated invariant. It also counts as a violation if
+    /// the simulated cluster never becomes idle and there is no known reason for that.
     package static func violations(of cib: XMLElement, seed: UInt64 = 0) -> [String] {
         evaluate(cib, seed: seed).violations
     }
 
-    /// Returns the violations and, if the cluster is not expected to converge, the name of the reason.
+    /// Runs the scheduler on a CIB and checks the result.
+    ///
+    /// - Returns: `violations` has a message for each violated invariant. `exception` is the name of the known reason
+    ///   why the cluster never becomes idle, or `nil` if none applies.
     static func evaluate(_ cib: XMLElement, seed: UInt64 = 0) -> (violations: [String], exception: String?) {
         let output = schedule(cib, options(seed))
         let offline = InvariantChecks.offlineNodes(cib)
@@ -25,7 +29,8 @@ package enum FuzzedSchedule {
         return (result, pendingWork.reason?.rawValue)
     }
 
-    /// Varies the optional scheduler outputs with the seed, because they must not crash either.
+    /// Returns scheduler options that enable a different set of optional outputs (scores, explanations and so on) for
+    /// each seed, so that the code that produces them is fuzzed too.
     private static func options(_ seed: UInt64) -> SchedulerOptions {
         func has(_ bit: UInt64) -> Bool { seed >> bit & 1 == 1 }
         return SchedulerOptions(
@@ -38,8 +43,8 @@ package enum FuzzedSchedule {
             SchedulerInput(cib: cib, now: WallTime(seconds: CIBGenerator.now), options: options))
     }
 
-    /// Alternates between running the scheduler and executing its transition. Passes each input and output to the
-    /// closure, and stops when the closure returns `false`.
+    /// Runs the scheduler, simulates the resulting transition, and repeats with the updated CIB, up to `runs` times.
+    /// The closure is called with the input and output of each scheduler run, and returns `false` to stop early.
     static func follow(_ cib: XMLElement, runs: Int, _ goOn: (XMLElement, SchedulerOutput) -> Bool) {
         // This is later than any event recorded in the CIBs, but not later than the scheduler's current time.
         let begin = WallTime(seconds: CIBGenerator.now - 9)
@@ -85,7 +90,8 @@ private struct PendingWork {
 }
 
 extension TransitionGraph {
-    /// Whether the graph has only pseudo-actions, which execute nothing. For example, `load_stopped_…` is in every
-    /// graph with utilization, and `maintenance_nodes` remains until the simulated executors have been notified.
+    /// Whether the graph has nothing to execute, meaning that it has only pseudo-actions. An idle cluster's graph need
+    /// not be empty. For example, it has `load_stopped_…` whenever utilization is used, and `maintenance_nodes` until
+    /// the simulated executors have been notified.
     var isIdle: Bool { actions.allSatisfy { $0.kind == .pseudo } }
 }

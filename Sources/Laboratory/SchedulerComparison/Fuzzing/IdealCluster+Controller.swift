@@ -5,7 +5,8 @@ internal import XMLTree
 // Actions that the controller performs itself, without a resource agent.
 
 extension IdealCluster {
-    /// Marks the node as down and erases its resource history. Unfencing is recorded in node attributes instead.
+    /// Simulates a successful fencing action: marks the node as down and erases its resource history. For an unfencing
+    /// action (`on`), it sets the node's unfencing attributes instead.
     mutating func fence(_ action: TransitionGraph.Action) {
         if action["CRM_meta_stonith_action"]?.lowercased() == "on" {
             if action.kind != .pseudo { recordUnfencing(action) }

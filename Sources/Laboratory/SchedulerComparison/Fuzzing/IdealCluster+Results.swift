@@ -5,7 +5,7 @@ internal import TransitionGraph
 internal import XMLTree
 
 extension IdealCluster {
-    /// Records the result that the graph expects for an operation in the node's history.
+    /// Simulates a successful resource operation, by writing its expected result to the node's operation history.
     mutating func record(_ action: TransitionGraph.Action) {
         guard let reference = action.resource, let node = action.node else { return }
         let agent = AgentReference(
@@ -80,7 +80,8 @@ extension IdealCluster {
     }
 }
 
-/// Agent metadata inferred from a CIB's operation history, namely which parameters require a restart when changed.
+/// A substitute for agent metadata, reconstructed from the `op-force-restart` attributes in a CIB's operation history.
+/// It lists the parameters that require a restart of the resource when they change.
 struct RecordedAgents {
     private var metadata: [String: AgentMetadata] = [:]
 

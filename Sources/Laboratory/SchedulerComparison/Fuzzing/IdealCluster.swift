@@ -5,9 +5,9 @@ internal import XMLTree
 /// A model cluster in which every agent and fence device succeeds. It updates the CIB as real daemons would during a
 /// transition.
 ///
-/// `crm_simulate -S` is not accurate enough for this. It lists the controller's own actions without applying them,
-/// keeps Pacemaker's names for history entries, and computes digests without agent metadata. This model therefore uses
-/// the executor's own records.
+/// `crm_simulate -S` does a similar job but is not accurate enough. It lists controller actions (such as clearing a
+/// fail count) without applying them, keeps Pacemaker's names for history entries, and computes digests without agent
+/// metadata. This model instead writes history entries with the same code as Lockstep's executor.
 struct IdealCluster {
     var cib: XMLElement
     /// The model's clock. It advances one second per transition, because events on two nodes within the same second

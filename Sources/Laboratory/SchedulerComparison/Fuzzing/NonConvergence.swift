@@ -3,21 +3,23 @@ internal import XMLTree
 
 /// A known reason why a cluster never becomes idle even though all its actions succeed.
 enum NonConvergence: String {
-    /// Ordering constraints contradict each other, so the actions they block are scheduled on every run.
+    /// Ordering constraints contradict each other. Some actions can therefore never run, and every scheduler run plans
+    /// them again.
     case contradiction
     /// No node is online to request a scheduler run.
     case nobody = "no-controller"
     /// A guest or remote node has the same name or ID as another node, so results cannot be attributed to one node.
     case namesake
-    /// Placement depends on the current placement: after a resource has moved or started, it prefers another node.
+    /// A resource keeps moving, because its scores depend on where it is running: after each move or start, it prefers
+    /// another node.
     case changingMind = "changing-mind"
-    /// Clones are repeatedly notified of an action that is blocked.
+    /// A clone action is blocked and never runs, but every transition sends the notifications for it again.
     case blockedNotification = "blocked-notification"
-    /// A failure stays in the history, so every run restarts the recurring operation that failed. Unmanaged resources
-    /// keep all failures, and expired failures are not always cleared.
+    /// A recurring operation has failed and the failure is never removed from the history, so every transition restarts
+    /// that operation. This happens for unmanaged resources, and for expired failures that are not cleared.
     case keptFailure = "kept-failure"
-    /// A remote connection is recorded on an unclean node that cannot be fenced, so the remote node is fenced
-    /// repeatedly.
+    /// The cluster node that hosts a remote connection is unclean and cannot be fenced, so every transition fences the
+    /// remote node again.
     case lostHost = "lost-host"
     /// A resource in a container failed to stop and the failure is never cleared, so every run stops the container.
     case failedInside = "failed-inside"
@@ -186,13 +188,13 @@ extension XMLElement {
 }
 
 extension TransitionGraph {
-    /// Whether the only real actions are clone notifications.
+    /// Whether all actions in the graph, apart from pseudo-actions, are clone notifications.
     fileprivate var onlyNotifies: Bool { actions.allSatisfy { $0.kind == .pseudo || $0.operation == "notify" } }
 
-    /// Whether the only real actions are fencing actions.
+    /// Whether all actions in the graph, apart from pseudo-actions, are fencing actions.
     fileprivate var onlyFences: Bool { actions.allSatisfy { $0.kind == .pseudo || $0.operation == "stonith" } }
 
-    /// Whether the only real actions start recurring operations.
+    /// Whether all actions in the graph, apart from pseudo-actions, start recurring operations.
     fileprivate var onlyRepeats: Bool {
         actions.allSatisfy { $0.kind == .pseudo || ($0["CRM_meta_interval"] ?? "0") != "0" && $0.operation != "cancel" }
     }

@@ -5,7 +5,8 @@ internal import XMLTree
 // in the right place, and a fail count for each failure.
 
 enum StatusRepair {
-    /// Returns the CIB with its status section repaired.
+    /// Returns the CIB with its possibly corrupted status section changed into one that a real cluster could have
+    /// written.
     static func start(from cib: XMLElement) -> XMLElement {
         guard let index = cib.childIndex("status") else { return cib }
         var startIsFatal = true
@@ -61,8 +62,8 @@ enum StatusRepair {
         return result
     }
 
-    /// Returns one non-empty history per resource. A clone instance appears with or without its instance number, but
-    /// not both.
+    /// Returns the `lrm_resource` elements in `list`, without empty or duplicate ones. An entry for a clone instance
+    /// (`web:0`) counts as a duplicate of an earlier entry without the instance number (`web`).
     private static func histories(_ list: XMLElement) -> [XMLElement] {
         var seen: Set<String> = []
         return list.children.compactMap {
@@ -75,8 +76,8 @@ enum StatusRepair {
         }
     }
 
-    /// Returns one record per operation, with the ID that the executor would assign. Pending operations would never
-    /// complete in the model, so they are treated as not started.
+    /// Returns a resource's history entries (`lrm_rsc_op`) without duplicates, each with the ID that the executor would
+    /// give it. Entries for pending operations are dropped, because the simulated cluster would never complete them.
     private static func records(_ history: XMLElement) -> [XMLElement] {
         var seen: Set<String> = []
         return history.children.compactMap {
@@ -94,8 +95,9 @@ enum StatusRepair {
         }
     }
 
-    /// Returns a timestamp for a record from a release that wrote none. Such records keep their call order and precede
-    /// all other events.
+    /// Returns a substitute timestamp for a history entry that has none, as written by old Pacemaker releases. The
+    /// timestamp is derived from the call ID, so such entries keep their order, and it is earlier than any real
+    /// timestamp.
     private static func fallbackTimestamp(_ record: XMLElement) -> String {
         String(1_000_000_000 + Int64(record["call-id"].flatMap { Int32($0) } ?? 0) % 100_000_000)
     }
@@ -105,8 +107,8 @@ enum StatusRepair {
             && record["interval"].flatMap { UInt32($0) } != nil
     }
 
-    /// Returns whether a remote connection could have this record. Connections are never promoted, and their probes and
-    /// stops do not fail.
+    /// Returns whether a history entry is possible for a remote connection resource. Such a resource is never promoted,
+    /// and its probes and stops never fail.
     private static func isValidForConnection(_ record: XMLElement) -> Bool {
         switch record["operation"] {
         case "monitor" where record["interval"] == "0": ["0", "7"].contains(record["rc-code"])

@@ -5,8 +5,12 @@ package import XMLTree
 /// Invariants that every transition graph must satisfy, however unusual the CIB. They do not depend on scheduler
 /// internals.
 package enum InvariantChecks {
-    /// Returns a message for each missing input, ordering cycle, action on an `offline` node, and resource started on
-    /// several nodes.
+    /// Checks the structure of a transition graph and returns a message for each problem of these kinds:
+    ///
+    /// - An action waits for an action that does not exist.
+    /// - Actions wait for each other in a cycle.
+    /// - An action runs on one of the `offline` nodes.
+    /// - A resource is started on more than one node.
     package static func violations(_ graph: TransitionGraph, offline: Set<String>) -> [String] {
         missingInputs(graph) + cycles(graph) + actionsOffline(graph, offline) + startedTwice(graph)
     }

@@ -1,6 +1,8 @@
 internal import TransitionGraph
 
-/// Checks that a transition does not endanger resources, based on the unambiguous facts in ``UnambiguousFacts``.
+/// Checks that a transition is safe. For example, it must not start a resource on a banned node, without quorum, or
+/// before the resource has stopped elsewhere. The checks use only what the CIB states unambiguously (see
+/// ``UnambiguousFacts``).
 struct SafetyChecks {
     let graph: TransitionGraph
     let facts: UnambiguousFacts

@@ -1,20 +1,21 @@
 internal import XMLTree
 
-/// Facts that a CIB states unambiguously, read without the scheduler so that checks can rely on them. Anything that has
-/// several definitions, a rule or a reference is omitted.
+/// Facts about a CIB that are simple enough to read without the scheduler, so that they can be used to check the
+/// scheduler's output. A setting is left out if it is defined more than once or involves a rule or an `id-ref`.
 struct UnambiguousFacts {
     /// The cluster options by name, or `nil` if they are ambiguous because of several sets, rules, references or
     /// duplicates.
     private(set) var options: [String: String]?
     let hasQuorum: Bool
-    /// Primitives that are defined once, outside clones and bundles. Each may run on only one node.
+    /// The IDs of the single-instance resources: primitives that are defined exactly once and are not in a clone or
+    /// bundle. Each may run on only one node at a time.
     let singles: Set<String>
-    /// For each of ``singles``, the nodes on which its history shows it as active.
+    /// For each single-instance resource, the nodes on which the operation history shows it as active.
     private(set) var active: [String: Set<String>] = [:]
     private(set) var online: Set<String> = []
-    /// For each of ``singles``, the nodes from which a location constraint bans it directly.
+    /// For each single-instance resource, the nodes from which a plain `-INFINITY` location constraint bans it.
     private(set) var banned: [String: Set<String>] = [:]
-    /// Pairs of ``singles`` with a mandatory start ordering.
+    /// The mandatory ordering constraints between two single-instance resources: `first` must start before `then`.
     private(set) var startOrders: [(first: String, then: String)] = []
     /// The `promoted-max` of each promotable clone, keyed by the primitives in the clone.
     private(set) var promotionLimits: [String: Int] = [:]

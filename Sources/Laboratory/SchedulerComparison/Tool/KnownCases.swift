@@ -1,8 +1,9 @@
-/// A list of cases that are known to differ or to violate an invariant. Each line of the file is `CASE REASON …`, and
-/// `#` starts a comment.
+/// The test cases that are already known to differ from the reference scheduler or to violate an invariant. They are
+/// read from a file with one case per line: the case's name, a space, and the reason. A line that starts with `#` is a
+/// comment.
 struct KnownCases {
     private var reasons: [String: String] = [:]
-    /// The number of matches for each reason.
+    /// How many known cases have occurred in this run, keyed by the reason given in the file.
     private(set) var met: [String: Int] = [:]
 
     init() {}
@@ -23,7 +24,8 @@ struct KnownCases {
         return true
     }
 
-    /// A suffix such as `, known: 3 group-stops, 1 reasons`, or an empty string if no case matched.
+    /// Text to append to the tool's summary line, with the number of known cases that occurred for each reason, such as
+    /// `, known: 3 group-stops`. It is empty if none occurred.
     var summary: String {
         met.isEmpty ? "" : ", known: " + met.sorted { $0.key < $1.key }.map { "\($1) \($0)" }.joined(separator: ", ")
     }

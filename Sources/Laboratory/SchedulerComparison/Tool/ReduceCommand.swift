@@ -1,14 +1,15 @@
 internal import Glibc
 internal import XMLTree
 
-/// The `reduce` subcommand. It minimizes a CIB while preserving either an invariant violation or a difference between
-/// the two schedulers at the same level.
+/// The `reduce` subcommand. It shrinks a CIB to the smallest one that still shows the same problem: either an invariant
+/// violation, or the same kind of difference between Lockstep's scheduler and the reference scheduler.
 struct ReduceCommand {
     var file: String
     var program = "crm_simulate"
     var deepest = Difference.Level.graph
     var output = "-"
-    /// Whether to preserve an invariant violation instead of a difference.
+    /// Whether the problem to preserve while shrinking the CIB is an invariant violation. Otherwise it is a difference
+    /// from the reference scheduler.
     var reducesInvariantViolation = false
 
     func run() -> Int32 {

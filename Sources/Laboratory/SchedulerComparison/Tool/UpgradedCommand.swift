@@ -5,10 +5,11 @@ internal import Glibc
 internal import Scheduler
 package import XMLTree
 
-/// The `upgraded` subcommand. It checks that a CIB in legacy syntax is scheduled in the same way as its upgraded form
-/// and as an equivalent CIB in current syntax.
+/// The `upgraded` subcommand. It checks that the scheduler makes the same decisions for three forms of a CIB: the CIB
+/// in legacy syntax, the result of upgrading it, and an equivalent CIB written in current syntax.
 ///
-/// Settings that the upgrade drops with a warning no longer have any effect, so those CIBs are counted separately.
+/// The upgrade drops some settings with a warning, which can change the decisions. Such differences are counted
+/// separately and are not failures.
 struct UpgradedCommand {
     var seeds: ClosedRange<UInt64> = 1...1000
     /// Files to use instead of generated CIBs. Each is used once unchanged, and then with mutations.
@@ -51,9 +52,10 @@ struct UpgradedCommand {
 /// The result of comparing the scheduler's decisions for a legacy CIB, its upgraded form and an equivalent current CIB.
 package enum UpgradeComparison {
     case equal
-    /// The decisions differ. The string describes which of the two forms differs from the legacy CIB.
+    /// The scheduler's decisions differ. The string names the form of the CIB whose decisions differ from those for the
+    /// legacy CIB: "as upgraded" or "in current syntax".
     case different(String, Difference)
-    /// The decisions differ, and the upgrade warned about the settings that it dropped.
+    /// The scheduler's decisions differ, but the upgrade warned that it dropped settings. The payload is the warnings.
     case named([String])
     /// The CIB does not conform to any schema version.
     case unfit

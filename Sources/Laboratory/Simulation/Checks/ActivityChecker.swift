@@ -32,8 +32,8 @@ struct ActivityChecker {
     /// Records that an agent found the resource not running.
     mutating func foundInactive(_ resource: String, on node: NodeID) { release(resource, from: node) }
 
-    /// Records that the node has rejoined with only `resources` running, so that its other resources may be started
-    /// elsewhere.
+    /// Records which resources are really running on a node that has just rejoined. Any other resource that last ran
+    /// there may now be started elsewhere.
     mutating func met(_ node: NodeID, running resources: [String]) {
         for (resource, holder) in holders where holder == node && !resources.contains(resource) {
             holders[resource] = nil

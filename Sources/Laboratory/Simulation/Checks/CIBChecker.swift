@@ -11,7 +11,8 @@ struct CIBChecker {
     var acknowledgedCount: Int { acknowledged.count }
     var acknowledgedChanges: Set<String> { Set(acknowledged.map(\.id)) }
 
-    /// Returns the IDs of the operators' changes in a CIB, and the ID that marks the initial configuration.
+    /// Returns the marker IDs that a CIB contains. Each change by a simulated operator adds an element with an ID of
+    /// the form `change-N`, and the ID `fence` marks the initial configuration.
     static func content(of document: CIBDocument?) -> Set<String> {
         var ids: Set<String> = []
         document?.configuration.collectIDs(into: &ids)

@@ -1,19 +1,21 @@
 internal import ClusterTypes
 
-/// Checks that a client is notified when members of its group leave the ring, even if they have already rejoined.
+/// Checks that a CPG client is told whenever a member of its group drops out of the Totem ring, even if that member has
+/// already rejoined.
 struct DepartureChecker {
     private struct Client {
         /// The group membership last reported to the client.
         var members: [GroupMember] = []
-        /// Members that have left the ring since the last synchronisation but have not been reported as having left.
-        /// Each value is the sequence number of the ring that formed without the member.
+        /// The group members whose node has left the Totem ring, but whose departure has not been reported to this
+        /// client yet. Each value is the sequence number of the ring that formed without the member.
         var unnoticed: [GroupMember: UInt64] = [:]
     }
 
     private(set) var violations: [Violation] = []
     private var clients: [GroupMember: Client] = [:]
 
-    /// Records the members of a node's ring that did not move to the next ring with it.
+    /// Records that `node` is entering the new Totem ring `ring`, and has lost contact with `nodes`, which were in its
+    /// previous ring.
     mutating func lost(_ nodes: [NodeID], goingInto ring: RingID, on node: NodeID) {
         for (member, client) in clients where member.node == node {
             for other in client.members where nodes.contains(other.node) {
@@ -28,8 +30,8 @@ struct DepartureChecker {
         for change in configuration.left { clients[client]?.unnoticed[change.member] = nil }
     }
 
-    /// Checks a node's clients once all changes for this ring have been reported to them. The next ring may already
-    /// have formed.
+    /// Checks that the clients on `node` have been notified of all departures up to and including `ring`. Call this
+    /// when the node has finished synchronising for that ring, even if a newer ring has already formed.
     mutating func synchronised(_ ring: RingID, on node: NodeID, at time: Instant) {
         for (member, client) in clients.sorted(by: { $0.key < $1.key }) where member.node == node {
             let missed = client.unnoticed.filter { $0.value <= ring.sequence }.keys.sorted()

@@ -3,18 +3,20 @@ internal import ClusterTypes
 /// Checks each fencing action against the injected faults: there must be a reason to fence the target, and it must not
 /// be fenced twice for the same reason.
 struct FencingChecker {
-    /// How long after the end of a fault fencing is still legitimate, because the fence device may be slow. It is
-    /// negative so that it can be added to the current time.
+    /// How long fencing is still justified after a fault has ended, to allow for a slow fence device. The value is
+    /// negative because it is added to the current time to get the start of that period.
     private static let grace = Duration.seconds(-5)
 
     private struct FencingRecord {
         var time: Instant
         var executor: NodeID
-        /// When the node that ran the fence agent first joined a new ring afterwards.
+        /// The first time after this fencing action that the node that ran the fence agent joined a new Totem ring, or
+        /// `nil` if it has not done so yet.
         var ringFormed: Instant?
     }
 
-    /// For each target, the last fencing action whose result reaches the other nodes.
+    /// The most recent fencing action against each node. An action is left out if the other nodes cannot learn its
+    /// result, because fencing the node again is then justified.
     private var lastFencings: [NodeID: FencingRecord] = [:]
     /// Nodes that must be fenced even though they are up, because a resource failed to stop or an operator requested
     /// it.
@@ -23,13 +25,13 @@ struct FencingChecker {
 
     mutating func expectFencing(_ node: NodeID) { wanted.insert(node) }
 
-    /// Checks a fencing action just before the device powers off the node.
+    /// Checks that a fencing action is justified, just before the device powers off the node.
     ///
     /// - Parameters:
-    ///   - isForCurrentIncarnation: whether the device was called after the node last started. A slow one may act after the
-    ///     node is back.
-    ///   - isReported: whether the other nodes learn the result. They do if the daemon that called the device is still
-    ///     running and the target has not already rejoined.
+    ///   - isForCurrentIncarnation: whether the fencing was requested after the target last started. It is `false` if a
+    ///     slow device acts only after the target has come back.
+    ///   - isReported: whether the other nodes will learn the result. They will if the daemon that called the device is
+    ///     still running and the target has not already rejoined.
     mutating func fenced(
         _ node: NodeID, by executor: NodeID, isForCurrentIncarnation: Bool, isReported: Bool,
         _ groundTruth: GroundTruth,
@@ -65,8 +67,8 @@ struct FencingChecker {
         }
     }
 
-    /// Records that a daemon exited. If it ran a fence agent and exits before a new ring forms, the result is lost, so
-    /// fencing the target again is legitimate.
+    /// Records that a node's daemon has exited. If that daemon had just fenced another node and had no time to report
+    /// the result, fencing the same target again is not counted as a violation.
     mutating func ended(_ node: NodeID, _ groundTruth: GroundTruth, at time: Instant) {
         lastFencings = lastFencings.filter { _, record in
             let told = record.ringFormed.map { $0 + .milliseconds(50) } ?? record.time + groundTruth.ringFormation

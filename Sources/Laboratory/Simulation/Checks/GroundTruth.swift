@@ -11,14 +11,16 @@ struct GroundTruth {
         /// The latest period in which the node was suspended or partly unreachable. Periods in quick succession are
         /// merged into one.
         var disturbance: (from: Instant, until: Instant)?
-        /// When the node first formed a ring with all running nodes after its last fault began.
+        /// When this node first joined a Totem ring that contained all running nodes, counting from the start of its
+        /// last fault. `nil` if that has not happened yet.
         var inFullRingSince: Instant?
         var isInFullRing = false
     }
 
-    /// A disturbance shorter than this does not justify declaring a node dead. It is well below the token timeout.
+    /// The shortest suspension or network disturbance that justifies declaring a node dead. It is three fifths of the
+    /// token timeout.
     private let patience: Duration
-    /// The time within which a new ring forms, if one is needed.
+    /// The time allowed for the nodes to form a new Totem ring after a failure: three token timeouts.
     var ringFormation: Duration { patience * 5 }
     private var states: [NodeID: State]
 

@@ -1,10 +1,13 @@
 internal import ClusterTypes
 
-/// Records the messages that clients send and receive, and checks them for agreed order and virtual synchrony.
+/// Records the messages that CPG clients send and receive, and checks two guarantees:
+///
+/// - Agreed order: all clients receive messages in the same order.
+/// - Virtual synchrony: clients that go through the same membership changes receive the same messages between them.
 ///
 /// It is independent of the code under test: it sees only what clients see, and nothing of the ring protocol.
 struct OrderChecker {
-    /// The parts of a group configuration that identify a step in the group's history.
+    /// Identifies one membership change of a CPG group, so that the same change can be recognized on different clients.
     private struct ViewKey: Hashable {
         var group: GroupName
         var ring: RingID
@@ -21,9 +24,11 @@ struct OrderChecker {
         }
     }
 
-    /// An interval between two changes of a client's group or ring, identified by its start and by how it ended. Only
-    /// clients that move to the next ring together must deliver the same messages in it. A client that is lost earlier
-    /// may have delivered messages that no other client received.
+    /// Identifies the period between two membership changes, as one client saw it. Clients with equal `Step` values
+    /// must have received the same messages in that period.
+    ///
+    /// The value includes how the period ended, because the guarantee covers only clients that move to the next ring
+    /// together. A client that was cut off may have received messages that no other client did.
     private struct Step: Hashable {
         var view: ViewKey
         /// The ring in which the messages were delivered. One group membership (`view`) can span several rings.
@@ -40,11 +45,11 @@ struct OrderChecker {
         var view: ViewKey?
         var ring: RingID?
         var sinceStep: [UInt64] = []
-        /// Deliveries that have not been compared yet. They belong to the previous ring while `isMoving` is set, and
-        /// otherwise to `ring`.
+        /// The messages that this client has received but that have not been compared with other clients' yet, grouped
+        /// by period. While `isMoving` is set, they were received in the previous ring; otherwise in `ring`.
         var undecided: [(step: Step, messages: [UInt64])] = []
-        /// Whether the ring has changed and no message has been delivered since. Group changes in this period report
-        /// the members that did not move to the new ring.
+        /// Whether the client has been notified of a new ring and has received no message since. Any group membership
+        /// changes in this phase are the departures caused by the ring change.
         var isMoving = false
         var gone: [GroupMember] = []
         var lastFromSender: [GroupMember: UInt64] = [:]
@@ -64,7 +69,7 @@ struct OrderChecker {
 
     private var clients: [GroupMember: Client] = [:]
     private var sent: [UInt64: Sent] = [:]
-    /// The messages that each incarnation of a node delivered, in order.
+    /// For each run of a daemon (from start to exit), the IDs of the messages that it delivered, in order.
     private var lives: [[UInt64]] = []
     private var lifeOfNode: [NodeID: Int] = [:]
     private var steps: [Step: (by: GroupMember, messages: [UInt64])] = [:]
@@ -177,10 +182,10 @@ struct OrderChecker {
         messages.count > 12 ? "\(messages.prefix(12))… (\(messages.count))" : "\(messages)"
     }
 
-    /// Runs the checks that require all deliveries to be complete.
+    /// Runs the final checks at the end of a simulation, when no more messages are in transit.
     ///
-    /// - Parameter present: the clients that are still connected. They must have received the same messages since their
-    ///   last configuration.
+    /// - Parameter present: the clients that are still connected. They must all have received the same messages since
+    ///   their last membership change.
     mutating func finish(at time: Instant, present: [GroupMember]) {
         for member in present {
             guard var client = clients[member], client.view != nil else { continue }
@@ -198,7 +203,8 @@ struct OrderChecker {
         }
     }
 
-    /// Returns the messages that cannot be put in a common order, which are those left over by Kahn's algorithm.
+    /// Checks whether one total order of messages agrees with the delivery order on every node, using a topological
+    /// sort (Kahn's algorithm). Returns the messages that could not be sorted, or `nil` if there is such an order.
     private func findCycle() -> [UInt64]? {
         var successors: [UInt64: [UInt64]] = [:]
         var predecessorCount: [UInt64: Int] = [:]

@@ -2,7 +2,7 @@ internal import ClusterTypes
 
 /// Checks the quorum state reported to nodes: two partitions are never quorate at once, and a ring ID is never reused.
 struct QuorumChecker {
-    /// The voting rules that determine which guarantees apply.
+    /// The quorum options of the simulated cluster, which determine what counts as a violation.
     struct Promise {
         var votes: [NodeID: UInt32]
         /// Both nodes of a two-node cluster may be quorate at once. Fencing decides between them.
@@ -59,9 +59,11 @@ struct QuorumChecker {
         }
     }
 
-    /// Returns whether a node's quorum state is stale because a member of its ring has moved to a newer ring. This
-    /// matters only with a tie breaker: a suspended node can then still appear quorate in a partition that no longer
-    /// exists.
+    /// Returns whether a node's quorum state is out of date, because another member of its ring has already moved to a
+    /// newer ring.
+    ///
+    /// Always returns `false` without a tie breaker. With one, a suspended node can still appear quorate in a partition
+    /// that no longer exists, and that must not count as a second quorate partition.
     private func isOutdated(_ view: QuorumView) -> Bool {
         promise.breaksTies
             && view.members.contains { node in

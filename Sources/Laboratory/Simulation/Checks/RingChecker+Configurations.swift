@@ -82,7 +82,8 @@ extension RingChecker {
         }
     }
 
-    /// Checks a node's deliveries in its old ring, which are now complete.
+    /// Checks the messages that a node delivered in the Totem ring `old`, now that it has moved to the ring `next` and
+    /// will deliver no more of them.
     private mutating func leave(
         _ old: RingID, for next: RingID, _ transitional: RingConfiguration, _ life: Int, at time: Instant
     ) {
@@ -114,7 +115,8 @@ extension RingChecker {
         }
     }
 
-    /// Checks that deliveries in the transitional configuration follow the ring's order. Gaps are allowed.
+    /// Checks the last messages that a node delivered from a ring, during the transition to the next ring (Totem's
+    /// transitional configuration). They must be in the same order as on other nodes, but some may be missing.
     private mutating func checkTail(
         _ tail: [Message], after position: Int, of ring: RingID, _ node: NodeID, at time: Instant
     ) {
@@ -135,7 +137,8 @@ extension RingChecker {
         }
     }
 
-    /// Checks that all members of a transitional configuration came from the same ring.
+    /// Checks that the nodes that are reported as moving to a new ring together (Totem's transitional configuration)
+    /// really all came from the same previous ring.
     private mutating func checkOrigins(
         _ members: [NodeID], _ old: RingID, _ next: RingID, _ node: NodeID, at time: Instant
     ) {

@@ -2,8 +2,8 @@ internal import ClusterTypes
 internal import Messaging
 internal import Totem
 
-/// Checks the messages and configurations that each node's ring delivers against the properties of extended virtual
-/// synchrony.
+/// Checks that the Totem ring protocol provides extended virtual synchrony: its guarantees about the order in which
+/// nodes deliver messages and membership changes (configurations).
 ///
 /// It is independent of the code under test: it sees only each node's sends and deliveries, in simulation order, and
 /// nothing of the token. Messages are identified by sender and content. Identical messages from one sender are counted
@@ -25,30 +25,35 @@ struct RingChecker {
         var lane: PackedRing.Lane
         var guarantee: Guarantee
         var time: Instant
-        /// The sender's ring when it sent the message. `position` is the number of messages it had delivered in that
-        /// ring, all of which must be delivered before this one.
+        /// The ring that the sender was in when it sent the message. `position` is the number of messages that the
+        /// sender had delivered in that ring by then. Causal order requires every node to deliver those messages before
+        /// this one.
         var ring: RingID?
         var position: Int
     }
 
-    /// One incarnation of a node, from the start of its daemon until its exit.
+    /// What the checker has observed during one run of a node's daemon, from its start until its exit.
     struct Life {
         var node: NodeID
         var sent: [Sent] = []
         var sentByDigest: [UInt64: [Int]] = [:]
         /// The indices of sent messages that have not been delivered locally yet.
         var awaited: Set<Int> = []
-        /// The current regular configuration.
+        /// The membership of the Totem ring that the node is in (its regular configuration).
         var configuration: RingConfiguration?
-        /// The transitional configuration, until the next regular one is installed.
+        /// While the node is moving to a new ring, the members that are moving with it (Totem's transitional
+        /// configuration). `nil` at other times.
         var transitional: RingConfiguration?
-        /// The number of messages delivered in the current regular configuration. `tail` holds those delivered in the
-        /// transitional configuration that follows it.
+        /// The number of messages that the node has delivered in its current ring. Messages delivered during the
+        /// transition to the next ring are not counted here, but are listed in `tail`.
         var position = 0
         var tail: [Message] = []
-        /// Whether the delivery order differs from that of other nodes. This is reported once per ring.
+        /// Whether this node has been found to deliver messages in a different order than other nodes in its current
+        /// ring. The flag keeps that violation from being reported more than once per ring.
         var hasDiverged = false
-        /// For each sender incarnation and lane, the index in `sent` of the last message delivered.
+        /// The last message that this node has delivered from each sender, as an index into the sender's `sent` array.
+        /// Synchronisation messages and ordinary messages are tracked separately, and so is each run of the sender's
+        /// daemon.
         var lastOfSender: [SenderLane: Int] = [:]
     }
 
@@ -60,10 +65,12 @@ struct RingChecker {
     /// A ring as seen by the nodes that installed it.
     struct Ring {
         var members: [NodeID]
-        /// The messages delivered in the regular configuration. Every member delivers a prefix of this list.
+        /// The messages of this ring in delivery order, not counting those delivered during the transition to the next
+        /// ring. Every member must deliver a prefix of this list.
         var order: [Message] = []
         var lives: [NodeID: Int] = [:]
-        /// The indices in `order` of the messages that some node delivered as safe.
+        /// The indices in `order` of the messages that some node delivered with Totem's "safe" guarantee, which
+        /// requires every member to deliver them too.
         var safe: [Int] = []
         /// The nodes that have moved to another ring, with their deliveries in this one.
         var departed: [Departed] = []
@@ -80,7 +87,8 @@ struct RingChecker {
         var to: RingID
     }
 
-    /// The state that must be identical on all nodes that move from one ring to the next together.
+    /// What a node had seen when it moved from one ring to the next: the nodes that moved with it, and the messages
+    /// that it had delivered. These must be the same on all nodes that make the same move.
     struct Moved {
         var by: NodeID
         var transitional: [NodeID]
@@ -92,7 +100,8 @@ struct RingChecker {
     var lifeOfNode: [NodeID: Int] = [:]
     var rings: [RingID: Ring] = [:]
     var moves: [Move: Moved] = [:]
-    /// For each ring, the previous ring of each member and the node that reported it.
+    /// The ring that each node came from, keyed first by the new ring and then by the node. `reporter` is the node
+    /// whose membership change provided this information.
     var origins: [RingID: [NodeID: (ring: RingID, said: NodeID)]] = [:]
     /// The highest ring sequence number of each node since it started.
     var highestSequence: [NodeID: UInt64] = [:]
@@ -107,8 +116,8 @@ struct RingChecker {
     /// Records that the node is down. Messages that it sent but no other node received are lost.
     mutating func nodeStopped(_ node: NodeID) { lifeOfNode[node] = nil }
 
-    /// Records that the node's disk was replaced, so its ring sequence numbers start over. Rings that other nodes are
-    /// still in are kept.
+    /// Records that the node's disk was replaced, so its ring sequence numbers start over and old ring IDs may be
+    /// reused. Forgets the rings that this node was the representative of, except those that other nodes are still in.
     mutating func nodeForgotten(_ node: NodeID) {
         let present = Set(lifeOfNode.values.compactMap { lives[$0].configuration?.ring })
         func isKept(_ ring: RingID) -> Bool { ring.representative != node || present.contains(ring) }
@@ -167,8 +176,11 @@ struct RingChecker {
         }
     }
 
-    /// Orders the indices of identical sent messages for matching against a delivery. Messages of the synchronisation
-    /// phase come first, because they overtake ordinary messages that wait for that phase to end.
+    /// Decides which send a delivered message corresponds to, when a node has sent the same bytes several times.
+    /// Returns the candidates in the order in which to try them.
+    ///
+    /// Messages sent while synchronising after a ring change come first, because ordinary messages are held back until
+    /// the synchronisation has finished.
     private func inOrder(_ candidates: [Int], of sender: Int, in ring: RingID) -> [Int] {
         let overtaking = candidates.filter { index in
             let sent = lives[sender].sent[index]
@@ -177,7 +189,8 @@ struct RingChecker {
         return overtaking.count < candidates.count ? overtaking + candidates : candidates
     }
 
-    /// Returns the send that matches a delivered message. Reports a violation and returns `nil` if there is none.
+    /// Finds the record of the send that a delivered message came from. Reports a violation and returns `nil` if the
+    /// message was never sent, or was delivered twice or out of order.
     private mutating func origin(
         of message: Message, for life: Int, in ring: RingID, at time: Instant
     ) -> (life: Int, index: Int)? {
@@ -202,7 +215,8 @@ struct RingChecker {
         return nil
     }
 
-    /// Records the next delivery in a regular configuration, which must be the same message on every node.
+    /// Records that a node has delivered its next message in a ring, and checks that other nodes delivered the same
+    /// message at that position.
     private mutating func place(_ message: Message, _ life: Int, _ ring: RingID, isSafe: Bool, at time: Instant) {
         let place = lives[life].position
         lives[life].position += 1
@@ -236,8 +250,12 @@ struct RingChecker {
 
     // MARK: Final checks
 
-    /// Runs the checks that require the cluster to have been stable since `calm`. `isStill` means that no node is
-    /// sending any more.
+    /// Runs the final checks at the end of a simulation.
+    ///
+    /// - Parameters:
+    ///   - calm: Messages sent before this time must have been delivered to their sender by now.
+    ///   - isStill: Whether all nodes have stopped sending. If so, they must all have delivered the same number of
+    ///     messages.
     mutating func finish(at time: Instant, calmSince calm: Instant, isStill: Bool) {
         for (node, life) in lifeOfNode.sorted(by: { $0.key < $1.key }) {
             let lost = lives[life].awaited.filter { lives[life].sent[$0].time < calm }

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 
-/// Checks that group members see the same membership changes. Two clients in the same ring must see identical views for
-/// as long as both are in the group.
+/// Checks that the members of a CPG group see the same membership changes. Two clients in the same Totem ring must
+/// receive identical member lists (views) for as long as both are in the group.
 struct ViewChecker {
     fileprivate struct Place: Hashable {
         var group: GroupName
@@ -10,7 +10,7 @@ struct ViewChecker {
         var next: RingID?
     }
 
-    /// The successive member lists of its group that a client received in one ring.
+    /// The sequence of group member lists that one client received while it was in one Totem ring.
     fileprivate struct Stay {
         var client: GroupMember
         var place: Place

@@ -14,11 +14,13 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case selfDelivery = "self delivery"
         /// A ring delivers only messages that a member sent, each once and in the order in which they were sent.
         case basicDelivery = "basic delivery"
-        /// Transitional and regular configurations alternate, and every message is delivered within a configuration.
+        /// Totem reports each ring change as a transitional configuration followed by a regular one, and delivers no
+        /// message while a node is outside any ring.
         case configurationChanges = "configuration changes"
         /// A message is delivered after all messages that its sender had delivered before sending it.
         case causalOrder = "causal order"
-        /// If any node delivers a message as safe, every member of that ring delivers it unless the member fails.
+        /// If any node delivers a message with Totem's "safe" guarantee, every other member of that ring also delivers
+        /// it, unless that member fails.
         case safeDelivery = "safe delivery"
         /// All members of a ring agree on its membership and on each member's previous ring. Ring sequence numbers only
         /// increase.
@@ -56,10 +58,11 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case noticedAbsence = "noticed absence"
         /// Messages are retransmitted only if they were lost.
         case noStorm = "no storm"
-        /// No request from a user without a `write` ACL changes a node, reaches another node, or reveals a hidden
-        /// value.
+        /// A request from a user without a `write` ACL never changes a node's state, causes a message to another node,
+        /// or reveals a value that the ACLs hide.
         case harmlessUsers = "harmless users"
-        /// The response to a change accurately reports its durability and any failing disks.
+        /// The response to a configuration change correctly states whether the change is durable, and which nodes'
+        /// disks are failing.
         case honestAnswers = "honest answers"
         /// After the faults stop, all nodes have the same CIB.
         case equalReplicas = "equal replicas"
@@ -71,7 +74,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         /// An acknowledged configuration change is never lost from the CIB.
         case durability
 
-        /// The checks that apply only to hard runs.
+        /// The checks that apply only with `--hard`, which adds badly timed failures and administrator actions to the
+        /// simulation.
         package static let onlyInHardRuns: [Promise] = [
             .noNeedlessFencing, .oneFencing, .fencingIsRetried, .noEndByItself, .failuresRemembered, .honestAnswers,
         ]

@@ -9,8 +9,8 @@ struct WatchdogChecker {
 
     /// Nodes that may be running resources: they have had quorum since they booted, and have not shut down cleanly.
     private var active: Set<NodeID> = []
-    /// For each pair of waiting node and target, whether the target may have been running resources during the entire
-    /// wait for its watchdog.
+    /// The watchdog timeouts that nodes are currently waiting out, keyed by the waiting node and its fencing target.
+    /// The value is `true` if the target may have been running resources ever since the wait began.
     private var waits: [Wait: Bool] = [:]
     private(set) var violations: [Violation] = []
 

@@ -3,7 +3,7 @@ internal import ClusterTypes
 /// Additional faults and load for the messaging layer, on top of the basic random faults. They are chosen from the
 /// seed.
 struct FaultInjection {
-    /// Nodes also send probe messages with safe delivery.
+    /// Whether nodes also send test messages with Totem's "safe" delivery guarantee, which no real service uses.
     var sendsProbes = false
     /// Some messages span many packets, so that the ring can change in the middle of one.
     var longMessages: LongMessages?
@@ -31,7 +31,7 @@ struct FaultInjection {
         var share: Double
     }
 
-    /// Chooses the faults at random, or disables all of them if `isCalm` is set.
+    /// Chooses the faults at random. If `isDisabled` is true, none are chosen.
     init(isCalm: Bool, _ generator: inout SeededGenerator) {
         if isCalm { return }
         sendsProbes = generator.chance(0.5)

@@ -1,13 +1,16 @@
 internal import ClusterTypes
 
-/// The badly timed failures and administrator actions that a hard run adds to the basic random faults. They are chosen
-/// from the seed, and each run omits some so that one kind of fault cannot mask the others.
+/// The extra faults of a simulation with `--hard`: badly timed failures and administrator actions, on top of the basic
+/// random faults. They are chosen from the seed. Each run leaves some kinds out, so that one kind of fault cannot mask
+/// the others.
 struct FaultProfile {
-    /// The range of times between two of this profile's faults, or `nil` if the run has none.
+    /// The range from which the time between two of these extra faults is chosen, or `nil` if the run has no extra
+    /// faults.
     var interval: ClosedRange<Duration>?
-    /// Disables the basic random faults, so that the effects of each hard fault can be checked in isolation.
+    /// Whether the basic random faults are disabled, so that the effects of each extra (`--hard`) fault can be checked
+    /// in isolation.
     var isQuiet = false
-    /// The time by which the phase of injected faults is extended.
+    /// How much longer than usual the simulation keeps injecting faults.
     var time = Duration.zero
     /// Two operators on different nodes change the configuration several times per second.
     var hasBusyOperators = false
@@ -19,8 +22,8 @@ struct FaultProfile {
     var delaysFencingResults = false
     /// Disks hang for seconds while everything else continues. No node or resource may fail as a result.
     var hangsDisks = false
-    /// A node failure that is injected after the cluster has recovered, while the fence device is temporarily broken;
-    /// `nil` if the run has none.
+    /// An extra scenario at the end of the run: a node fails while the fence device is temporarily broken. `nil` if the
+    /// run does not include it.
     var outage: Outage?
 
     struct Outage {
@@ -29,7 +32,7 @@ struct FaultProfile {
         var isBusy: Bool
     }
 
-    /// Creates the profile of a mild run.
+    /// Creates a profile with no extra faults, for a run without `--hard`.
     init() {}
 
     init(_ generator: inout SeededGenerator) {

@@ -50,7 +50,8 @@ extension SimulatedCluster {
         schedule(.packetArrives(node: packet.to, from: packet.from, packet.bytes), after: .microseconds(10))
     }
 
-    /// Truncates a packet. A message is truncated only within its header, because the transport protects the rest.
+    /// Truncates a packet at a random position. A Totem multicast message is cut only inside its header, because in a
+    /// real cluster the transport protects the payload.
     private func cutShort(_ bytes: inout [UInt8]) {
         let isMessage = bytes.count > 3 && bytes[3] == 1
         bytes.removeLast(bytes.count - adversary.below(max(1, min(bytes.count, isMessage ? 45 : bytes.count))))

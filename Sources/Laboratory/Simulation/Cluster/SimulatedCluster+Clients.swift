@@ -5,7 +5,8 @@ internal import ResourceManager
 private let groupNames = ["red", "blue"].compactMap { GroupName($0) }
 
 extension SimulatedCluster {
-    /// The process ID of a client on every node that joins no group and only tracks quorum.
+    /// The process ID of the observer, a simulated client that runs on every node. It joins no CPG group and only
+    /// reports quorum changes to the checkers.
     static let observer: UInt32 = 1
 
     func connectClient(_ node: Int) {
@@ -63,7 +64,8 @@ extension SimulatedCluster {
         feed(node, .clientDisconnected(processID: client.member.processID))
     }
 
-    /// Tells the checkers that the client needs no further deliveries.
+    /// Tells the checkers that a client has left its group or disconnected, so they no longer expect it to receive
+    /// messages.
     func forget(_ client: GroupMember) {
         orderChecker.clientLeft(client)
         viewChecker.clientLeft(client)

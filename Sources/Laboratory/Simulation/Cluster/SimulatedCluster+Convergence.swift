@@ -12,7 +12,8 @@ extension SimulatedCluster {
         return condition()
     }
 
-    /// After the repair, checks that the nodes agree within the time limit, and still agree after a quiet period.
+    /// Checks that the cluster recovers once all faults have been repaired. All nodes must form one quorate ring within
+    /// a time limit, and must still be in it after a further period without faults.
     func converge() {
         let start = now
         // A watchdog that is about to expire may still reset a node.

@@ -8,10 +8,11 @@ internal import Totem
 
 // The faults of hard runs: badly timed failures and administrator actions. See `FaultProfile`.
 extension SimulatedCluster {
-    /// Schedules the next fault of the run's `FaultProfile`, if it has any.
+    /// Schedules the next of the extra faults that `--hard` adds (see `FaultProfile`). Does nothing if the run has
+    /// none.
     ///
-    /// - Parameter duration: the duration of the previous fault. If the profile is `isQuiet`, the next fault waits for
-    ///   it to end.
+    /// - Parameter duration: how long the previous fault lasts. If the profile tests faults in isolation (`isQuiet`),
+    ///   the next fault is delayed until then.
     func scheduleHardFault(after duration: Duration = .zero) {
         guard let interval = faultProfile.interval else { return }
         let pause = faultProfile.isQuiet ? duration : .zero
@@ -76,8 +77,8 @@ extension SimulatedCluster {
         feed(node, .administered(.reload(requester: 0)))
     }
 
-    /// Applies an address change after the reload. As with Corosync and libknet, the node starts rejecting packets at
-    /// its old address some time before the other nodes know the new one.
+    /// Switches a node to its new network address after a configuration reload. As with Corosync and libknet, the node
+    /// rejects packets sent to its old address for some time before the other nodes learn the new one.
     func leaveAddress(_ node: Int) {
         guard isInFaultPhase, let duration = nodes[node].addressChangeIsolation else { return }
         nodes[node].addressChangeIsolation = nil
@@ -120,8 +121,9 @@ extension SimulatedCluster {
         return absence + isolation + .seconds(2)
     }
 
-    /// Returns whether the node's disk can be replaced without legitimately losing a change, which happens if a
-    /// majority's disks are replaced faster than they resynchronize.
+    /// Returns whether the node's disk can be replaced without destroying too many copies of a configuration change. If
+    /// the disks of a majority are replaced faster than they resynchronize, even a correct cluster loses changes, so
+    /// the simulator avoids that.
     private func canReplaceDisk(_ node: Int) -> Bool {
         let atStake = cibChecker.acknowledgedChanges.union(CIBChecker.content(of: nodes[node].storedDocument))
         let others = nodes.indices.filter { $0 != node }.map { CIBChecker.content(of: nodes[$0].storedDocument) }

@@ -2,23 +2,24 @@ internal import ClusterTypes
 internal import Replication
 internal import ResourceManager
 
-/// Faults that stress the protocol between resource managers in a hard run: tiny multicasts, mixed versions and hung
-/// members.
+/// Faults that stress the protocol between resource managers in a simulation with `--hard`: a very small multicast size
+/// limit, mixed protocol versions and hung members.
 ///
-/// It has its own random generator, so that it does not affect the rest of a run.
+/// These faults use their own random generator, so that they do not change the other random choices of a run.
 struct ProtocolFaults {
-    /// The `member_timeout` of runs with hung resource managers. It is short enough for a hang to exceed it within a
-    /// run.
+    /// The `member_timeout` setting for simulations in which resource managers hang. It is short, so that a hang can
+    /// exceed it before the simulation ends.
     static let memberTimeout = Duration.seconds(3)
 
     private var generator: SeededGenerator
     /// The largest multicast that the group accepts, in bytes.
     let payloadLimit: Int
-    /// Whether each daemon restart may be an upgrade or a downgrade.
+    /// Whether a daemon may come back with a different range of supported protocol versions after each restart, as in a
+    /// rolling upgrade or downgrade.
     private let mixesVersions: Bool
     let hangsManagers: Bool
-    /// Whether, after the cluster has recovered, one node restarts with a release that shares no protocol version with
-    /// the others.
+    /// Whether the run ends with an extra scenario, in which one node restarts with a release that has no protocol
+    /// version in common with the other nodes.
     let triesIncompatibleNode: Bool
     /// The node that currently runs the incompatible release.
     var incompatibleNode: Int?
@@ -44,8 +45,8 @@ struct ProtocolFaults {
         if node == incompatibleNode { settings.versions = own.upperBound + 5...own.upperBound + 6 }
     }
 
-    /// Randomly decides whether a resource manager hangs now. Returns its node and a duration that may or may not
-    /// exceed `memberTimeout`, or `nil` for no hang.
+    /// Randomly decides whether a resource manager should hang now. Returns the node and the duration of the hang, or
+    /// `nil` if none should. The duration can be shorter or longer than `memberTimeout`.
     mutating func drawHang(nodeCount: Int) -> (node: Int, duration: Duration)? {
         guard hangsManagers, generator.chance(0.3) else { return nil }
         return (drawNode(of: nodeCount), generator.duration(in: Self.memberTimeout / 4...Self.memberTimeout * 2))

@@ -4,8 +4,8 @@ internal import Messaging
 
 /// A simulated corosync-qnetd server, which the quorum device of each node connects to.
 ///
-/// - Source: `ffsplit` in corosync-qnetd(8): one partition has the votes, and another partition gets them only after
-///   all nodes outside it have stopped counting them.
+/// - Source: the `ffsplit` algorithm in corosync-qnetd(8). Only one partition has the device's votes at a time. They
+///   move to another partition only after all nodes outside that partition have stopped counting them.
 struct SimulatedQnetd {
     /// The server is unavailable until this time.
     var isGoneUntil = Instant.origin
@@ -17,7 +17,7 @@ struct SimulatedQnetd {
     /// Whether the server has timed out a node that was alive, as qnetd does when heartbeats stop.
     var hasTimedOutLiveNode = false
 
-    /// corosync-qdevice on one node.
+    /// The state of the corosync-qdevice process on one node, which is a client of the qnetd server.
     struct Program {
         /// The period during which this client cannot reach the server, if any.
         var cutOff: Range<Instant>?

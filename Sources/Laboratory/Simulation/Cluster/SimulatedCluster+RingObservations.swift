@@ -3,10 +3,11 @@ internal import LocalServices
 internal import Messaging
 internal import Totem
 
-/// An observation that a checker self-test withholds from the ring checker.
+/// A message delivery that is temporarily hidden from `RingChecker`. Self-tests use this to verify that the checker
+/// notices late or missing deliveries.
 struct WithheldObservation {
     var heldBack: RingObservation?
-    /// The number of further deliveries after which the observation is released.
+    /// How many more messages must be delivered before the checker is told about the hidden delivery.
     var patience = 0
 }
 
@@ -100,7 +101,8 @@ extension SimulatedCluster {
         tell(held, of: node)
     }
 
-    /// Sends a message with safe delivery that only the checker sees.
+    /// Sends a test message with Totem's "safe" delivery guarantee. The message is seen by `RingChecker` but not by any
+    /// client.
     func sendProbe(_ node: Int) {
         let payload = NumberedMessage(id: nextMessageID, size: 8).payload
         nextMessageID += 1

@@ -82,8 +82,9 @@ extension SimulatedCluster {
         }
     }
 
-    /// Occasionally isolates a node for about as long as the others wait for its watchdog, and adds faults that delay
-    /// its reset.
+    /// With a probability of 40%, cuts a node off from the network for about as long as the other nodes wait for its
+    /// watchdog. It may also disturb the node's quorum device or restart its daemon, both of which can delay the
+    /// watchdog reset.
     ///
     /// - Returns: the time until the next fault, or `nil` if no fault was injected.
     func injectLongIsolation() -> Duration? {

@@ -22,7 +22,8 @@ extension SimulatedCluster {
         checkGroups()
     }
 
-    /// Reports a new ring as a violation. All nodes are healthy, so a node was wrongly declared dead.
+    /// In the `wide-area` simulation, reports a violation if a node has entered a new ring. No node fails in that
+    /// simulation, so a ring change means that a healthy node was declared dead.
     func note(_ view: QuorumView, on node: NodeID) {
         guard let expectedRing, view.ring != expectedRing else { return }
         violations.append(

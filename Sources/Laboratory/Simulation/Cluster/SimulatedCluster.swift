@@ -17,14 +17,15 @@ final class SimulatedCluster {
     let nodes: [SimulatedNode]
     let faultInjection: FaultInjection
     let faultProfile: FaultProfile
-    /// A separate generator for additional faults, so that they do not affect the other random choices.
+    /// The random generator for the extra faults, such as network attacks and the faults of `--hard`. It is separate
+    /// from `generator`, so that those faults do not change the other random choices.
     var adversary: SeededGenerator
     var capturedPackets = CapturedPackets()
     /// A separate generator for disk faults.
     var diskFaultGenerator: SeededGenerator
     var frozenDisk: FrozenDisk?
     var protocolFaults: ProtocolFaults
-    /// Whether the message being sent is a probe.
+    /// Whether a test message for Totem's "safe" delivery guarantee is being sent right now (see `sendProbe`).
     var isProbing = false
     var orderChecker = OrderChecker()
     var ringChecker = RingChecker()
@@ -48,7 +49,8 @@ final class SimulatedCluster {
     var fencingRequestCount: UInt64 = 0
     /// All fence devices fail until this time.
     var deviceIsBrokenUntil = Instant.origin
-    /// The ring that must not change in the `wide-area` scope.
+    /// In the `wide-area` simulation, the ring that all nodes must stay in. `nil` until that ring has formed, and in
+    /// other simulations.
     var expectedRing: RingID?
     let resourceCount: Int
     var selfTestIsDue: Bool
@@ -284,7 +286,8 @@ final class SimulatedCluster {
 
     func isAwake(_ node: Int) -> Bool { max(nodes[node].pausedUntil, nodes[node].daemonSuspendedUntil) <= now }
 
-    /// Defers the event and returns `true` if the node is paused or its daemon is suspended.
+    /// Returns whether the node is paused or its daemon is suspended. If so, it also requeues `event` for the time when
+    /// the node resumes.
     private func isPaused(_ node: Int, _ event: SimulationEvent) -> Bool {
         if isAwake(node) { return false }
         let end = max(nodes[node].pausedUntil, nodes[node].daemonSuspendedUntil)
@@ -294,7 +297,8 @@ final class SimulatedCluster {
         return true
     }
 
-    /// Defers a write completion and returns `true` if the node's disk is hung or frozen.
+    /// Returns whether the node's disk is hung or frozen. If so, it also postpones `event`, the completion of a disk
+    /// write, until the disk works again.
     private func isWaitingForDisk(_ node: Int, _ event: SimulationEvent) -> Bool {
         if holdForThaw(event, of: node) { return true }
         if nodes[node].diskHangsUntil <= now { return false }

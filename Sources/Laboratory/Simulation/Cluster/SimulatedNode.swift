@@ -5,14 +5,16 @@ internal import Messaging
 
 /// A simulated node: its daemon's state while it is up, and the data on its disk, which survives a crash.
 ///
-/// This is a class because copying such a large value would take half of the simulation time.
+/// This is a class for speed. As a struct, it is so large that copying it would take half of the simulator's run time.
 final class SimulatedNode {
     let id: NodeID
     /// The daemon's messaging layer, or `nil` while the daemon is down.
     var messaging: MessagingDaemon?
-    /// The node's incarnation number. Events for an earlier incarnation are ignored.
+    /// The number of times that the node's daemon has started. Scheduled events carry this number, so that events meant
+    /// for an earlier run of the daemon can be ignored.
     var life: UInt32 = 0
-    /// The generation of each armed timer, used to ignore stale expiries.
+    /// A unique number for each running timer, which changes whenever the timer is restarted. An expiry event with a
+    /// different number is out of date and is ignored.
     var timers: [DaemonTimer: UInt32] = [:]
     /// The whole node is paused until this time.
     var pausedUntil = Instant.origin
@@ -22,16 +24,18 @@ final class SimulatedNode {
     var rejectsUntil = Instant.origin
     /// How long the node is unreachable after it applies its new address, or `nil` if no address change is pending.
     var addressChangeIsolation: Duration?
-    /// How long the node stays down after its next clean shutdown, or `nil` for a random time. `isolation` is how long
-    /// it is then cut off from the network.
+    /// How long the node stays down after its next clean shutdown, or `nil` for a random time. After it restarts, it is
+    /// cut off from the network for the time `isolation`.
     var absence: Duration?
     var isolation = Duration.zero
     var isAskedToStop = false
     /// Whether the node's disk has been replaced and the node has not started since.
     var hasNewDisk = false
-    /// For each peer, the link state most recently scheduled to be reported to this node.
+    /// For each peer, whether the link to it is up, according to the latest notification scheduled for this node. The
+    /// node may not have received that notification yet.
     var reachable: [Bool]
-    /// For each peer, whether the transport considers the link up. It sends nothing on other links.
+    /// For each peer, whether this node's transport believes that the link is up. Packets are sent only over such
+    /// links.
     var trustedLinks: [Bool]
     /// For each peer, a counter of link changes, used to ignore stale notifications.
     var linkGeneration: [UInt32]

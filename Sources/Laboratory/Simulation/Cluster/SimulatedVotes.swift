@@ -4,8 +4,8 @@ internal import Messaging
 
 /// The votes and quorum options of a simulated cluster, chosen from the seed.
 ///
-/// Only options that guarantee a single quorate partition are chosen. For example, a tie breaker requires an even
-/// number of votes.
+/// Combinations that could make two partitions quorate by misconfiguration are avoided. For example, a tie breaker is
+/// used only if the total number of votes is even.
 struct SimulatedVotes {
     /// The votes of each node, by node index.
     let votes: [UInt32]

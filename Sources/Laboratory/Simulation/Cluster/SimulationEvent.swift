@@ -8,7 +8,7 @@ enum SimulationEvent {
     case timerExpires(node: Int, life: UInt32, DaemonTimer, generation: UInt32)
     case linkChanges(node: Int, life: UInt32, peer: Int, isUp: Bool, generation: UInt32)
     case ringSequenceStored(node: Int, life: UInt32, UInt64)
-    /// A peer reports that no daemon is listening on the port.
+    /// `node` receives a "port unreachable" error from the peer `by`, because no daemon is listening there.
     case packetRejected(node: Int, life: UInt32, by: Int)
     /// The configuration has been reloaded.
     case configurationRead(node: Int, life: UInt32)
@@ -22,7 +22,10 @@ enum SimulationEvent {
     /// A user without write access sends a hostile request. The case is indirect because it carries the users' random
     /// generator.
     indirect case hostileUserActs(HostileUsers)
-    /// A fence device powers a node off, and powers it on again if the action requires that.
+    /// A fence device carries out `action` on the node `target`: it powers the node off, on, or off and on again.
+    ///
+    /// The other values describe the node `by` at the time when it ran the fence agent: the run of its daemon, its
+    /// power cycle, and what it knew about the target.
     case powerSwitched(action: String, target: Int, by: Int, life: UInt32, powerCycle: UInt32, sight: AgentTask.Sight)
     case failCountCheckIsDue
     case faultIsDue

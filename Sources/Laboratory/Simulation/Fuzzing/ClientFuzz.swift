@@ -5,8 +5,9 @@ internal import LocalServices
 internal import Messaging
 internal import Totem
 
-/// Fuzzes the client code of our tools with a real daemon's responses and events, many of them modified, truncated or
-/// spliced. No decoder may crash, and every call must return.
+/// Fuzzes the IPC client code that Lockstep's Corosync-compatible tools use. The clients talk to a real messaging
+/// daemon, but many of its responses and events are modified, truncated or spliced on the way. No decoder may crash,
+/// and every call must return.
 struct ClientFuzz {
     private static let roundCount = 8
 
@@ -28,7 +29,8 @@ struct ClientFuzz {
         return outcome
     }
 
-    /// One closure for each call of each client, connected to the matching service.
+    /// The client API calls to fuzz. Each closure connects to the appropriate Corosync service and makes one call or a
+    /// short sequence of calls.
     private var calls: [() throws -> Void] {
         let channel = channel
         func over(_ service: LocalServiceKind) -> DamagedChannel {
@@ -76,7 +78,7 @@ struct ClientFuzz {
     }
 }
 
-/// A connection to a daemon that corrupts the daemon's responses and events.
+/// A connection from a client to a daemon. It corrupts some of the responses and events before the client sees them.
 private final class DamagedChannel: ServiceChannel {
     let descriptor: Int32 = -1
     /// The service to use. Setting it opens a new connection.

@@ -20,7 +20,8 @@ struct SimulatedNetwork {
 
     var conditions = Conditions.good
     private let nodeCount: Int
-    /// The number of faults that block each direction, indexed by `from × nodeCount + to`.
+    /// For each direction of each link, the number of active faults that block it. The index is `from × nodeCount +
+    /// to`.
     private var blocks: [Int]
 
     init(nodeCount: Int) {

@@ -1,7 +1,9 @@
 /// An event in a `MergeModel`, with its description for counterexample traces.
 enum MergeEvent: Sendable, CustomStringConvertible {
-    /// These nodes form a ring, starting first if they were off. If their CIB copies have the same lineage but differ,
-    /// `winnerHasChange` is whether the copy with the change won; otherwise it is `nil`.
+    /// The given nodes form a Totem ring and agree on one copy of the CIB. Any of them that were off start first.
+    ///
+    /// `winnerHasChange` is set only if either copy could have won: it then tells whether the winning copy contains the
+    /// configuration change under test.
     case met(NodeSet, winnerHasChange: Bool?)
     case changed(NodeSet)
     case documentWritten(Int)
@@ -11,13 +13,14 @@ enum MergeEvent: Sendable, CustomStringConvertible {
     case died(Int)
     /// The node died right after forming a ring with its peer.
     case crashedBeforeComparison(Int)
-    /// The resource manager left cleanly. `vanished` follows when the daemon exits.
+    /// The node's resource manager has shut down cleanly, but its daemon is still in the ring. A `vanished` event
+    /// follows when the daemon exits.
     case stopped(Int)
     case vanished(Int)
     case diskReplaced(Int)
     case fenced(by: Int)
     case fencingLearned(by: Int)
-    /// A quorum device grants its votes to an isolated node. `deserted` withdraws them.
+    /// The quorum device grants its vote to this isolated node. A `deserted` event withdraws the vote again.
     case chosen(Int)
     case deserted(Int)
 

@@ -2,8 +2,8 @@
 struct MergeExploration: Sendable {
     /// The number of distinct states. If there is a counterexample, it counts only those visited so far.
     private(set) var stateCount = 0
-    /// The shortest trace in which an acknowledged change is lost or a majority cannot acknowledge it, or `nil` if
-    /// there is none.
+    /// The shortest counterexample, as a list of steps, or `nil` if there is none. A counterexample ends with an
+    /// acknowledged change being lost, or with a majority of nodes being unable to acknowledge a change.
     private(set) var fault: [String]?
 
     /// Explores the model breadth first, and stops at the first counterexample.

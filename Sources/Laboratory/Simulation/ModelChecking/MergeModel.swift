@@ -1,14 +1,17 @@
-/// An abstract model of CIB replication on two or three nodes, used to check that a change acknowledged as durable is
-/// never lost. These events can occur in any order: partitions and merges, one configuration change, disk writes,
-/// crashes, clean shutdowns, fencing and its result, and restarts.
+/// An abstract model of CIB replication on two or three nodes. It is used to check that a configuration change is never
+/// lost once it has been acknowledged as durable.
 ///
-/// A disk may hang: a write completes at any later time, or never if the node dies. A write that completes after the
-/// node has newer data needs no separate case, because no decision depends on data being absent from a disk. With two
-/// nodes, both disks may lag. With three, only one lags at a time, to limit the number of states.
+/// These events can occur in any order: partitions and merges, one configuration change, disk writes, crashes, clean
+/// shutdowns, fencing and its result, and restarts.
 ///
-/// Forming a ring is atomic, and so is comparing the CIB copies. A node may die between the two. That leaves the same
-/// data on disk as a crash right afterwards, but in a two-node cluster the survivor has by then been in a ring with its
-/// peer.
+/// Disks can hang, so a write may complete at any later time, or never if the node dies. The model has no separate case
+/// for a write that completes when the node already has newer data, because no decision depends on data being absent
+/// from a disk. With two nodes, both disks may lag. With three nodes, only one disk lags at a time, to limit the number
+/// of states.
+///
+/// Forming a ring is one atomic step, and comparing the CIB copies is another. A node may die between the two steps. On
+/// disk, the result is the same as if it had died just after the comparison. It still matters in a two-node cluster,
+/// because the survivor has now seen its peer, which satisfies `wait_for_all`.
 struct MergeModel: Sendable {
     let nodeCount: Int
     let rule: MergeRule
@@ -16,13 +19,14 @@ struct MergeModel: Sendable {
     var replacesDisk = false
     /// Whether a quorum device decides which of two nodes may continue alone.
     var hasDevice = false
-    /// The initial state: all nodes are off and have the same unmodified copy.
+    /// The initial state. By default, all nodes are off and have the same CIB, without the change under test.
     var beginning = MergeState()
 
     /// An event and the state that results from it.
     typealias Step = (event: MergeEvent, state: MergeState)
 
-    /// Returns whether a state needs no further exploration, because the change was lost before it was acknowledged.
+    /// Returns whether the model checker can skip a state. That is the case if the change under test has disappeared
+    /// from all nodes before it was acknowledged, which is allowed.
     func isOver(_ state: MergeState) -> Bool {
         state.isMade && !state.isAcknowledged
             && (0..<nodeCount).allSatisfy { !state[$0].memory.hasChange && !state[$0].disk.hasChange }
@@ -30,8 +34,8 @@ struct MergeModel: Sendable {
 
     private var all: NodeSet { .all(nodeCount) }
 
-    /// Returns whether the change was acknowledged as durable but is missing from the CIB of a primary membership (one
-    /// that may acknowledge changes).
+    /// Returns whether an acknowledged change has been lost: it is missing from the CIB of a partition that is allowed
+    /// to act for the cluster (a primary membership).
     func isLost(_ state: MergeState) -> Bool {
         guard state.isAcknowledged else { return false }
         return (0..<nodeCount).contains { node in
@@ -40,7 +44,8 @@ struct MergeModel: Sendable {
         }
     }
 
-    /// Returns whether a majority has the change on all its disks but still cannot acknowledge it as durable.
+    /// Returns whether a majority of nodes has the change under test on disk but still cannot acknowledge it as
+    /// durable. The model checker treats that as a failure.
     func cannotAcknowledge(_ state: MergeState) -> Bool {
         guard state.isMade, !state.isAcknowledged else { return false }
         return (0..<nodeCount).contains { node in
@@ -90,8 +95,9 @@ struct MergeModel: Sendable {
         return steps
     }
 
-    /// Limits the model to one lagging disk: the one that was already lagging, or else any one. The others complete
-    /// their writes immediately.
+    /// Reduces the number of states by letting only one disk lag behind its node's memory. All other disks complete
+    /// their writes at once. A disk that was already lagging continues to lag; otherwise there is one result for each
+    /// possible disk.
     private func limitToOneLaggingDisk(_ step: Step, after former: MergeState) -> [Step] {
         func isBehind(_ node: Int, in state: MergeState) -> Bool {
             state[node].power != .off && state[node].disk != state[node].memory
@@ -145,7 +151,8 @@ extension MergeModel {
         return ring.count * 2 > nodeCount || nodeCount == 2 && state[node].hasMetAll
     }
 
-    /// Returns the members whose disks have not been replaced. In a new cluster, returns all members.
+    /// Returns the members that remember the cluster's history, meaning those whose disks have not been replaced. In a
+    /// new cluster, which has no history yet, it returns all members.
     private func remembering(_ members: NodeSet, in state: MergeState) -> NodeSet {
         if (0..<nodeCount).allSatisfy({ !members.contains($0) || state[$0].memory.drawn == 0 }) { return members }
         var remembering = members
@@ -164,9 +171,11 @@ extension MergeModel {
             othersAreOff: all.subtracting(own.members).isSubset(of: own.knownOff))
     }
 
-    /// Lets a primary membership allocate a lineage number higher than any that its members know. If a node outside the
-    /// membership holds a higher number, returns two states: one in which the new number equals that number, and one in
-    /// which it is lower.
+    /// Models how a partition that may act for the cluster reserves a new lineage number (the generation number of its
+    /// CIB). The number is higher than any that the members know.
+    ///
+    /// - Returns: The possible next states. There are two if a node outside the partition already has a higher number
+    ///   than the members know: the new number may be equal to that node's number or lower.
     private func draw(_ members: NodeSet, in state: MergeState) -> [MergeState] {
         let drawing = (0..<nodeCount).filter {
             members.contains($0) && state[$0].mayDraw && rule.raisesLineage && isPrimary($0, in: state)
@@ -190,7 +199,8 @@ extension MergeModel {
         }
     }
 
-    /// Adopts the allocated number as the lineage once all members have it on disk.
+    /// Models how a partition starts using its reserved lineage number (the generation number of its CIB). Returns
+    /// `nil` unless all members have that number on disk.
     private func takeLineage(_ node: Int, in state: MergeState) -> Step? {
         let own = state[node]
         guard own.memory.lineage < own.memory.drawn, !own.mayDraw, isPrimary(node, in: state) else { return nil }

@@ -1,32 +1,41 @@
 internal import CIB
 internal import ClusterTypes
 
-/// The replication rules that a `MergeModel` checks: either the current ones, or earlier ones that lost acknowledged
-/// changes.
+/// The CIB replication rules that a `MergeModel` checks. They can be the current rules, or earlier rules that are known
+/// to lose acknowledged changes.
 struct MergeRule: Sendable {
-    /// Decides whether a membership is primary, which allows it to acknowledge changes as durable.
+    /// A function that decides whether a partition is primary, meaning that it may act for the cluster and acknowledge
+    /// changes as durable. Its arguments are:
     ///
-    /// The parameters are the nodes in the membership, those of them whose disks were not replaced, the nodes in the
-    /// ring, whether the membership was installed on this ring, whether it is quorate, and whether all other nodes are
-    /// known to be off.
+    /// - `members`: the nodes whose resource managers are in the partition.
+    /// - `remembering`: the members whose disks have not been replaced.
+    /// - `ring`: the nodes in the Totem ring.
+    /// - `isInstalledOnIt`: whether the membership was formed in this ring and not in an earlier one.
+    /// - `isQuorate`: whether the ring has quorum.
+    /// - `othersAreOff`: whether all other nodes are known to be off.
     typealias Primacy =
         @Sendable (
             _ members: NodeSet, _ remembering: NodeSet, _ ring: NodeSet, _ isInstalledOnIt: Bool, _ isQuorate: Bool,
             _ othersAreOff: Bool
         ) -> Bool
 
-    /// The precomputed results of `Primacy`, indexed by its arguments packed into one integer.
+    /// A lookup table with the result of the `Primacy` function for every combination of arguments. The index is the
+    /// arguments packed into one integer.
     private let table: [Bool]
-    /// Whether a primary membership gives its copy a new lineage.
+    /// Whether a partition that may act for the cluster gives its CIB a new lineage number (the generation number that
+    /// decides which CIB wins in a merge).
     let raisesLineage: Bool
-    /// Whether members adopt a lineage only after all of them have its number on disk.
+    /// Whether the members start using a new lineage number (CIB generation number) only after all of them have written
+    /// it to disk.
     let waitsForDisks: Bool
-    /// Whether a node in a two-node cluster must have compared copies with its peer before it runs alone. Otherwise,
-    /// having shared a ring is enough.
+    /// Whether a node in a two-node cluster may run alone only after it has compared its CIB with its peer's. If
+    /// `false`, it is enough that the two nodes have been in the same ring.
     let waitsForComparison: Bool
-    /// Whether the rule depends on the ring on which a membership was installed.
+    /// Whether these rules care if the resource managers' membership was formed in the current Totem ring or in an
+    /// earlier one. If not, the model ignores that distinction.
     let dependsOnInstallRing: Bool
-    /// Decides whether a primary membership on this ring may acknowledge changes as durable.
+    /// An additional condition for acknowledging a change as durable, given the members of a primary partition and the
+    /// nodes in its Totem ring.
     let promises: @Sendable (_ members: NodeSet, _ ring: NodeSet) -> Bool
 
     init(
@@ -54,8 +63,13 @@ struct MergeRule: Sendable {
         return table[Int(members.bits) | Int(ring.bits) << 3 | flags | Int(remembering.bits) << 9]
     }
 
-    /// Returns the rules that `CIBReplica` and `InitialSyncGate` implement. The flags disable individual safeguards:
-    /// waiting for disks, waiting for the comparison of copies, and discounting nodes with new disks.
+    /// Returns the current rules, as implemented by `CIBReplica` and `InitialSyncGate`. Setting a flag to `false`
+    /// disables one safeguard:
+    ///
+    /// - Parameters:
+    ///   - waitsForDisks: A new lineage number (CIB generation number) is used only once all members have it on disk.
+    ///   - waitsForComparison: One of two nodes runs alone only after it has compared its CIB with its peer's.
+    ///   - discountsNewDisks: Nodes whose disks were replaced do not count towards a majority.
     static func present(
         nodeCount: Int, waitsForDisks: Bool = true, waitsForComparison: Bool = true, discountsNewDisks: Bool = true
     ) -> MergeRule {
@@ -71,8 +85,10 @@ struct MergeRule: Sendable {
         }
     }
 
-    /// Returns the rules for two nodes with a quorum device. If `asksForOthers` is `false`, every primary membership
-    /// may acknowledge changes as durable.
+    /// Returns the rules for two nodes with a quorum device.
+    ///
+    /// - Parameter asksForOthers: If `false`, a safeguard is disabled: any partition that may act for the cluster may
+    ///   then also acknowledge changes as durable.
     static func withDevice(asksForOthers: Bool = true) -> MergeRule {
         @Sendable func membership(_ members: NodeSet, _ remembering: NodeSet, _ ring: NodeSet, _ isQuorate: Bool)
             -> PrimaryMembership
@@ -93,9 +109,11 @@ struct MergeRule: Sendable {
             })
     }
 
-    /// Returns the earlier rules, under which a stopped third node or a fenced peer could bring back an older CIB. Any
-    /// quorate membership could acknowledge changes if it covered every node of the ring it was installed on, and
-    /// two-node clusters did not use lineages.
+    /// Returns an earlier, faulty version of the rules. Under them, a stopped third node or a fenced peer could return
+    /// with an older CIB and overwrite acknowledged changes. They differ from the current rules in two ways:
+    ///
+    /// - Any quorate membership could acknowledge changes if it included every node of the ring in which it was formed.
+    /// - Two-node clusters did not use lineage numbers (CIB generation numbers).
     static func former(nodeCount: Int) -> MergeRule {
         MergeRule(nodeCount: nodeCount, raisesLineage: nodeCount > 2, dependsOnInstallRing: true) {
             members, _, ring, isInstalledOnIt, isQuorate, _ in

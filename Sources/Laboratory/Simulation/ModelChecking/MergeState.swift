@@ -1,8 +1,9 @@
-/// The state of two or three nodes, reduced to what determines whether one configuration change survives: the first
-/// change acknowledged as durable.
+/// One state of the CIB replication model for two or three nodes. It holds only what is needed to tell whether one
+/// configuration change survives, namely the first change that is acknowledged as durable.
 ///
-/// Other changes are modeled only by their effect, which is that any copy within a lineage may be the newest. Only the
-/// relative order of lineage numbers is kept, so the number of states is finite.
+/// Other changes are not modeled individually. Instead, among CIB copies with the same lineage number (generation
+/// number), any one may be the newest. Only the relative order of lineage numbers is kept, so that the number of states
+/// is finite.
 struct MergeState: Equatable, Sendable {
     enum Power: UInt8 {
         /// Powered off, or not in a ring yet.
@@ -12,13 +13,16 @@ struct MergeState: Equatable, Sendable {
         case leaving
     }
 
-    /// A node's copy of the CIB, in memory or on disk: whether it has the change, its lineage number, and the highest
-    /// lineage number allocated so far (`drawn`).
+    /// A node's copy of the CIB, in memory or on disk.
+    ///
+    /// - `hasChange`: whether it contains the configuration change under test.
+    /// - `lineage`: its generation number, which decides which copy wins when partitions merge.
+    /// - `reserved`: the highest generation number that the node knows to have been reserved.
     struct Copy: Hashable, Sendable {
         var hasChange = false
         var lineage: UInt8 = 0
         var drawn: UInt8 = 0
-        /// Whether the node knows these numbers only from other nodes, because its disk is new.
+        /// Whether the node's disk was replaced, so that it knows `lineage` and `reserved` only from other nodes.
         var isHearsay = false
 
         func isWorse(than other: Copy) -> Bool { (lineage, drawn) < (other.lineage, other.drawn) }
@@ -35,11 +39,12 @@ struct MergeState: Equatable, Sendable {
         var power = Power.off
         /// The members of the node's ring, as seen by this node.
         var ring = NodeSet.none
-        /// The resource managers' membership.
+        /// The nodes whose resource managers are in the same CPG group as this node's.
         var members = NodeSet.none
-        /// Whether the membership was installed on the current ring.
+        /// Whether `members` was formed in the current Totem ring and not carried over from an earlier one.
         var isInstalledHere = false
-        /// Whether the node has yet to allocate a lineage number in this membership.
+        /// Whether the node has yet to reserve a new lineage number (CIB generation number) since its last membership
+        /// change.
         var mayDraw = false
         var memory = Copy()
         var disk = Copy()
@@ -61,7 +66,8 @@ struct MergeState: Equatable, Sendable {
     /// Whether a disk has been replaced. This happens at most once per trace.
     var hasNewDisk = false
 
-    /// A state in which all nodes are off after having been in a primary membership together.
+    /// An initial state for a cluster that has run before: all nodes are off, and their disks have the same nonzero
+    /// lineage number (CIB generation number).
     static var lived: MergeState {
         var state = MergeState()
         for node in 0..<3 { state[node].disk = Copy(lineage: 2, drawn: 2) }
@@ -79,7 +85,8 @@ struct MergeState: Equatable, Sendable {
         }
     }
 
-    /// Returns the representative of all states that differ from this one only in node numbering.
+    /// Returns a canonical form of this state. States that differ only in how the nodes are numbered have the same
+    /// canonical form, so the model checker needs to visit only one of them.
     func canonical(nodeCount: Int) -> MergeState {
         var least = self
         if nodeCount == 2 {
@@ -120,7 +127,8 @@ struct MergeState: Equatable, Sendable {
 
     private var key: (UInt64, UInt64, UInt64) { (first.key, second.key, third.key) }
 
-    /// Replaces the lineage numbers with even numbers in the same order, so that a new number fits between any two.
+    /// Renumbers the lineage numbers (CIB generation numbers) as 2, 4, 6 and so on, keeping their order. The gaps leave
+    /// room for a new number between any two.
     mutating func normalise() {
         var known: UInt64 = 0
         for node in 0..<3 {

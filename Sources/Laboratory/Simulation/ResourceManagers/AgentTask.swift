@@ -5,16 +5,18 @@ internal import ClusterTypes
 enum AgentTask {
     case metadata(String)
     case operation(resource: String, name: String)
-    /// A fencing action: `reboot`, `off` or `on`. `sight` is what the calling node knew about the target when it ran
-    /// the fence agent.
+    /// A fencing action (`reboot`, `off` or `on`) on the node `target`. `targetView` is what the node that ran the
+    /// fence agent knew about the target at that time.
     case power(action: String, target: String, sight: Sight = Sight())
     /// A call that succeeds and has no effect.
     case query
 
-    /// What one node knows about another: whether it is a member, and which run of its daemon was last seen.
+    /// What a node that runs a fence agent knows about the target: whether the target is a member, and which run of the
+    /// target's daemon it saw last.
     struct Sight {
         var isMember = false
-        /// The last incarnation of the target that the node has seen.
+        /// The node ID and process ID of the target's daemon when the fencing node last saw it, or `nil` if it never
+        /// has.
         var life: GroupMember?
     }
 

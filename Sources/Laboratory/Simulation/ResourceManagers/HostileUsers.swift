@@ -5,8 +5,8 @@ internal import Fencing
 internal import ResourceManager
 internal import XMLTree
 
-/// Two members of `haclient` who try every kind of request. `reader` may read everything except one password, and
-/// `guest` has no ACL.
+/// Two simulated users in the `haclient` group who try every kind of request, to test the ACLs. The user `reader` may
+/// read everything except one password. The user `guest` has no ACL at all.
 struct HostileUsers {
     static let password = "open-sesame"
 

@@ -41,8 +41,8 @@ extension SimulatedCluster {
             node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
     }
 
-    /// Schedules the fencing to take effect before the device reports success. In between, the target may come back and
-    /// the calling daemon may be suspended.
+    /// Schedules the power change of a fencing action for a random time before the fence agent reports success. Between
+    /// the two, the target may reboot and rejoin, and the daemon that ran the agent may be suspended.
     private func beginPowerSwitch(
         _ action: String, _ victim: Int, by node: Int, _ sight: AgentTask.Sight, _ duration: Duration
     ) -> AgentTask {
@@ -58,7 +58,8 @@ extension SimulatedCluster {
         return .query
     }
 
-    /// Marks a resource as active, which it may be as soon as its start operation begins.
+    /// Records that a start operation has begun, and checks that the resource is not running elsewhere. The resource
+    /// counts as active from this moment, even before the operation completes.
     private func beginStart(_ resource: String, on node: Int) {
         trace(node, "is starting \(resource)")
         let otherHosts = nodes.indices.filter { $0 != node && nodes[$0].machine.runs(resource) }.map { nodes[$0].id }
@@ -66,9 +67,10 @@ extension SimulatedCluster {
         nodes[node].machine.activate(resource)
     }
 
-    /// Applies the effect of a completed agent, unless its node has lost power in the meantime.
+    /// Applies the effect of an agent that has finished, and returns its result. The agent has no effect if its node
+    /// has lost power since it was started.
     ///
-    /// - Parameter life: the incarnation of the daemon that ran the agent.
+    /// - Parameter incarnation: identifies the run of the daemon that started the agent.
     func finish(
         _ task: AgentTask, on node: Int, life: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
     ) -> AgentOutcome {
@@ -105,7 +107,7 @@ extension SimulatedCluster {
 
     /// Carries out a fencing action on `victim` and checks that it was justified.
     ///
-    /// - Parameter sight: what `node` knew about the victim when it ran the fence agent.
+    /// - Parameter targetView: what `node` knew about the victim when it ran the fence agent.
     func switchPower(_ action: String, _ victim: Int, by node: Int, life: UInt32, _ sight: AgentTask.Sight) {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")

@@ -7,7 +7,8 @@ struct FrozenDisk {
     let node: Int
     /// The write completions that are held until the thaw, in order.
     var held: [SimulationEvent] = []
-    /// For each change request, the nodes that the response reported as unable to store the change.
+    /// For each configuration change requested during the freeze, the names of the nodes that the response listed as
+    /// having a failing disk.
     var answers: [RequestID: [String]] = [:]
 }
 
@@ -21,7 +22,8 @@ extension SimulatedCluster {
         return true
     }
 
-    /// Runs the frozen disk scenario in some hard runs. Returns `false` after a violation.
+    /// Freezes one node's disk and checks that recovery and configuration changes still work. This is done only in some
+    /// runs with `--hard`. Returns `false` if a check failed.
     func surviveFrozenDisk() -> Bool {
         var chance = SeededGenerator(seed: options.seed ^ 0x6672_6F7A_656E)
         guard options.selfTest == .waitForDisk || faultProfile.isPresent && chance.chance(0.15) else { return true }

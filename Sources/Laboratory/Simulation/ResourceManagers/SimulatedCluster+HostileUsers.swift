@@ -6,7 +6,8 @@ internal import XMLTree
 
 // Simulates users without a `write` ACL, and checks that their requests have no effect.
 extension SimulatedCluster {
-    /// In half of the hard runs, starts the hostile users and returns the CIB with their ACLs added.
+    /// Starts simulated unprivileged users who attack the cluster, and returns the CIB with ACLs for them added. This
+    /// happens in half of the runs with `--hard`; otherwise the CIB is returned unchanged.
     func addHostileUsers(to document: CIBDocument?) -> CIBDocument? {
         var users = HostileUsers(generator: SeededGenerator(seed: options.seed ^ 0x7573_6572_73))
         let isDrawn = !options.isMild && options.allowsHostileUsers && users.generator.chance(0.5)
@@ -34,10 +35,11 @@ extension SimulatedCluster {
         violations.append(.init(.harmlessUsers, at: now, text))
     }
 
-    /// Applies a request to a copy of a node and describes any harm it causes. Returns `nil` if there is none.
+    /// Tries an unprivileged user's request on a copy of a node. Returns a description of any harm that it causes, or
+    /// `nil` if there is none.
     ///
-    /// A node can reach other nodes, its disk and its agents only through effects, so the only effect allowed is a
-    /// single response.
+    /// The request must produce one response and nothing else. Any other output of the resource manager, such as a
+    /// message, a disk write or an agent run, counts as harm.
     private func harm(
         of request: ClientRequest, by client: ClientIdentity, to before: ResourceManagerNode, at time: Instant
     ) -> String? {

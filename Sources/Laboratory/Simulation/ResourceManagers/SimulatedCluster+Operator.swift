@@ -88,8 +88,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Returns whether a change must be reported as durable, because the node has been in a stable majority for a
-    /// while.
+    /// Returns whether `node` is required to report a configuration change as durable. That is the case if it has been
+    /// in a stable majority partition for at least two seconds.
     private func mustBeDurable(by node: Int) -> Bool {
         guard let view = quorumChecker.view(of: nodes[node].id), view.isQuorate else { return false }
         // A response does not wait long for a hung disk.
@@ -117,8 +117,9 @@ extension SimulatedCluster {
         }.joined(separator: "; ")
     }
 
-    /// After the ring has formed, checks that the cluster becomes stable within the time limit and stays stable. Then
-    /// stops the clients and checks again.
+    /// Checks that the cluster recovers after all faults have been repaired: all resources must be running within a
+    /// time limit, and stay running. It then runs any extra scenarios, stops the simulated operators, and checks that
+    /// all nodes have the same CIB.
     func settle() {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }

@@ -6,7 +6,8 @@ internal import ResourceManager
 struct SimulatedManager {
     var core: ResourceManagerNode
     let member: GroupMember
-    /// The generation of each armed timer, used to ignore stale expiries.
+    /// A unique number for each running timer, which changes whenever the timer is restarted. An expiry event with a
+    /// different number is out of date and is ignored.
     var timers: [ResourceManagerNode.Timer: UInt32] = [:]
     /// Requests to the messaging layer that are waiting to be sent in one batch, as in the real daemon.
     var unsent: [MessagingRequest] = []
@@ -15,13 +16,14 @@ struct SimulatedManager {
     var openRuns: Set<AgentRun> = []
     /// The latest scheduler request. Earlier requests need no response.
     var wantedSchedule: ScheduleID?
-    /// The last incarnation of each node that this manager has seen.
+    /// For each node, the daemon process that this resource manager last saw there as a group member.
     var met: [NodeID: GroupMember] = [:]
 }
 
 /// The power state and active resources of a node, which are independent of whether its daemon is running.
 struct MachineState {
-    /// The number of power cycles. Agents started in an earlier cycle have no effect.
+    /// The number of times that the node has lost power. An agent that was started before the last power loss has no
+    /// effect.
     var powerCycle: UInt32 = 0
     /// Whether the node is powered on.
     var isOn = false

@@ -1,6 +1,7 @@
 internal import Glibc
 
-/// Prints the seeds that were running when the process crashes, which would otherwise be unknown.
+/// Installs signal handlers that print the seeds being simulated if the process crashes, so that the crash can be
+/// reproduced.
 enum CrashReport {
     static let threadSlotCount = 64
     /// The current seed of each thread. It is kept in raw memory because a signal handler reads it.

@@ -1,11 +1,12 @@
-/// A parsed seed file. Each line has a scope, a seed, and a description of the bug that the seed found. `#` starts a
-/// comment.
+/// The contents of a seed file, which lists simulations to run. Each line has the form `SCOPE SEED DESCRIPTION`.
+/// `SCOPE` is a value for `--scope`, and `DESCRIPTION` is the bug that the seed once found. `#` starts a comment.
 struct SeedList {
     struct Failure: Error, CustomStringConvertible {
         let description: String
     }
 
-    /// A pseudo-scope that selects a mild run of the `cluster` scope.
+    /// A word that a seed file can use in place of a scope. It selects the `cluster` scope with only the basic faults,
+    /// as with `--mild`.
     private static let mild = "mild"
 
     /// The runs, in file order.

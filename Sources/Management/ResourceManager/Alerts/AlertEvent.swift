@@ -10,8 +10,8 @@ enum AlertEvent: Sendable {
     /// A node has joined or left the cluster.
     case membership(NamedNode, isMember: Bool)
     case fencing(FencingOutcome)
-    /// The result of an operation on the named node. For a cancelled recurring operation, the report carries the result
-    /// code of its last run.
+    /// An operation has finished on `node`, after running for the time `took`. If a recurring operation was cancelled,
+    /// the `ActionReport` contains the result code of its last run.
     case operation(ActionReport, took: Duration, node: String)
     /// The value of a transient node attribute on a node, reported after a change. `value` is empty if the attribute
     /// was deleted.
@@ -74,7 +74,8 @@ extension AlertEvent {
 }
 
 extension FencingOutcome {
-    /// The description in Pacemaker's format: `Operation reboot of n2 by n1 for controller@n1: OK (ref=…)`.
+    /// The text that alert agents receive in `CRM_alert_desc` for this fencing result. It has Pacemaker's format:
+    /// `Operation reboot of n2 by n1 for controller@n1: OK (ref=…)`.
     fileprivate var sentence: String {
         let who = executor ?? (result == .succeeded ? "a human" : "the cluster")
         let reference = requests.first?.rawValue ?? ""

@@ -7,13 +7,14 @@ import XMLTree
 /// Runs the alert agents that subscribe to an event.
 ///
 /// Each node sends alerts for its own operations, for membership changes and for fencing. Only the DC sends alerts for
-/// node attributes. Each alert is a separate process, so alerts can overlap and finish out of order. They are queued
-/// only when 100 are already running for the same subscription.
+/// node attributes. Each alert is a separate process, so alerts can overlap and finish out of order. If 100 processes
+/// are already running for the same agent and recipient, further alerts are queued.
 struct Alerts: Sendable {
     private static let openLimit = 100
 
     private var subscriptions: [AlertSubscription] = []
-    /// The number of alerts since the daemon started. Agents receive it, so that they can order the alerts.
+    /// The number of alerts sent since the daemon started. Agents receive this number as `CRM_alert_node_sequence`, so
+    /// that they can put the alerts in order.
     private var count: UInt64 = 0
     private var open: [(run: AgentRunID, subscription: AlertSubscription)] = []
     private var waiting: [(run: AgentRunID, invocation: AgentInvocation, subscription: AlertSubscription)] = []
@@ -72,8 +73,8 @@ struct Alerts: Sendable {
         return environment
     }
 
-    /// Handles the exit of an alert agent: logs it if it failed, and starts the next queued alert of the same
-    /// subscription.
+    /// Handles the exit of an alert agent. Logs a warning if the agent failed, and starts the next alert that is queued
+    /// for the same agent and recipient.
     mutating func agentFinished(_ run: AgentRunID, _ outcome: AgentOutcome) -> [ComponentEffect] {
         guard let index = open.firstIndex(where: { $0.run == run }) else { return [] }
         let subscription = open.remove(at: index).subscription
@@ -91,10 +92,12 @@ struct Alerts: Sendable {
 
     mutating func cibWasReplaced() { attributes = nil }
 
-    /// Sends alerts for the attributes that a CIB change has set, changed or deleted. Like Pacemaker, it reports the
-    /// attribute's value on every node, starting with the changed one.
+    /// Sends alerts for the transient node attributes that a CIB change has set, changed or deleted.
     ///
-    /// - Parameter nodes: The IDs of the nodes whose state has changed.
+    /// As in Pacemaker, one change causes several alerts: first for the node on which the attribute changed, and then
+    /// for every other node that has an attribute of the same name.
+    ///
+    /// - Parameter nodes: The IDs of the nodes whose `node_state` has changed.
     mutating func nodeStatesChanged(_ nodes: [String], in cluster: ClusterView) -> [ComponentEffect] {
         let previous = attributes
         if !includesAttributes {

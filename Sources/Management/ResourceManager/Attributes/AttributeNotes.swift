@@ -1,11 +1,14 @@
 import CIB
 import ClusterTypes
 
-/// Remembers two kinds of transient node attributes that are in neither the CIB nor `AttributeStore`: deleted
-/// attributes, which queries still list by name, and attributes that were set for nodes that have never joined.
+/// Remembers transient node attributes that have no place in the CIB or in `AttributeStore`. Each entry is called a
+/// note. There are two kinds:
 ///
-/// Every member has the same notes. Changes are delivered to all members in the same order, and a joining node receives
-/// the existing notes in the other members' `Hello` messages.
+/// - Deleted attributes, because queries still list their names.
+/// - Attributes that were set for a node that has never joined the cluster.
+///
+/// Every member has the same entries. Changes are delivered to all members in the same order, and a joining node
+/// receives the existing entries in the other members' `Hello` messages.
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct AttributeNotes: Sendable, Equatable {
@@ -22,9 +25,10 @@ struct AttributeNotes: Sendable, Equatable {
     private(set) var all: [Note] = []
 
     private static let countLimit = 1000
-    /// The maximum total size of all notes, in bytes.
+    /// The maximum total size, in bytes, of the remembered attributes (deleted ones, and those of nodes that have never
+    /// joined).
     private static let sizeLimit = 1 << 20
-    /// The limits as they appear in error messages.
+    /// A phrase for error messages that states the maximum number and total size of the remembered attributes.
     static let limits = "the limit of \(countLimit) attributes or \(sizeLimit) bytes"
 
     func hasRoom(for note: Note) -> Bool {
@@ -32,7 +36,8 @@ struct AttributeNotes: Sendable, Equatable {
         return others.count < Self.countLimit && others.reduce(note.size) { $0 + $1.size } <= Self.sizeLimit
     }
 
-    /// Adds or replaces a note. The note is dropped if there is no room for it.
+    /// Remembers a deleted attribute, or an attribute of a node that has never joined. An existing entry for the same
+    /// node and attribute name is replaced. Does nothing if the count or size limit would be exceeded.
     mutating func take(_ note: Note) {
         guard hasRoom(for: note) else { return }
         let former = index(of: note)
@@ -46,13 +51,17 @@ struct AttributeNotes: Sendable, Equatable {
         }
     }
 
-    /// Adds another member's notes, except those for which this node already has a note with the same node and name.
+    /// Adds the attributes that another member remembers (deleted ones, and those of nodes that have never joined). If
+    /// this node already has an entry for the same node and attribute name, it keeps its own.
     mutating func learn(_ others: [Note]) { for note in others where index(of: note) == nil { take(note) } }
 
     func of(_ node: String) -> [Note] { all.filter { $0.node == node } }
 
-    /// Drops the notes of nodes that have left, and those of previously unknown nodes that have now joined and received
-    /// their attributes.
+    /// Removes the entries that are obsolete after a membership change:
+    ///
+    /// - The names of deleted attributes are forgotten once their node has left the cluster.
+    /// - Attributes that were set before their node first joined are forgotten once it has joined, because the DC then
+    ///   writes them to the CIB.
     mutating func settle(members: [NamedNode]) {
         all.removeAll { note in
             if let id = UInt32(note.node) { return !members.contains { $0.id.rawValue == id } }

@@ -3,11 +3,11 @@ import CIB
 import ClusterTypes
 
 /// Stores private and dampened transient node attributes. Private attributes are never written to the CIB. Dampened
-/// ones are written once they have been unchanged for their delay.
+/// ones are written once they have been unchanged for their dampening delay.
 ///
-/// The store is the same on every member. Changes arrive in the agreed order, and after every membership change each
-/// member announces its own values in its `Hello`. A joining node therefore learns all values, and those of a lost node
-/// disappear.
+/// The store is the same on every member, because all members apply the same changes in the same order. After every
+/// membership change, the store is rebuilt from the values that each member sends for itself in its `Hello` message. A
+/// joining node therefore learns all values, and the values of a lost node disappear.
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct AttributeStore: Sendable {
@@ -26,8 +26,8 @@ struct AttributeStore: Sendable {
         case removed
     }
 
-    /// One attribute as a member announces it in its `Hello` message: its name, its settings and its value on that
-    /// member.
+    /// A private or dampened attribute as one member sends it to the others after a membership change: its name, its
+    /// settings, and its value on the sending node.
     struct Entry: Sendable, Equatable {
         var name: String
         var keeping: DampeningPolicy
@@ -48,8 +48,8 @@ struct AttributeStore: Sendable {
     }
 
     private var attributes: [String: Attribute] = [:]
-    /// The attributes collected from `Hello` messages since the last membership change. They replace `attributes` once
-    /// all members have sent one.
+    /// The attributes that the members have sent in their `Hello` messages since the last membership change. This
+    /// dictionary replaces `attributes` once every member's message has arrived.
     private var announced: [String: Attribute] = [:]
     /// The changed attributes that have not been written to the CIB yet. Each has a timer running on this node.
     private var waiting: Set<String> = []
@@ -58,10 +58,10 @@ struct AttributeStore: Sendable {
 
     func contains(_ name: String) -> Bool { attributes[name] != nil }
 
-    /// Checks that there is room for a change before it is sent. A change that does not make a value longer always
-    /// fits.
+    /// Checks that setting a private or dampened attribute would stay within the total size limit for such attributes.
+    /// A change that does not make the value longer is always accepted.
     ///
-    /// - Throws: `.invalid` if the attributes would exceed their size limit.
+    /// - Throws: `.invalid` if the limit would be exceeded.
     func checkRoom(for change: NodeAttributeChange, node: NodeID) throws(ClientFailure) {
         let added = RequestLimits.size(ofAttribute: change.name, change.value)
         let replaced = attributes[change.name].map {
@@ -76,11 +76,11 @@ struct AttributeStore: Sendable {
         try RequestLimits.check("private and dampened node attributes", bytes: bytes, limit: RequestLimits.attributes)
     }
 
-    /// Applies a change of an attribute on `node`, and returns when it must be written to the CIB. Every member applies
-    /// the same changes.
+    /// Applies a change to an attribute of `node`. Every member applies the same changes.
     ///
-    /// - Parameter recorded: The attribute's value for `node` in the CIB, and whether any node has the attribute in the
-    ///   CIB.
+    /// - Parameter recorded: What the CIB contains. `value` is the attribute's value for `node`, and `isKnown` is
+    ///   whether any node has the attribute.
+    /// - Returns: When the attribute must be written to the CIB: now, after its dampening delay, or never.
     mutating func apply(
         _ change: NodeAttributeChange, node: NodeID, recorded: (value: String?, isKnown: Bool)
     ) -> Writing {
@@ -118,7 +118,7 @@ struct AttributeStore: Sendable {
         return .after(attribute.keeping.delay)
     }
 
-    /// Notes that an attribute has been unchanged for its dampening delay.
+    /// Ends an attribute's dampening delay, so that its value can be written to the CIB.
     mutating func elapsed(_ name: String) { waiting.remove(name) }
 
     // MARK: Queries
@@ -128,8 +128,8 @@ struct AttributeStore: Sendable {
         attributes.keys.sorted().compactMap { name in attributes[name]?.values[node].map { (name, $0) } }
     }
 
-    /// Returns a node's stored values that belong in the CIB now: those that are neither private nor waiting for their
-    /// dampening delay.
+    /// Returns the attribute values of a node that are ready to be written to the CIB. Private attributes are left out,
+    /// and so are attributes whose dampening delay has not elapsed yet.
     func recordedValues(of node: NodeID) -> [(name: String, value: Value, set: String?)] {
         values(of: node).compactMap { name, value in
             guard !waiting.contains(name), let keeping = attributes[name]?.keeping, !keeping.isPrivate else {
@@ -157,7 +157,8 @@ struct AttributeStore: Sendable {
         }
     }
 
-    /// Replaces the store with the announced attributes, once all members have sent their `Hello`.
+    /// Replaces the stored attributes with those that the members sent in their `Hello` messages after a membership
+    /// change. Call this once every member's message has arrived.
     mutating func established() {
         attributes = announced
         waiting.formIntersection(attributes.keys)

@@ -45,9 +45,10 @@ struct NodeAttributeEdits {
             "the transient attributes of \(change.node)", bytes: bytes, limit: RequestLimits.attributes)
     }
 
-    /// Returns the CIB operations that set a transient attribute, or delete it if `value` is `nil`. An existing
-    /// attribute stays in its attribute set. A new one goes into the set with the ID `wanted`, or into the default set
-    /// if that is `nil`.
+    /// Returns the CIB operations that set a transient attribute, or delete it if `value` is `nil`.
+    ///
+    /// - Parameter wanted: The ID of the attribute set for a new attribute, or `nil` for the default set. An existing
+    ///   attribute stays in the set that it is in.
     func transient(
         _ name: String, _ value: String?, of node: some NodeStateOwner, inSet wanted: String?,
         isUtilization: Bool = false

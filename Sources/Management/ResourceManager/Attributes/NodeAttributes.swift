@@ -34,7 +34,8 @@ struct NodeAttributes: Sendable {
 
     // MARK: - Updates
 
-    /// Whether a change goes through the attribute store. Any other change is written to the CIB at once.
+    /// Returns whether a change concerns a private or dampened attribute, and must therefore go through
+    /// `AttributeStore`. Any other change is written to the CIB at once.
     func isStored(_ change: NodeAttributeChange, in document: CIBDocument) -> Bool {
         guard change.lifetime == .reboot, !change.isUtilization else { return false }
         if store.contains(change.name) { return true }
@@ -75,10 +76,11 @@ struct NodeAttributes: Sendable {
         return write(in: cluster)
     }
 
-    /// On the DC, returns the CIB changes that write the stored values whose dampening delay has elapsed.
+    /// Returns the effects that write dampened attributes to the CIB once their delay has elapsed. The result is empty
+    /// unless this node is the DC.
     ///
-    /// - Parameter renewed: The nodes whose transient attributes are about to be erased from the CIB, so that all their
-    ///   values must be written again.
+    /// - Parameter renewed: The nodes whose transient attributes are about to be erased from the CIB, for example
+    ///   because they have just joined. Their values are written even if the CIB already has them.
     func write(renewed: [NodeID] = [], in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettledDC, cluster.isControllerActive || !renewed.isEmpty else { return [] }
         let edits = NodeAttributeEdits(document: cluster.document)
@@ -139,7 +141,8 @@ struct NodeAttributes: Sendable {
 }
 
 extension NodeAttributeChange {
-    /// Whether the change deletes a transient attribute. All members then remember its name, even if it never existed.
+    /// Whether the change deletes a transient attribute. Queries keep listing the name of a deleted attribute, so all
+    /// members must remember the name, even if the attribute never existed.
     var isRemoval: Bool { value == nil && lifetime == .reboot && !isUtilization }
 
     /// Returns whether the change is for a node that has never joined, and the client has allowed such nodes

@@ -12,10 +12,14 @@ struct ClientAccess {
     let cluster: ClusterView
     /// The client's ACLs, or `nil` if it is unrestricted.
     let rules: ACLPermissions?
-    /// The user whose ACLs the members check a CIB change against, or `nil` if no check is needed. While this node is
-    /// joining, it is set even if the local CIB has no ACLs, because the cluster's CIB may have some.
+    /// The user name and groups to attach to this client's CIB changes, so that every member can check the changes
+    /// against the ACLs. `nil` if no check is needed.
+    ///
+    /// While this node is joining, the user is attached even if the local CIB has no ACLs, because the cluster's CIB
+    /// may have some.
     private let subject: ACLSubject?
-    /// Whether a change submitted now would be applied to this node's current CIB.
+    /// Whether a dry run on the local CIB is reliable. That is the case if this node is synchronised with the cluster
+    /// and has no CIB changes of its own pending.
     private let isCIBCurrent: Bool
 
     init(client: ClientIdentity, cluster: ClusterView, isSynchronised: Bool, hasPendingChanges: Bool) {
@@ -26,10 +30,10 @@ struct ClientAccess {
         isCIBCurrent = isSynchronised && !hasPendingChanges
     }
 
-    /// Rejects a request that the ACLs do not permit.
+    /// Throws if the client's ACLs do not permit the request.
     ///
-    /// Write access to a node's state permits fencing and stopping that node. Following events requires read access
-    /// to all nodes and resources in the status section, because any event may name any of them.
+    /// Fencing or stopping a node requires write access to its `node_state`. Subscribing to cluster events requires
+    /// read access to all nodes and resources in the status section, because an event can mention any of them.
     func permit(_ request: ClientRequest, attributes: NodeAttributes) throws(ClientFailure) {
         guard let rules else { return }
         do { try rules.require(request.leastAccess) } catch { throw ClientFailure(error) }
@@ -78,9 +82,9 @@ struct ClientAccess {
                     : "kind=\"write\" for the node's node_state"))
     }
 
-    /// Rejects the request unless the client is root or hacluster.
+    /// Throws unless the client runs as root or hacluster.
     ///
-    /// - Parameter action: The verb phrase for the error message "only root and hacluster may…".
+    /// - Parameter action: Completes the error message "only root and hacluster may …", for example "manage secrets".
     func requirePrivilege(to action: String) throws(ClientFailure) {
         guard client.subject != nil else { return }
         throw ClientFailure(.forbidden, "only root and hacluster may \(action), not user \"\(client.user)\"")
@@ -104,7 +108,8 @@ struct ClientAccess {
         do throws(CIBFailure) { return try rules?.visiblePart(of: root) ?? root } catch { throw ClientFailure(error) }
     }
 
-    /// Returns the visible elements that an XPath expression selects, or the visible CIB if there is no expression.
+    /// Returns the CIB elements that match an XPath expression, leaving out whatever the client's ACLs hide. If `xpath`
+    /// is `nil`, returns the whole part of the CIB that the client may read.
     func elements(at xpath: String?) throws(ClientFailure) -> [XMLElement] {
         let root = try visibleCIB()
         guard let xpath else { return [root] }
@@ -132,7 +137,7 @@ struct ClientAccess {
 
     // MARK: - Writing
 
-    /// Returns a CIB change on behalf of the client.
+    /// Wraps CIB operations in a `CIBChange` that names this client as its origin and is subject to the client's ACLs.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion? = nil, isFromClient: Bool = false)
         -> CIBChange
     {
@@ -144,8 +149,8 @@ struct ClientAccess {
             operations, expectedVersion: version, isFromClient: isFromClient, subject: subject, origin: origin)
     }
 
-    /// Checks that the ACLs would let the client set an attribute that is kept outside the CIB, by a dry run of writing
-    /// it to the CIB.
+    /// Checks whether the client may set an attribute that is stored outside the CIB, such as a private one. ACLs can
+    /// match only CIB elements, so the check simulates writing the attribute to the CIB.
     private func dryRun(_ attribute: NodeAttributeChange) throws(ClientFailure) {
         let wanted = attribute.value ?? ""
         // Writing an unchanged value needs no permission but may still change the store, so a second value is tried.
@@ -159,8 +164,9 @@ struct ClientAccess {
         }
     }
 
-    /// Checks that the client may delete a transient attribute. If the attribute is not in the CIB, deleting it changes
-    /// nothing that an ACL could match, so permission to set it is required instead.
+    /// Checks that the client may delete a transient attribute. Deleting an attribute that is not in the CIB touches no
+    /// element, so the ACLs would never forbid it. In that case, the client needs permission to set the attribute
+    /// instead.
     private func dryRunRemoval(_ change: NodeAttributeChange) throws(ClientFailure) {
         guard let owner = cluster.stateOwner(named: change.node), let state = cluster.document.nodeState(of: owner)
         else { return }
@@ -169,7 +175,8 @@ struct ClientAccess {
         if !isPresent { try dryRun(change) }
     }
 
-    /// Checks that a change would be accepted, before the request has side effects outside the CIB.
+    /// Applies a change to a copy of the local CIB and returns the copy. Throws if the change would be rejected. Call
+    /// this before doing anything for a request that has side effects outside the CIB.
     @discardableResult
     func dryRun(_ change: CIBChange) throws(ClientFailure) -> CIBDocument {
         do { return try cluster.document.rehearse(change) } catch { throw ClientFailure(error) }
@@ -193,7 +200,8 @@ struct ClientAccess {
 }
 
 extension ClientRequest {
-    /// The access that at least one of the user's ACLs must grant before the request is examined further.
+    /// The minimum access level (read or write) for this type of request. A user who has that level nowhere in the CIB
+    /// is rejected without further checks.
     fileprivate var leastAccess: AccessLevel {
         switch self {
         case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,

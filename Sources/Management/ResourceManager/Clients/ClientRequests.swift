@@ -15,7 +15,8 @@ struct ClientRequests: Sendable {
     }
 
     private var watches: [Watch] = []
-    /// The requests that are answered when a message to all members has been delivered, by message number.
+    /// The client requests that are waiting for a cluster message, keyed by the number in that message. Each client
+    /// gets its response once the message has been delivered to the members.
     private var messages: [UInt64: RequestID] = [:]
     private var lastMessage: UInt64 = 0
     private var fencings: [(id: FencingRequest.ID, client: RequestID)] = []
@@ -197,16 +198,17 @@ struct ClientRequests: Sendable {
 
     var hasWatches: Bool { !watches.isEmpty }
 
-    /// Removes and returns the clients that were waiting for the CIB to change, if it now has a different version than
-    /// the one they last saw.
+    /// Removes and returns the clients that were waiting for a CIB change and can now be answered.
+    ///
+    /// - Parameter version: The current CIB version. Clients that have already seen this version keep waiting.
     mutating func removeWatches(ifNot version: CIBVersion) -> [Watch] {
         let due = watches.filter { $0.version != version }
         if !due.isEmpty { watches.removeAll { $0.version != version } }
         return due
     }
 
-    /// Allocates a number for a message to all members, and records that `client` is to be answered when that message
-    /// is delivered.
+    /// Makes a client request wait until a cluster message has been delivered. Returns the number to put in that
+    /// message, which identifies the request when the message arrives.
     private mutating func awaitMessage(for client: RequestID) -> UInt64 {
         lastMessage += 1
         messages[lastMessage] = client
@@ -215,8 +217,10 @@ struct ClientRequests: Sendable {
 
     mutating func removeClient(awaiting number: UInt64) -> RequestID? { messages.removeValue(forKey: number) }
 
-    /// Answers the client, if any, that is waiting for the message with this number. `failure` is the error text, or
-    /// `nil` for success.
+    /// Sends the response to the client request that was waiting for the cluster message with this number. Does nothing
+    /// if no request is waiting.
+    ///
+    /// - Parameter failure: The error text for the client, or `nil` for success.
     mutating func complete(_ number: UInt64, failure: String? = nil) -> [ComponentEffect] {
         guard let client = removeClient(awaiting: number) else { return [] }
         return [.respond(client, failure.map { .refused(ClientFailure(.failed, $0)) } ?? .done)]
@@ -246,7 +250,8 @@ struct ClientRequests: Sendable {
         return clients.map { .respond($0, outcome.result == .succeeded ? .done : .refused(failure)) }
     }
 
-    /// Answers a client whose CIB change has been rejected, or applied and (where required) written to disk.
+    /// Returns the effects that send a client the outcome of its CIB change. If the change affected only the status
+    /// section, they also request a new transition.
     static func answer(
         _ id: RequestID, _ request: ClientRequest, _ outcome: CIBOutcome, diskFailures: [DiskFailure]
     ) -> [ComponentEffect] {
@@ -270,8 +275,9 @@ struct ClientRequests: Sendable {
 }
 
 extension ClusterView {
-    /// Rejects a request unless this node has started and has not yet begun to leave the process group. A node that is
-    /// still joining accepts changes and applies them once it has joined.
+    /// Throws if this node's resource manager has not started yet, or is in the last step of a shutdown (leaving its
+    /// CPG group). A node that is still joining passes this check: it accepts changes and applies them once it has
+    /// joined.
     fileprivate func requireRunning() throws(ClientFailure) {
         guard phase == .running || phase == .leaving else {
             throw ClientFailure(.unavailable, "this node has not started yet, or is leaving the cluster")

@@ -2,27 +2,30 @@ internal import APIMessages
 import CIB
 import XMLTree
 
-/// Size limits, in bytes, for requests and for the data that they can make every node store outside the configuration.
+/// Size limits, in bytes, for client requests. They also cover data that a request makes every node store outside the
+/// CIB's configuration section, such as node attributes and secrets.
 package enum RequestLimits {
-    /// The largest request that any user with an ACL may send unannounced. A larger one must be preceded by
-    /// `ClientRequest.checkSize`.
+    /// The largest request, in bytes, that a user with any ACL may send directly. Before sending a larger request, the
+    /// client must ask for permission with `ClientRequest.checkSize`.
     package static let smallRequest = 64 << 10
-    /// The largest request that a user who is restricted by ACLs may send. It requires an ACL that grants write access.
+    /// The absolute size limit, in bytes, for a request from a user who is restricted by ACLs. Only users with write
+    /// access may exceed `smallRequest` and use this limit.
     static let restrictedRequest = 4 << 20
     /// The maximum length of the name of a node, resource, device, attribute or attribute set.
     static let name = 1024
-    /// The maximum length of a secret's resource name or parameter name. Both become file names, and the parameter name
-    /// gets a suffix.
+    /// The maximum length, in bytes, of the resource name or parameter name under which a secret is stored. Both are
+    /// used as file names, and the limit leaves room for a suffix after the parameter name.
     static let secretName = 250
     /// The maximum size of a node attribute's or secret's value.
     static let value = 64 << 10
-    /// The maximum total size of one node's transient attributes in the CIB. The same limit applies to all private and
-    /// dampened attributes of the cluster.
+    /// The maximum total size, in bytes, of one node's transient attributes in the CIB. A separate limit of the same
+    /// size applies to the cluster's private and dampened attributes taken together.
     static let attributes = 8 << 20
     /// The length to which the name of a client program is truncated when it is recorded in the CIB.
     static let clientName = 64
 
-    /// Returns how much one attribute counts towards a limit. The constant accounts for its IDs and memory overhead.
+    /// Returns the number of bytes that one attribute counts towards a size limit: the lengths of its name and value,
+    /// plus 64 bytes for its XML IDs and memory overhead.
     static func size(ofAttribute name: String, _ value: String?) -> Int {
         64 + name.utf8.count + (value?.utf8.count ?? 0)
     }
@@ -35,8 +38,8 @@ package enum RequestLimits {
         throw ClientFailure(.invalid, "\(what) would take \(bytes) bytes, over the limit of \(limit) bytes")
     }
 
-    /// Checks the strings of a request that end up in messages, logs or the memory of all nodes. CIB changes are
-    /// checked by `CIBLimits`.
+    /// Checks the lengths of the names and values in a request, because they end up in cluster messages, logs or the
+    /// memory of every node. The contents of CIB changes are checked by `CIBLimits` instead.
     static func check(_ request: ClientRequest) throws(ClientFailure) {
         let names: [String?]
         switch request {

@@ -3,16 +3,19 @@ import ClusterTypes
 
 /// Coordinates changes to corosync.conf (node list, addresses, cluster name) and the authentication key on all nodes.
 struct ClusterFileChanges: Sendable {
-    /// How long a node that was just added is expected to join at any moment.
+    /// How long a newly added node is assumed to be still starting. During this time, a further change to corosync.conf
+    /// is rejected with "try again" instead of an error that the node is offline.
     private static let joinTimeout = Duration.seconds(30)
 
-    /// The change that a client of this node has requested, while it is in progress.
+    /// Tracks the members' responses to the change of corosync.conf or the key that this node is coordinating. `nil` if
+    /// it is not coordinating one.
     private var vote: ClusterFileVote?
     private var lastNumber: UInt64 = 0
     /// The most recently added node, until it joins.
     private var added: (node: NodeID, at: Instant)?
 
-    /// Asks all members to check whether they can make a change.
+    /// Starts a change of corosync.conf or the authentication key for a client, by asking all members to do a dry run
+    /// of it.
     mutating func propose(
         _ change: ClusterFileChange, for client: RequestID, in cluster: ClusterView
     ) -> [ComponentEffect] {
@@ -24,8 +27,10 @@ struct ClusterFileChanges: Sendable {
         return [.send(.changeFiles(order))]
     }
 
-    /// Returns the reason why corosync.conf or the key cannot be changed now, or `nil` if it can. All nodes must be
-    /// online, because one that returned with an old node list or key would disturb the ring or never find it.
+    /// Returns the reason why corosync.conf or the authentication key cannot be changed now, or `nil` if they can.
+    ///
+    /// All nodes must be online. An offline node would come back with the old node list or key, and would then disrupt
+    /// the Totem ring or fail to join it.
     private func objection(to change: ClusterFileChange, in cluster: ClusterView) -> ClientFailure? {
         guard cluster.isQuorate else {
             return ClientFailure(.unavailable, "cannot change corosync.conf or the key while the cluster has no quorum")
@@ -48,8 +53,8 @@ struct ClusterFileChanges: Sendable {
         return ClientFailure(.versionConflict, "another change to corosync.conf or the key is in progress: try again")
     }
 
-    /// Has this node make the requested change to corosync.conf or the key, or do a dry run of it. Every member
-    /// receives the request.
+    /// Handles a request to change corosync.conf or the authentication key, which every member receives. Returns the
+    /// effects that make the change on this node, or only test it if the request is a dry run.
     mutating func delivered(_ order: ClusterFileRequest, in cluster: ClusterView) -> [ComponentEffect] {
         if order == vote?.order { vote?.delivered(to: cluster.members.map(\.node)) }
         guard case .add(let node, _) = order.change.step, !order.isDryRun else {

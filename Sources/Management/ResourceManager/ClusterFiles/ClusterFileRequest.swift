@@ -7,7 +7,7 @@ package struct ClusterFileRequest: Sendable, Equatable {
     /// The member that received the client's request. `number` identifies the request on that member.
     package var asker: NodeID
     package var number: UInt64
-    /// Whether this is the dry run.
+    /// Whether the members should only check that they can make the change, without writing any file.
     package var isDryRun: Bool
 }
 

@@ -7,7 +7,7 @@ import ClusterTypes
 struct ClusterFileVote: Sendable, Equatable {
     enum Next: Equatable {
         case waits
-        /// The dry run succeeded everywhere; this request makes the change.
+        /// The dry run succeeded on all members. The payload is the request to send next, which makes the real change.
         case goOn(ClusterFileRequest)
         case done
         case refused(String)

@@ -55,13 +55,14 @@ struct ActiveConfiguration: Sendable {
 
     mutating func setUTCOffset(_ offset: Int64) { settings.utcOffset = offset }
 
-    /// Clears the request to join in standby or online (`startsInStandby`), once a DC has applied it.
+    /// Resets `startsInStandby` to `nil`. That setting makes the node join in standby or online, and is no longer
+    /// needed once a DC has applied it.
     mutating func clearStartState() { settings.startsInStandby = nil }
 
-    /// Applies reloaded watchdog timeouts and returns whether they changed.
+    /// Applies the watchdog timeouts from a reloaded corosync.conf, and returns whether they changed.
     ///
-    /// The minimum wait for watchdog fencing never decreases while the daemon runs, because a lost node may still use
-    /// the old timeouts.
+    /// The minimum time to wait for a lost node's watchdog never decreases while the daemon runs, because the lost node
+    /// may still be using the old timeouts.
     mutating func setWatchdogLimits(_ limits: WatchdogLimits) -> Bool {
         guard let previous = settings.watchdog else { return false }
         settings.watchdog = limits
@@ -103,7 +104,7 @@ struct ActiveConfiguration: Sendable {
         return []
     }
 
-    /// Looks up in the CIB the names of other nodes that corosync.conf lists only by address.
+    /// Fills in missing node names from the CIB. This is needed for nodes that corosync.conf lists only by IP address.
     private mutating func recallNames(from document: CIBDocument) -> [ComponentEffect] {
         var effects: [ComponentEffect] = []
         for node in settings.nodes where Self.isAddress(node.name) && node.id != settings.node {

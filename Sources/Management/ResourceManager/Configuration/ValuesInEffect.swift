@@ -2,11 +2,15 @@ internal import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// Returns the effective values of several sets of name-value pairs.
+/// Merges several sets of name-value pairs, such as `meta_attributes` elements, into one dictionary.
 ///
-/// If several sets have the same name, the set with the ID `first` wins, then the higher score, then the later set.
+/// If a name occurs in several sets, its value is taken from:
 ///
-/// - Parameter isInEffect: Whether a rule is satisfied now. A set whose rule is not satisfied is ignored.
+/// 1. the set whose ID is `first`;
+/// 2. otherwise, the set with the highest score;
+/// 3. among sets with equal scores, the last one.
+///
+/// - Parameter isInEffect: Returns whether a rule is satisfied now. A set whose rule is not satisfied is ignored.
 /// - Source: Pacemaker Explained, "Using Rules to Control Resource Options".
 func valuesInEffect(
     in sets: [XMLElement], first: String? = nil, isInEffect: (XMLElement) -> Bool

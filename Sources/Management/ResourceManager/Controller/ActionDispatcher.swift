@@ -12,7 +12,8 @@ struct ActionDispatcher: Sendable {
 
     /// The UUID at the end of every transition key. It distinguishes this controller's actions from those of other DCs.
     var transitionUUID = ""
-    /// The actions of the latest transition that an earlier transition has already started.
+    /// The actions in the current transition that need not be started, because an earlier transition has already
+    /// started the same operation.
     var takenOver = TakenOverActions()
     /// Whether an action was withheld because its node is being fenced.
     private(set) var awaitsEndOfFencing = false
@@ -31,8 +32,9 @@ struct ActionDispatcher: Sendable {
         fencings.firstIndex { outcome.requests.contains($0.request) }.map { fencings.remove(at: $0).action }
     }
 
-    /// Starts the post-notifications that are due, and returns whether there were any. The other instances of a clone
-    /// must learn that an operation has completed or failed, even if its transition was aborted.
+    /// Starts the clone post-notifications of a transition that are ready to be sent, and returns whether there were
+    /// any. They are sent even if the transition was aborted, because a clone's other instances must learn that an
+    /// operation has completed or failed.
     mutating func startNotifications(
         of run: inout TransitionRun, in surroundings: Surroundings, into effects: inout [Effect]
     ) -> Bool {
@@ -65,8 +67,12 @@ struct ActionDispatcher: Sendable {
         }
     }
 
-    /// Returns whether an action must be held back, because a node is running Pacemaker or the action's node is being
-    /// fenced. A new transition is computed once that ends.
+    /// Returns whether an action must not be started now. There are two possible reasons:
+    ///
+    /// - Some node is still running Pacemaker, and the action would start, promote, migrate or fence.
+    /// - The node on which the action would run is being fenced.
+    ///
+    /// A new transition is computed when the reason no longer applies.
     private mutating func withholds(
         _ action: TransitionGraph.Action, in surroundings: Surroundings, into effects: inout [Effect]
     ) -> Bool {
@@ -183,8 +189,8 @@ struct ActionDispatcher: Sendable {
 }
 
 extension Controller.Surroundings {
-    /// Returns whether fencing of the target may be attempted now, which is not the case during the backoff after a
-    /// failed attempt. New transitions do not shorten the backoff.
+    /// Returns whether the target may be fenced now. After a failed attempt, the result is `false` until the backoff
+    /// has expired, even if a new transition asks for the fencing again.
     fileprivate func mayFenceNow(_ target: String, _ action: FencingAction) -> Bool {
         pace.wait(for: target, action, limit: options.fencingMaxAttempts, at: now) == .zero
     }

@@ -3,10 +3,11 @@
 ///
 /// - Source: Pacemaker Explained, "Cluster Options". A `batch-limit` of 0 means no limit.
 struct ActionLimits: Sendable {
-    /// Returns the limit that applies if `node-action-limit` is not set: twice the CPU count as in Pacemaker, but at
-    /// least 16, because agents spend most of their time waiting.
+    /// Returns the maximum number of concurrent actions on a node if `node-action-limit` is not set. This is twice the
+    /// CPU count, as in Pacemaker. Unlike in Pacemaker, it is at least 16, because agents spend most of their time
+    /// waiting.
     ///
-    /// - Parameter processors: The node's CPU count; `nil` if it has not reported one (a small or remote node).
+    /// - Parameter processors: The node's CPU count, or `nil` if it is unknown, as for a remote node.
     static func defaultNodeLimit(processors: Int? = nil) -> Int { max(16, 2 * (processors ?? 1)) }
 
     private let batchLimit: Int

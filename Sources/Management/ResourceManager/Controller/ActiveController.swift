@@ -15,8 +15,8 @@ struct ActiveController: Sendable {
     private(set) var announced: ControllerActivity?
     /// The current transition, or `nil` if none is in progress.
     private var transition: ActiveTransition?
-    /// Starts the actions of transitions. It outlives each transition, because a recurring monitor taken over from an
-    /// earlier transition can report further results.
+    /// Starts the actions of transitions. The same dispatcher is kept from one transition to the next, because a
+    /// recurring monitor that an earlier transition started can still report results.
     private var dispatcher = ActionDispatcher()
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
@@ -113,9 +113,13 @@ struct ActiveController: Sendable {
 
     /// Replaces the current transition with a newly computed graph.
     ///
-    /// Operations of earlier transitions may still be running or may just have completed. If the new graph contains the
-    /// same operations, they are not started again, and actions that the old graph ordered after them still wait for
-    /// them. The controller makes no other change to the scheduler's graph.
+    /// Operations that earlier transitions started may still be running, or may have completed while the scheduler ran.
+    /// They affect the new graph in two ways:
+    ///
+    /// - If the new graph contains the same operation, that operation is not started again.
+    /// - Actions that waited for such a running operation in the old graph also wait for it in the new graph.
+    ///
+    /// The controller makes no other change to the scheduler's graph.
     private mutating func begin(
         _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in surroundings: Surroundings
     ) {
@@ -146,9 +150,10 @@ struct ActiveController: Sendable {
         dispatcher.reset(takingOver: takenOver)
     }
 
-    /// Returns the operations that the current transition orders after the in-flight operation `entry`, limited to
-    /// related resources (its component in `ResourceDependencies`). The result is empty unless `entry` changes its
-    /// resource's state.
+    /// Returns the operations in the current transition that must wait for the running operation `entry`.
+    ///
+    /// Only operations on related resources are included (see `ResourceDependencies`). The result is empty if `entry`
+    /// does not change its resource's state, as is the case for a monitor.
     private func operationsThatWait(
         for entry: InFlightActions.Entry, _ dependencies: ResourceDependencies
     ) -> [TransitionGraph.Action] {
@@ -245,8 +250,8 @@ struct ActiveController: Sendable {
         }
     }
 
-    /// Returns the effect that records when a node was unfenced, and with which device parameters, so that the next
-    /// transition does not unfence it again.
+    /// Returns the effect that sets node attributes after a node has been unfenced. The attributes hold the time of the
+    /// unfencing and digests of the device parameters, so that the next transition does not unfence the node again.
     ///
     /// - Source: Pacemaker Explained, "Unfencing". The attribute names are those that Pacemaker's scheduler reads.
     private func unfenced(_ node: String, by action: TransitionGraph.Action, in surroundings: Surroundings) -> Effect {

@@ -2,15 +2,17 @@ import ClusterTypes
 import Executor
 import TransitionGraph
 
-/// The transition in progress, and the replaced transitions that may still have to send clone notifications.
+/// The transition that the DC is executing. It also keeps earlier, superseded transitions for as long as they may have
+/// to send clone notifications.
 struct ActiveTransition: Sendable {
     private(set) var run: TransitionRun
     /// Whether the transition was aborted. An aborted transition starts no more actions, except clone notifications
     /// that are due.
     private(set) var isAborted = false
     private(set) var replacedRuns: [TransitionRun]
-    /// The sets of related resources (components of `ResourceDependencies`) whose state has changed since the
-    /// scheduler's input was captured. Their actions wait for the next transition.
+    /// The resources for which this transition is out of date, because their state changed after the scheduler read the
+    /// CIB. Their actions wait for the next transition. Each number identifies a set of related resources (see
+    /// `ResourceDependencies`).
     private var staleComponents: Set<Int>
 
     init(_ run: TransitionRun, staleComponents: Set<Int>, replacing previous: ActiveTransition?) {
@@ -31,15 +33,19 @@ struct ActiveTransition: Sendable {
         if isAsExpected { run.confirm(action) } else { run.fail(action) }
     }
 
-    /// Records an action's result in the earlier, replaced transition that started it. That transition may then have
-    /// clone notifications to send.
+    /// Records the result of an action from an earlier transition, which the current one has replaced. The result may
+    /// make clone notifications of the earlier transition ready to send.
+    ///
+    /// - Parameter transition: The number of the earlier transition.
     mutating func end(_ action: TransitionGraph.ActionID, ofReplaced transition: Int64, isAsExpected: Bool) {
         guard let index = replacedRuns.firstIndex(where: { Int64($0.id) == transition }) else { return }
         if isAsExpected { replacedRuns[index].confirm(action) } else { replacedRuns[index].fail(action) }
     }
 
-    /// Holds back the remaining actions of a set of related resources (a component of `ResourceDependencies`) until the
-    /// next transition.
+    /// Marks this transition as out of date for some resources, so that their remaining actions wait for the next
+    /// transition.
+    ///
+    /// - Parameter component: The number of a set of related resources, from `ResourceDependencies.component(of:)`.
     mutating func markStale(_ component: Int) { staleComponents.insert(component) }
 
     /// Starts the actions that are ready, and the notifications that aborted or replaced transitions must still send.
@@ -82,9 +88,12 @@ struct ActiveTransition: Sendable {
         }
     }
 
-    /// Returns the sets of related resources (components) whose actions must wait: those whose state has changed since
-    /// the scheduler ran, and those with an action of another transition in flight. Recurring monitors do not count,
-    /// because any operation that changes the resource cancels them.
+    /// Returns the resources whose actions must not start yet. Each number identifies a set of related resources (see
+    /// `ResourceDependencies`). A set is blocked in two cases:
+    ///
+    /// - The state of one of its resources has changed since the scheduler ran.
+    /// - Another transition's action is still running on one of its resources. Recurring monitors do not count, because
+    ///   any operation that changes the resource cancels them.
     private func blockedComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int>
     {
         var held = staleComponents
@@ -103,8 +112,11 @@ extension Controller.Surroundings {
         inFlight.entries.contains { settings.name(of: $0.node) == node }
     }
 
-    /// Returns the sets of related resources (components) that must be idle before an action can start: that of its
-    /// resource and, on a remote node, that of the connection.
+    /// Returns the resources that can block an action. Each number identifies a set of related resources (see
+    /// `ResourceDependencies`).
+    ///
+    /// The result has the set that contains the action's resource. For an action on a remote node, it also has the set
+    /// that contains the node's connection resource.
     fileprivate func components(of action: TransitionGraph.Action) -> [Int] {
         guard action.kind != .pseudo, let resource = action.resource else { return [] }
         // A remote node's connection resource has the same name as the node.

@@ -15,9 +15,10 @@ struct ClusterOptions: Equatable, Sendable {
     /// `transition-delay`: how long the controller waits after the last event before it runs the scheduler.
     var transitionDelay: Duration
     var fencingTimeout: Duration
-    /// `fencing-watchdog-timeout`: how long to wait before assuming that a lost node has been reset by its watchdog. It
-    /// is `.zero` if the option is negative, in which case the wait is derived from the timeouts in corosync.conf, and
-    /// `nil` if the option is 0 or unset.
+    /// `fencing-watchdog-timeout`: how long to wait before assuming that a lost node has been reset by its watchdog.
+    ///
+    /// - `nil`: the option is 0 or not set, so watchdog fencing is off.
+    /// - `.zero`: the option is negative, so the wait is derived from the timeouts in corosync.conf.
     var watchdogWait: Duration?
     /// `fencing-max-attempts`: the number of consecutive failures after which fencing is retried less often.
     var fencingMaxAttempts: Int
@@ -33,8 +34,8 @@ struct ClusterOptions: Equatable, Sendable {
     /// `node-action-limit`: the maximum number of concurrent actions on a node; `nil` if it is not set (see
     /// `ActionLimits`).
     var nodeActionLimit: Int?
-    /// `load-threshold`, as a fraction of a node's CPU capacity. If it is not set (`nil`), load never slows down
-    /// recovery, whereas Pacemaker defaults to 80%.
+    /// `load-threshold`: the CPU load above which a node runs fewer actions at once, as a fraction (0.8 for 80%). If
+    /// the option is not set, this is `nil` and actions are never throttled. Pacemaker defaults to 80% instead.
     var loadThreshold: Double?
 
     /// Creates the default options.

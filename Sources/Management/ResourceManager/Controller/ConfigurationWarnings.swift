@@ -1,13 +1,15 @@
 import CIB
 import XMLTree
 
-/// Finds the parts of the configuration that have no effect, so that each is logged once for as long as it is present.
+/// Finds settings in the CIB that have no effect, and produces a warning for each. A warning is not repeated while the
+/// setting stays in the CIB.
 struct ConfigurationWarnings: Sendable {
     private var said: Set<String> = []
     /// The warnings for each section of the CIB, cached until the section changes.
     private var parts: [(part: XMLElement, remarks: [String])] = []
 
-    /// Returns the warnings for this CIB that were not already found in the previous one.
+    /// Returns the warnings about ineffective settings in the CIB `root`, leaving out those that the previous call also
+    /// found.
     mutating func news(in root: XMLElement) -> [String] {
         var bare = root
         bare.children = []

@@ -7,11 +7,15 @@ import TransitionGraph
 
 /// The part of a node that acts as DC: it requests scheduler runs and executes the resulting transition graphs.
 ///
-/// The scheduler runs as soon as an event calls for it, even while actions are in flight. An *urgent* event (a change
-/// of configuration, membership or quorum) aborts the current transition at once. After any other event (a failed
-/// action, a late result), the current transition continues until the new one is ready. Actions of an earlier
-/// transition keep running. In the new transition, only the resources that depend on them wait (see
-/// `ResourceDependencies`), and their completion triggers another scheduler run.
+/// The scheduler runs as soon as an event calls for it, even while actions are still running. There are two kinds of
+/// events:
+///
+/// - An *urgent* event (a change of configuration, membership or quorum) aborts the current transition at once.
+/// - After any other event (a failed action, a late result), the current transition continues until the new one has
+///   been computed.
+///
+/// In both cases, actions that have already started keep running. The new transition holds back only the resources that
+/// are related to those actions (see `ResourceDependencies`). When the actions complete, the scheduler runs again.
 ///
 /// - Deviation: Pacemaker does not run the scheduler until every action in flight has completed.
 struct Controller: Sendable {
@@ -19,15 +23,18 @@ struct Controller: Sendable {
         /// This node has become the DC, and all members have the same CIB.
         case activated(transitionUUID: String)
         case deactivated
-        /// The scheduler's input has changed. `isUrgent` means that the rest of the current transition may be wrong.
+        /// Requests a new transition because the scheduler's input has changed. If `isUrgent` is true, the rest of the
+        /// current transition may be wrong, so it is aborted at once.
         case reconsider(reason: String, isUrgent: Bool)
         case computed(ScheduleID, ScheduleOutcome)
-        /// An operation has completed. `entry` is the matching in-flight action, if there was one.
+        /// An operation has completed. `entry` is the DC's request for the operation. It is `nil` if no request was
+        /// outstanding, as for a later result of a recurring monitor.
         case reported(ActionReport, entry: InFlightActions.Entry?)
         case fencingFinished(FencingOutcome)
         /// The operation history of a resource that is still configured was deleted on a node.
         case historyDeleted(resource: String, node: String)
-        /// The controller's own CIB changes, which the next scheduler run was waiting for, have been applied.
+        /// The CIB changes that the controller submitted have been applied. The scheduler does not run while such
+        /// changes are pending.
         case changesSettled
         case timerFired(ResourceManagerNode.Timer)
     }
@@ -50,14 +57,14 @@ struct Controller: Sendable {
         case report(LogLevel, String)
     }
 
-    /// The state of the rest of the node, which the controller reads while it handles an event.
+    /// The controller's read-only input: the state of the other parts of the resource manager at the time of an event.
     struct Surroundings {
         var settings: ManagerSettings
         var document: CIBDocument
         var options: ClusterOptions
         var dependencies: ResourceDependencies
         var inFlight: InFlightActions
-        /// The nodes whose fencing has failed, and when it may be retried.
+        /// The backoff after failed fencing: which nodes could not be fenced, and when the next attempt is allowed.
         var pace: FencingBackoff
         var now: Instant
         var wallTime: WallTime

@@ -50,8 +50,8 @@ struct InFlightActions: Sendable {
     /// All entries, in the order in which they were requested.
     var entries: [Entry] { table.values.sorted { $0.turn < $1.turn }.map(\.entry) }
 
-    /// Returns all in-flight actions except those of the given transition and DC. Takes constant time if there are
-    /// none.
+    /// Returns the in-flight actions that do not belong to a given transition. The transition is identified by its
+    /// number and by the DC that runs it. Takes constant time if the result is empty.
     func entries(exceptOf transition: Int, from controller: NodeID) -> [Entry] {
         let graph = Graph(controller: controller, transition: Int64(transition))
         if counts[graph, default: 0] == table.count { return [] }
@@ -82,7 +82,8 @@ struct InFlightActions: Sendable {
         remove(Key(node: node, transitionKey: transitionKey))
     }
 
-    /// Removes the undelivered requests after a membership change, because they will never be delivered.
+    /// Removes the action requests that this node sent as DC but that have not reached the members yet. Call this after
+    /// a membership change, which discards such messages.
     mutating func removeUndelivered() { removeAll { !$0.isDelivered } }
 
     /// Removes the actions of a node that has left the cluster.

@@ -5,16 +5,17 @@ import TransitionGraph
 // actions that the old graph ordered after the start would begin too early.
 
 extension TransitionGraph {
-    /// An operation of an earlier transition that is still running, with the actions that must keep waiting for it.
+    /// An operation that an earlier transition started and that is still running, together with the actions that must
+    /// wait for it.
     struct Begun {
-        /// The operation's ID in this graph.
+        /// The ID of the action that represents the running operation in the new transition graph.
         var action: ActionID
-        /// The actions that the previous graph ordered after the operation.
+        /// The actions that had to wait for the running operation in the previous transition graph.
         var later: [Action]
     }
 
-    /// Identifies the same action in different graphs. The operation key cannot be used, because clone instance numbers
-    /// can change.
+    /// A key for recognizing the same action in two transition graphs. Pacemaker's operation key (such as
+    /// `web:0_start_0`) is not suitable, because clone instance numbers can change between graphs.
     private struct Work: Hashable {
         var resource: String?
         var operation: String
@@ -27,8 +28,10 @@ extension TransitionGraph {
         }
     }
 
-    /// Adds orderings so that actions wait for running operations as they did in the previous graph. An action that
-    /// this graph orders before any of those operations gets no new ordering.
+    /// Carries orderings over from the previous transition graph: an action that waited for a running operation there
+    /// also waits for it in this graph.
+    ///
+    /// No ordering is added for an action if this graph already orders it before any of the running operations.
     mutating func keepOrder(after operations: [Begun]) {
         var wanted: [Work: [ActionID]] = [:]
         for operation in operations {

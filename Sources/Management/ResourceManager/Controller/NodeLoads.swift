@@ -33,8 +33,9 @@ struct NodeLoads: Sendable {
         said = .negligible
     }
 
-    /// Records this node's load level. Returns it if it has changed and must be sent to the other nodes, and `nil`
-    /// otherwise.
+    /// Records this node's current load level.
+    ///
+    /// - Returns: The level to send to the other nodes, or `nil` if it has not changed since it was last sent.
     mutating func measured(_ level: LoadLevel) -> LoadLevel? {
         if level == said { return nil }
         said = level

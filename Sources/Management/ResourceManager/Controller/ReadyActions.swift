@@ -1,5 +1,6 @@
-/// The ready actions of a transition, queued by the condition that they wait for. When a slot becomes free on one node,
-/// the actions that wait for other nodes do not have to be examined.
+/// The actions of a transition whose inputs have completed but which have not started yet. There is a separate queue
+/// for each condition that can delay an action, such as one node's concurrency limit. When an action finishes on one
+/// node, the actions queued for other nodes therefore need not be examined.
 struct ReadyActions: Sendable {
     /// The condition that the actions of a queue wait for.
     enum Queue: Hashable, Sendable {
@@ -8,13 +9,13 @@ struct ReadyActions: Sendable {
         case operation(node: String)
         /// Waits until the limits allow both another action and another live migration on the node.
         case migration(node: String)
-        /// Waits until the limits allow another action on the node and no other operation is queued there. Starting a
-        /// recurring monitor is less urgent than recovering the next resource.
+        /// The queue for starting recurring monitors on a node. They wait until the concurrency limits allow another
+        /// action and no other operation is queued for the node, because recovering resources is more urgent.
         case monitor(node: String)
-        /// Waits until the node has no operations left, so that it can shut down.
+        /// The queue for shutting down a node. The shutdown waits until the node has no operations left.
         case departure(node: String)
-        /// Waits until this set of related resources (a component of `ResourceDependencies`) is no longer held back,
-        /// for example by a running action of an earlier transition.
+        /// The queue for actions on resources that are blocked, for example by a running action of an earlier
+        /// transition. The number identifies a set of related resources (see `ResourceDependencies`).
         case component(Int)
     }
 
@@ -35,8 +36,10 @@ struct ReadyActions: Sendable {
         queues[queue, default: []].append(Entry(turn: lastTurn, action: action))
     }
 
-    /// Among the queues for which `isOpen` is true, returns the one whose first action has waited longest, or `nil` if
-    /// there is none.
+    /// Returns the queue from which to start the next action, or `nil` if no action can start. Of the eligible queues,
+    /// it picks the one whose first action has waited longest.
+    ///
+    /// - Parameter isOpen: Returns whether an action from a queue may start now.
     func next(where isOpen: (Queue) -> Bool) -> Queue? {
         var next: (queue: Queue, turn: Int)?
         for (queue, entries) in queues {
@@ -65,7 +68,8 @@ struct ReadyActions: Sendable {
         queues[other, default: []].insert(entry, at: place ?? queues[other]?.endIndex ?? 0)
     }
 
-    /// The sets of related resources (components of `ResourceDependencies`) that have queued actions waiting for them.
+    /// The blocked resources for which actions are queued. Each number identifies a set of related resources (see
+    /// `ResourceDependencies`).
     var components: [Int] {
         queues.keys.compactMap { if case .component(let component) = $0 { component } else { nil } }
     }

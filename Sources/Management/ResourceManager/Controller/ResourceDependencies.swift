@@ -3,11 +3,12 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// Partitions the resources into components that cannot affect each other. Resources are in the same component if they
-/// are connected by a group, clone, bundle, colocation, ordering, ticket or tag.
+/// Divides the resources into independent sets. Two resources are in the same set if a group, clone, bundle,
+/// colocation, ordering, ticket or tag links them, directly or indirectly. The code calls such a set a component, as in
+/// "connected component" of a graph.
 ///
-/// While an action of an earlier transition is still running, only the resources of its component wait for it. All
-/// other resources are recovered immediately.
+/// While an action of an earlier transition is still running, only the resources in the same set wait for it. All other
+/// resources are recovered immediately.
 struct ResourceDependencies: Sendable {
     /// Each resource's index into `parents`, which is a union-find forest.
     private var componentOf: [String: Int] = [:]
@@ -33,9 +34,11 @@ struct ResourceDependencies: Sendable {
         for index in parents.indices { parents[index] = root(of: index) }
     }
 
-    /// Returns the number of a resource's component, which is the set of resources related to it. A clone instance
-    /// (`web:0`) belongs to the component of its primitive, and a container to that of its bundle. An orphaned resource
-    /// has a component of its own.
+    /// Returns a number that identifies the set of resources linked to `resource` by groups, constraints and the like
+    /// (its connected component). Two resources can affect each other only if they have the same number.
+    ///
+    /// A clone instance (`web:0`) has the number of its primitive, and a container has the number of its bundle. An
+    /// orphaned resource has a number of its own.
     func component(of resource: String) -> Int {
         if let index = componentOf[resource] { return parents[index] }
         if let index = componentOf[baseName(resource)] { return parents[index] }

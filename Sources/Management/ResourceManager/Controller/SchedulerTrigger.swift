@@ -10,10 +10,10 @@ struct SchedulerTrigger: Sendable {
     /// A scheduler run in progress, with the results that have arrived since its input was captured.
     struct PendingRun: Sendable {
         let id: ScheduleID
-        /// The sets of related resources (components of `ResourceDependencies`) that had an unexpected result during
-        /// the scheduler run.
+        /// The resources that had an unexpected operation result while the scheduler was running. Each number
+        /// identifies a set of related resources (see `ResourceDependencies`).
         fileprivate(set) var changedComponents: Set<Int> = []
-        /// The actions that completed as expected.
+        /// The actions that completed as expected while the scheduler was running.
         fileprivate(set) var completed: [InFlightActions.Entry] = []
     }
 
@@ -29,7 +29,8 @@ struct SchedulerTrigger: Sendable {
     private var repetition = TransitionLoopDetector()
     /// Whether the next run is postponed because the last ones produced the same transition.
     private var isBackingOff = false
-    /// The resources that a probe has found running since the last run began. They may be running elsewhere too.
+    /// The resources that a probe has found active since the last scheduler run began. They may be active on other
+    /// nodes too, so a non-urgent scheduler run waits for their remaining probes.
     private var foundResources: Set<String> = []
 
     init(lastNumber: UInt64) { self.lastNumber = lastNumber }
@@ -61,14 +62,18 @@ struct SchedulerTrigger: Sendable {
     /// Marks the scheduler run in progress as finished and returns it. Returns `nil` if `id` belongs to an older run.
     mutating func finish(_ id: ScheduleID) -> PendingRun? { pending?.id == id ? pending.take() : nil }
 
-    /// Returns whether a resource that was found running is still being probed on other nodes. Its recovery depends
-    /// on those results.
+    /// Returns whether the scheduler should wait for outstanding probes. This is the case if a probe has found a
+    /// resource active and its probes on other nodes have not finished, because the right recovery depends on all the
+    /// results.
     private func awaitsProbes(in surroundings: Controller.Surroundings) -> Bool {
         !foundResources.isEmpty
             && surroundings.inFlight.entries.contains { $0.isProbe && foundResources.contains($0.resource) }
     }
 
-    /// Records the result of an operation. A new failure ends the backoff, so only repeated failures are slowed down.
+    /// Records the result of an operation for the next scheduler run.
+    ///
+    /// If the scheduler is backing off from a transition loop, a failure that has not been seen recently ends the
+    /// backoff. Only repeats of the same failure are slowed down.
     mutating func note(
         _ report: ActionReport, entry: InFlightActions.Entry?, component: Int, into effects: inout [Controller.Effect]
     ) {
@@ -96,8 +101,8 @@ struct SchedulerTrigger: Sendable {
         effects += [.arm(.pause, after: pause), .report(.warning, warning)]
     }
 
-    /// Ends the delay between repeated transitions, after an event (such as a configuration change) that makes it
-    /// reasonable to plan the same actions again.
+    /// Cancels the backoff that slows down repeated identical transitions, and resets the loop detection. Call this
+    /// after an event that justifies planning the same actions again, such as a configuration change.
     mutating func resetBackoff(into effects: inout [Controller.Effect]) {
         repetition.forget()
         cancelBackoff(into: &effects)

@@ -1,13 +1,16 @@
 import Executor
 import TransitionGraph
 
-/// The operations that an earlier transition started and the current one also plans. They are taken over, whether
-/// running or complete, instead of being started again. A change in the middle of a large transition therefore costs
-/// one scheduler run, not one for each operation in flight.
+/// Tracks the actions of the current transition that an earlier transition has already started. The current transition
+/// takes these operations over: it uses their results instead of running them again.
+///
+/// As a result, a change in the middle of a large transition costs one scheduler run, not one for each running
+/// operation.
 struct TakenOverActions: Sendable {
     enum Standing: Sendable { case isUnderWay, isDone }
 
-    /// An operation that had not completed when the scheduler's input was captured.
+    /// An operation that an earlier transition started, and that had not completed when the scheduler read the CIB for
+    /// the new transition.
     struct Earlier {
         /// The cluster node or remote node on which the operation runs.
         var node: String
@@ -25,9 +28,11 @@ struct TakenOverActions: Sendable {
 
     init() {}
 
-    /// Matches operations of earlier transitions to the actions of a new graph. An action is taken over only if all
-    /// preceding actions for the same resource and node are too. For example, a start that is already running does not
-    /// replace a start that the graph plans after a stop.
+    /// Finds the actions in a new transition graph that earlier transitions have already started, so that they are not
+    /// run twice.
+    ///
+    /// An action matches only if the graph's preceding actions for the same resource and node match too. For example,
+    /// if the graph plans a stop and then a start, a start that is already running does not count as the planned start.
     init(_ earlier: [Earlier], in graph: TransitionGraph) {
         if earlier.isEmpty { return }
         let places = Set(earlier.map { Place(node: $0.node, resource: $0.request.resource) })
@@ -52,8 +57,11 @@ struct TakenOverActions: Sendable {
         }
     }
 
-    /// Returns an action's rank in the sequence demote, stop, probe, start, promote, recurring monitor. Returns 0 for
-    /// an action that cannot be taken over, such as any action of a promotable clone or of a clone with notifications.
+    /// Returns an action's position in the order in which operations run on one resource: demote (1), stop (2), probe
+    /// (3), start (4), promote (5), recurring monitor (6).
+    ///
+    /// Returns 0 if an operation from an earlier transition can never stand in for the action. That includes all
+    /// actions of promotable clones and of clones with notifications.
     private static func turn(of action: TransitionGraph.Action) -> Int {
         // Its notifications belong either to this transition or to the one that started it.
         if action["CRM_meta_notify"] == "true" { return 0 }
@@ -72,19 +80,22 @@ struct TakenOverActions: Sendable {
     /// Returns the current graph's ID for the operation that was started with this transition key.
     func action(_ transitionKey: String) -> TransitionGraph.ActionID? { actions[transitionKey] }
 
-    /// Returns whether an action taken over from an earlier transition is still running or done, or `nil` if it was not
-    /// taken over. Notifications are never taken over: a replaced transition still sends its own, and their IDs may
-    /// belong to other actions in the current graph.
+    /// Returns whether an earlier transition's operation that stands in for `action` is still running or is done.
+    /// Returns `nil` if there is no such operation, so the action must be run normally.
+    ///
+    /// The result is always `nil` for a notification. A superseded transition still sends its own notifications, and
+    /// their action IDs may denote unrelated actions in the current graph.
     func standing(of action: TransitionGraph.Action) -> Standing? {
         action.operation == "notify" ? nil : standings[action.id]
     }
 
-    /// Records that the operation completed as expected.
+    /// Records that an operation taken over from an earlier transition has completed as expected.
     mutating func end(_ transitionKey: String) {
         if let action = actions[transitionKey] { standings[action] = .isDone }
     }
 
-    /// Removes an operation that had an unexpected result, so that the transition does not rely on it.
+    /// Removes an operation that was taken over from an earlier transition and then had an unexpected result. The
+    /// current transition no longer relies on it.
     mutating func forget(_ transitionKey: String) {
         if let action = actions.removeValue(forKey: transitionKey) { standings[action] = nil }
     }

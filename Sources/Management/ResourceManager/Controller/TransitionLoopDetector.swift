@@ -11,13 +11,15 @@ import TransitionGraph
 ///
 /// - Deviation: Pacemaker continues at full speed.
 struct TransitionLoopDetector: Sendable {
-    /// The number of repeated transitions at which the backoff begins. Fewer repetitions may be a coincidence.
+    /// How many times in a row the scheduler must repeat a recent transition before the backoff begins. Fewer
+    /// repetitions may be a coincidence.
     private static let allowance = 4
-    /// The longest cycle of alternating transitions that is detected.
+    /// The maximum length, in transitions, of a repeating cycle that is recognized as a loop. For example, A, B, A, B
+    /// is a cycle of length 2.
     private static let longestCycle = 4
     private static let longestPause = Duration.seconds(60)
-    /// The maximum backoff in a loop that involves failures. It is short because a failing resource may recover at any
-    /// time.
+    /// The maximum backoff between scheduler runs if a transition loop involves failed operations. It is shorter than
+    /// the usual maximum, because a failing resource may recover at any time.
     private static let longestPauseAfterFailures = Duration.seconds(8)
     private static let rememberedFailures = 16
 
@@ -53,8 +55,8 @@ struct TransitionLoopDetector: Sendable {
         return min(.seconds(1 << min(count - Self.allowance, 6)), longest)
     }
 
-    /// Records a failure and returns whether it differs from the recent ones. A new failure resets the loop count,
-    /// because it is a valid reason to plan the same actions again.
+    /// Records a failed operation. Returns `true` if the same failure has not occurred recently. Such a new failure
+    /// resets the loop detection, because it justifies planning the same actions again.
     mutating func note(_ failure: Failure) -> Bool {
         if failures.contains(failure) { return false }
         failures = failures.suffix(Self.rememberedFailures - 1) + [failure]

@@ -3,8 +3,9 @@ import XMLTree
 
 /// The progress of one transition graph: which actions are ready, running, done or failed.
 ///
-/// A synapse's actions become ready when all of its inputs are done. A failed action permanently blocks the actions
-/// that depend on it. Each step takes time proportional to the number of edges that it touches.
+/// As in Pacemaker, the graph consists of synapses, each with a list of actions and a list of inputs (the actions that
+/// must complete first). The actions become ready when all inputs are done. A failed action permanently blocks the
+/// actions that depend on it. Each step takes time proportional to the number of edges that it touches.
 struct TransitionRun: Sendable {
     enum State: UInt8, Sendable { case waiting, ready, running, done, failed }
 
@@ -19,8 +20,8 @@ struct TransitionRun: Sendable {
 
     let id: Int
     let graph: TransitionGraph
-    /// The name of the DC that executes the graph, if known. It shuts down last, so that the other nodes still receive
-    /// their actions.
+    /// The name of the DC that executes the graph, if known. If the graph shuts down several nodes, the DC goes last,
+    /// so that it can still send the other nodes their actions.
     private let conductor: String?
     /// The state of each action, indexed like the graph's actions.
     private(set) var states: [State]
@@ -32,13 +33,13 @@ struct TransitionRun: Sendable {
     private var openInputs: [Int]
     private var ready = ReadyActions()
     private var readyCount = 0
-    /// The graph's clone post-notifications, called "owed" actions because they must be sent once the operations that
-    /// they report have happened, even if the transition is aborted. Empty if no clone uses notifications.
+    /// The IDs of the graph's clone post-notifications. Once the operation that a post-notification reports has
+    /// happened, the notification must be sent even if the transition is aborted. Empty if no clone uses notifications.
     private let owed: Set<TransitionGraph.ActionID>
     /// The indices of the post-notifications that have become ready.
     private var dueActions: [Int] = []
-    /// The indices of the post-notifications that report a failed operation. Completing one unblocks only other
-    /// post-notifications.
+    /// The clone post-notifications that report a failed operation, as indices into the graph's actions. When one of
+    /// them completes, only further post-notifications may start; all other dependent actions stay blocked.
     private var afterFailure: Set<Int> = []
     /// The numbers of ready and running operations on each node, by node name.
     private var loads: [String: Load] = [:]
@@ -115,27 +116,29 @@ struct TransitionRun: Sendable {
     /// Whether an action that is still running may lead to further clone post-notifications.
     var mayNeedNotifications: Bool { !owed.isEmpty && runningCount > 0 }
 
-    /// Whether a failed operation has clone post-notifications, which must be sent although the failure blocks the
-    /// resource's other actions.
+    /// Whether an operation has failed that clone instances must be notified about. These post-notifications are sent
+    /// even though the failure blocks the resource's other actions.
     var hasFailureNotifications: Bool { !afterFailure.isEmpty }
 }
 
 // MARK: - Starting actions
 
 extension TransitionRun {
-    /// Starts and returns the action that has been ready longest among those that may start, or `nil` if none may. It
-    /// counts as running until `confirm` or `fail` is called.
+    /// Picks the next action to start, marks it as running and returns it. Returns `nil` if no action may start now. Of
+    /// the eligible actions, the one that has been ready longest is picked. It counts as running until `confirm` or
+    /// `fail` is called.
     ///
     /// - Parameters:
     ///   - mayLeave: Returns whether a node with no remaining actions in this graph may shut down.
-    ///   - obstacle: Returns the set of related resources (component) that an action must wait for, or `nil`. The
-    ///     action then stays queued until `release` frees it.
+    ///   - obstacle: Returns `nil` if an action is free to start. Otherwise it returns the number of the set of related
+    ///     resources (see `ResourceDependencies`) that blocks the action. The action then stays queued until `release`
+    ///     is called for that set.
     mutating func takeNext(
         within limits: ActionLimits, mayLeave: (String) -> Bool = { _ in true },
         obstacle: (TransitionGraph.Action) -> Int? = { _ in nil }
     ) -> TransitionGraph.Action? {
         while let queue = ready.next(where: { isOpen($0, limits, mayLeave) }), let index = ready.first(of: queue) {
-            // An owed action may already have been started by `takeDueNotifications`.
+            // A post-notification may already have been started by `takeDueNotifications`.
             guard states[index] == .ready else {
                 ready.removeFirst(of: queue)
                 continue
@@ -165,8 +168,10 @@ extension TransitionRun {
         }
     }
 
-    /// Requeues the actions that were waiting for a set of related resources (a component), unless that component is
-    /// still in `held`.
+    /// Lets actions start again that were queued because their resources were blocked.
+    ///
+    /// - Parameter held: The resources that are still blocked, whose actions keep waiting. Each number identifies a set
+    ///   of related resources (see `ResourceDependencies`).
     mutating func release(except held: Set<Int>) {
         for component in ready.components where !held.contains(component) {
             while let index = ready.first(of: .component(component)) {
@@ -245,7 +250,8 @@ extension TransitionRun {
 extension TransitionGraph.Action {
     fileprivate var isMigration: Bool { operation == "migrate_to" || operation == "migrate_from" }
 
-    /// The queue that the action waits in once it is ready. Pseudo-actions and cluster actions wait for nothing.
+    /// The queue in which this action waits between becoming ready and being started. Pseudo-actions, and actions that
+    /// the DC performs itself (except a node shutdown), are not delayed by any limit.
     fileprivate var queue: ReadyActions.Queue {
         if operation == "do_shutdown" { return .departure(node: node ?? "") }
         guard kind == .resource, let node else { return .nothing }

@@ -6,13 +6,14 @@ import Fencing
 import Scheduler
 import XMLTree
 
-/// Connects this node's `Fencer` to the cluster: it passes on fencing messages, and reports and records the results.
+/// Connects this node's `Fencer` to the rest of the cluster. It relays fencing messages, logs the results and records
+/// them in the CIB.
 ///
-/// The fencers of all members follow every request. One of them coordinates it, and all receive the result at the same
-/// point in the message order.
+/// Every member's fencer tracks every fencing request, but only one fencer coordinates the request. All members receive
+/// the result at the same point in the cluster-wide message order.
 struct ClusterFencing: Sendable {
     private(set) var fencer: Fencer
-    /// The devices and levels that clients have registered outside the CIB.
+    /// The fence devices and fencing levels that clients have registered at run time, without adding them to the CIB.
     private(set) var registered = RegisteredFencing()
     private var unsettled = DeferredFencing()
 
@@ -55,8 +56,8 @@ struct ClusterFencing: Sendable {
         return configuration
     }
 
-    /// Returns the nodes that location constraints ban each device from. Most clusters have no such constraints, and
-    /// then the scheduler is not consulted.
+    /// Returns, for each fence device, the nodes that location constraints ban it from. This requires running the
+    /// scheduler, which is skipped in the common case that no constraint applies to the devices.
     private static func bannedNodes(of devices: [String], in cluster: ClusterView) -> [String: [String]] {
         let configuration = cluster.configuration.plain.configuration
         var names = Set(devices + (configuration.child("tags")?.children.compactMap(\.id) ?? []))
@@ -73,8 +74,8 @@ struct ClusterFencing: Sendable {
         return avoidedNodes(of: devices, cluster.schedulerInput)
     }
 
-    /// Shortens the backoff after failed fencing if `resource` is a fence device. It is called when a resource has
-    /// started, passed a monitor or been cleaned up.
+    /// Lets failed fencing be retried sooner if `resource` is a fence device, because the device may be working again.
+    /// Call this whenever a resource has started, passed a monitor or been cleaned up.
     func resourceMayHaveRecovered(_ resource: String) -> [ComponentEffect] {
         guard !fencer.pace.failures.isEmpty, fencer.isDevice(resource) else { return [] }
         let reason = "fence device \(resource) may be working again"
@@ -93,8 +94,10 @@ struct ClusterFencing: Sendable {
         unsettled.learn(accounts)
     }
 
-    /// Returns the effects that inform the fencer of a new membership, and the fencing messages that were deferred
-    /// during the change. The caller must handle those messages after the effects.
+    /// Resumes fencing after a membership change, once all members have the same state.
+    ///
+    /// - Returns: The `effects` that give the fencer the new member list, and the fencing messages that were `deferred`
+    ///   during the change. The caller must perform the effects first and then handle the messages.
     mutating func membershipSettled(
         controller: NodeID, in cluster: ClusterView
     ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
@@ -108,8 +111,8 @@ struct ClusterFencing: Sendable {
 
     // MARK: - Requests
 
-    /// Returns the cluster message that requests fencing. The request is tied to the current or most recent run
-    /// (incarnation) of the target's daemon.
+    /// Returns the cluster message that requests fencing of a node. The message identifies the current or most recent
+    /// run of the target's daemon, so that the result is not applied to a daemon that starts later.
     func message(
         requesting request: FencingRequest, isConfirmation: Bool = false, in cluster: ClusterView
     ) -> ManagerMessage {
@@ -175,8 +178,8 @@ struct ClusterFencing: Sendable {
 
     // MARK: - Results
 
-    /// Publishes and logs a fencing result. If this node itself was fenced, the daemon exits; otherwise alerts are
-    /// sent.
+    /// Publishes and logs a fencing result, and sends alerts for it. If this node itself was fenced, the daemon exits
+    /// instead of sending alerts.
     func announce(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
         let effects = outcome.wasAlreadyDown ? [] : publish(outcome, in: cluster)
         // A fenced node is still running if the device only cuts it off from storage or the network. A result for an
@@ -208,7 +211,10 @@ struct ClusterFencing: Sendable {
         return [failed, .log(.error, "fencing of \(target) failed: \(outcome.result)\(retry)")]
     }
 
-    /// Returns the CIB changes with which the DC records a successful fencing test or a fenced remote node.
+    /// Returns the CIB changes that the DC makes after fencing in two special cases:
+    ///
+    /// - A remote node was fenced: it is marked as down.
+    /// - A fencing test of a cluster node succeeded: the test is recorded in a permanent node attribute.
     func record(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
         guard let node = cluster.node(named: outcome.target) else {
             let isDown = outcome.result == .succeeded && outcome.action != .on

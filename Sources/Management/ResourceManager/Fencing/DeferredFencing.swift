@@ -1,17 +1,19 @@
 import Fencing
 
-/// Holds the fencing state during a membership change. Fencing messages are deferred until the change is complete, so
-/// that all members agree on the coordinator. Each member reports the fencing operations that it knows are in progress,
-/// so that a joining node can continue them.
+/// Keeps fencing consistent across a membership change.
+///
+/// Fencing messages that arrive during the change are queued until it is complete, so that all members agree on which
+/// node coordinates each request. In addition, every member sends the others its list of fencing operations in
+/// progress, so that a joining node can continue them.
 struct DeferredFencing: Sendable {
-    /// A member's fencing state at the time the group changed, as sent in its `Hello`.
+    /// The fencing state that one member sends to the others after a membership change, as part of its `Hello` message.
     struct Account: Equatable, Sendable {
         /// The fencing operations in progress, in the order in which they were requested.
         var operations: [FencingOperation] = []
-        /// The nodes that this member has seen before and that are not members now.
+        /// The nodes that were once in the cluster with the sending member and are not members now.
         var absent: [AbsentNode] = []
-        /// Fencing messages that this member deferred during an earlier membership change and has not handled yet. A
-        /// joining node has not received them.
+        /// Fencing messages that the sending member queued during an earlier membership change and has not handled yet.
+        /// They are passed on because a joining node has never received them.
         var messages: [ManagerMessage] = []
     }
 
@@ -43,8 +45,10 @@ struct DeferredFencing: Sendable {
         reportedCount = 0
     }
 
-    /// Ends the deferral, and returns the members' merged fencing state and the deferred messages. The state is `nil`
-    /// if an earlier call has already returned it.
+    /// Stops queuing fencing messages, because the membership change is complete.
+    ///
+    /// - Returns: `known` is the fencing state merged from all members' reports, or `nil` if an earlier call has
+    ///   already returned it. `messages` are the queued messages, which the caller must now handle.
     mutating func settle() -> (known: FencingSyncState?, messages: [ManagerMessage]) {
         defer { self = DeferredFencing() }
         return (known, messages)

@@ -29,11 +29,11 @@ struct WatchdogFencingTimeout {
         return [.log(.warning, "\(problem): \(effect). \(limits.advice)")]
     }
 
-    /// Rejects a change that sets `stonith-watchdog-timeout` so low that an unclean node could still be running when it
-    /// expires.
+    /// Rejects a CIB change that makes `stonith-watchdog-timeout` too short. The timeout is too short if a lost node
+    /// could still be running when it expires.
     ///
-    /// A value that is already in the CIB does not block other changes; the cluster then waits for the safe minimum
-    /// instead.
+    /// If the CIB already contains a value that is too short, other changes are still accepted. The cluster then
+    /// ignores the value and waits for the safe minimum.
     static func check(_ changed: CIBDocument, in cluster: ClusterView) throws(ClientFailure) {
         guard let limits = cluster.settings.watchdog else { return }
         let known = limits.unsafeSettings(in: cluster.document)

@@ -53,8 +53,8 @@ enum FailCounts {
         return names
     }
 
-    /// Returns whether an attribute is a `fail-count` or `last-failure` attribute of the resource. The names without an
-    /// operation that older Pacemaker versions wrote also match.
+    /// Returns whether an attribute name is a `fail-count` or `last-failure` attribute of the resource. Both the
+    /// current form (`fail-count-web#start_0`) and the form of older Pacemaker versions (`fail-count-web`) match.
     private static func concerns(_ attribute: String, _ resource: String) -> Bool {
         FailureAttribute.allCases.contains { $0.matches(attribute, resource: resource) }
     }

@@ -20,8 +20,11 @@ enum HistoryChanges {
         return [.modify(inNode(node, resource), in: .section(.status), allowsCreation: true)]
     }
 
-    /// Returns the `shutdown-lock` value to record after an operation: the time of the lock if the resource is still
-    /// stopped, `0` to remove the lock, or `nil` to leave it unchanged.
+    /// Returns the value to write to the resource's `shutdown-lock` history attribute after an operation:
+    ///
+    /// - The time at which the lock began, if the resource is still stopped.
+    /// - `"0"`, to remove the lock, if the resource is not known to be stopped.
+    /// - `nil`, if the attribute should be left unchanged.
     private static func shutdownLock(after result: OperationResult) -> String? {
         // A recurring monitor outlives the lock that was in effect when it was started.
         guard let since = result.request.shutdownLock, result.status != .pending, result.request.interval == .zero

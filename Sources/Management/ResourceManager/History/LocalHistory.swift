@@ -2,26 +2,32 @@ import CIB
 import ClusterTypes
 import XMLTree
 
-/// Tracks the operation history and transient attributes that this daemon has recorded for its own node.
+/// Tracks the operation history and transient attributes that this daemon has written to the CIB for its own node.
 ///
-/// When partitions merge, the cluster may continue with a CIB that lacks this state, so each node sends its own in its
-/// `Hello` message. Without it, a resource that was deleted from the configuration in the meantime would run forever,
-/// and resources that depend on an attribute would move.
+/// When partitions merge, the cluster may keep another partition's CIB, which lacks this data. Each node therefore
+/// sends its own data to the other members (in its `Hello` message), and the DC writes it back. Otherwise a resource
+/// that was deleted from the configuration in the meantime would run forever, and resources that depend on a node
+/// attribute would move.
 struct LocalHistory: Sendable {
-    /// The resources that this daemon has run operations on. Any other history of this node in the CIB predates the
-    /// daemon's start.
+    /// The resources on which this daemon has run operations since it started. If the CIB has history for other
+    /// resources on this node, that history is left over from an earlier run of the daemon.
     private var resources: Set<String> = []
-    /// Whether a DC has recorded this node as a member since the daemon started. Until then, the node's transient
-    /// attributes in the CIB predate that start.
+    /// Whether a DC has recorded this node as a member since the daemon started. Until then, any transient attributes
+    /// of this node in the CIB are left over from an earlier run of the daemon.
     private var isMember = false
-    /// The submitted edits that are not in the CIB yet, oldest first.
+    /// The changes to this node's operation history that have been submitted but are not in the CIB yet, oldest first.
     private var underWay: [(number: UInt64, edits: [CIBOperation])] = []
     private var lastNumber: UInt64 = 0
-    /// The state that this node sent in its `Hello` (`told`), and the history edits that are not part of it and may be
-    /// missing from the cluster's CIB (`late`). `nil` once a DC has recorded that state, or if none was sent.
+    /// The data that this node is waiting for the DC to write to the CIB after a membership change. `nil` if there is
+    /// none.
+    ///
+    /// - `reported`: the operation history and transient attributes that this node sent in its `Hello` message.
+    /// - `late`: history changes that the message did not include. They may be missing from the cluster's CIB, so they
+    ///   are submitted again afterwards.
     private var unwritten: (told: [XMLElement], late: [CIBOperation])?
 
-    /// Remembers an edit of the node's history, and returns the number to pass to `settled(_:)`.
+    /// Records a pending change to this node's operation history. Returns a number for the change, which must be passed
+    /// to `acknowledged(_:)` once the change has been applied or rejected.
     mutating func note(_ edits: [CIBOperation], of resource: String) -> UInt64 {
         resources.insert(resource)
         unwritten?.late.append(contentsOf: edits)
@@ -30,13 +36,15 @@ struct LocalHistory: Sendable {
         return lastNumber
     }
 
-    /// Notes that the history edit with this number has been applied to the CIB or rejected.
+    /// Marks a pending change to this node's operation history as finished, whether it was applied to the CIB or
+    /// rejected.
     mutating func settled(_ number: UInt64) { underWay.removeAll { $0.number == number } }
 
-    /// Returns this node's `lrm_resource` and `transient_attributes` elements, to send to new members.
+    /// Returns this node's `lrm_resource` and `transient_attributes` elements, to be sent to the other members when a
+    /// node joins.
     ///
-    /// Repeated calls return the same elements until a DC has recorded them, because in the meantime the local CIB may
-    /// have been replaced by another partition's.
+    /// The first result is cached and returned again until the DC has written it to the CIB. Reading the local CIB
+    /// again would be wrong, because it may have been replaced by another partition's CIB in the meantime.
     mutating func tell(from document: CIBDocument, node: NodeID) -> [XMLElement] {
         if let unwritten { return unwritten.told }
         let told = read(from: document, node: node)
@@ -57,8 +65,8 @@ struct LocalHistory: Sendable {
         return histories + [attributes]
     }
 
-    /// Notes that the DC has recorded the history that this node sent, and returns the later edits, which must be
-    /// submitted again.
+    /// Records that the DC has written this node's operation history to the CIB after a membership change. Returns the
+    /// history changes that were too recent to be included. The caller must submit them again.
     mutating func markRecorded() -> [CIBOperation] {
         isMember = true
         defer { unwritten = nil }

@@ -19,11 +19,15 @@ struct ResourceCleanup {
     /// Whether the next transition probes the cleared resources (`enable-startup-probes`).
     var willReprobe = true
 
-    /// Returns the pairs of resource and node to clear, ordered by node and then by resource as in the CIB. A `nil`
-    /// argument selects all resources or all nodes. A resource locked by `shutdown-lock` is skipped unless its node is
-    /// named.
+    /// Returns the combinations of resource and node that a cleanup or refresh applies to. They are in CIB order,
+    /// grouped by node.
     ///
-    /// - Throws: `.notFound` if the resource is in neither the configuration nor the history, or the node has no state.
+    /// - Parameters:
+    ///   - resource: The resource to clear, or `nil` for all resources.
+    ///   - node: The node to clear, or `nil` for all nodes. If it is `nil`, resources locked by `shutdown-lock` are
+    ///     skipped.
+    /// - Throws: `.notFound` if the resource is in neither the configuration nor the history, or the node has no
+    ///   `node_state`.
     func places(resource: String?, node: String?) throws(ClientFailure) -> [Place] {
         let states = document.status.children("node_state").filter { node == nil || $0["uname"] == node }
         if let node, states.isEmpty { throw ClientFailure(.notFound, "the CIB has no state for node \"\(node)\"") }
@@ -54,8 +58,8 @@ struct ResourceCleanup {
         return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
     }
 
-    /// Returns the CIB operations that clear a resource's fail counts and its last recorded failure on a node. If that
-    /// record remained, the scheduler would keep asking for the fail count to be cleared.
+    /// Returns the CIB operations that clear a resource's fail counts on a node. They also delete its `last_failure`
+    /// history entry, because the scheduler would otherwise keep asking for the fail count to be cleared.
     static func clearFailCounts(
         of resource: String, node: some NodeStateOwner, in document: CIBDocument
     ) -> [CIBOperation] {
@@ -64,7 +68,8 @@ struct ResourceCleanup {
             + HistoryChanges.deleteLastFailure(of: resource, node: node, in: state)
     }
 
-    /// Clears the fail counts of a resource under every name that the node's history has for it.
+    /// Returns the CIB operations that clear a resource's fail counts on a node. This covers every name under which the
+    /// resource appears in the node's history, such as `web` and `web:0` for a clone instance.
     static func clearFailCounts(
         ofInstancesOf resource: TransitionGraph.ResourceReference, node: NodeStateID, in document: CIBDocument
     ) -> [CIBOperation] {
@@ -110,8 +115,11 @@ struct ResourceCleanup {
         HistoryChanges.entries(of: resource, in: state).contains { OperationEvaluation(recorded: $0).isFailure }
     }
 
-    /// Returns whether the history has a successful non-recurring operation of the resource, and no later failure found
-    /// it stopped (as can remain recorded with `on-fail=block`).
+    /// Returns whether the cluster would treat the resource as running on a node, based on its operation history. Two
+    /// conditions must hold:
+    ///
+    /// - A non-recurring operation has succeeded.
+    /// - No later operation has failed with "not running". Such a failure can stay in the history with `on-fail=block`.
     private func isAssumedRunning(_ resource: String, on state: XMLElement) -> Bool {
         let entries = HistoryChanges.entries(of: resource, in: state)
         func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {

@@ -1,6 +1,7 @@
 package import ClusterTypes
 
-/// An entry in the cluster's timeline. Every member publishes it when it learns of the event.
+/// An entry in the cluster's event timeline, such as a node joining or an action finishing. Each member publishes the
+/// event to its own clients when it learns of it.
 package struct ClusterEvent: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         /// This node's daemon has started. Any state from earlier events may be outdated.
@@ -11,14 +12,17 @@ package struct ClusterEvent: Sendable, Equatable {
         /// The node left after a clean shutdown.
         case nodeLeft(node: String)
         case membershipChanged(members: [String])
-        /// The messaging layer has formed a new ring. The description lists its members, the nodes that left, and why.
-        /// `interruption` is the time since the previous ring last worked, which is roughly the time since the failure.
+        /// The messaging layer has formed a new Totem ring.
+        ///
+        /// - `description`: the members of the ring, the nodes that left, and why they left.
+        /// - `interruption`: the time since the previous ring last worked, which is roughly the time since the failure.
         case ringFormed(description: String, interruption: Duration)
         case quorumChanged(isQuorate: Bool)
         case controllerChanged(node: String)
         case configurationChanged(version: String, user: String, client: String)
-        /// This node has replaced its CIB with that of other nodes. The differences produce no events of their own.
-        /// `active` lists the running resources, such as `web on n1` and `db promoted on n2`.
+        /// This node has replaced its whole CIB with the copy from other nodes. No separate events are published for
+        /// the differences between the two copies. Instead, `active` lists the resources that are now running, such as
+        /// `web on n1` and `db promoted on n2`.
         case configurationAdopted(version: String, active: [String])
         case transitionComputed(id: Int, actions: Int, summary: [String])
         case transitionFinished(id: Int)

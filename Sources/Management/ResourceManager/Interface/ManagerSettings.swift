@@ -20,16 +20,17 @@ package struct ManagerSettings: Sendable, Equatable {
     package var executor: ExecutorSettings
     package var fencer: FencerSettings
     package var replication = ReplicationSettings(versions: ClusterMessage.versions)
-    /// How long a cold start waits for absent configured nodes before it continues without them.
+    /// How long the DC waits for absent configured nodes after a cold start, before it continues without them.
     ///
     /// The default is 1 s, and the cluster option `dc-deadtime` overrides it. A longer wait avoids fencing nodes that
-    /// start late; a shorter one speeds up a start without the peer. There is no wait if all configured nodes are
-    /// present.
+    /// boot slowly. A shorter wait starts resources sooner when a node is really down. There is no wait if all
+    /// configured nodes are present.
     package var startWait: Duration
-    /// The number of the last scheduler run that this node saved as DC. Numbering continues from there.
+    /// The number of the last scheduler run that this node saved to disk as DC. After a restart of the daemon,
+    /// scheduler runs and transitions are numbered onward from this value.
     package var lastSchedule: UInt64
-    /// This node's time zone, in seconds east of UTC; 0 by default. It applies to rules that specify no time zone, when
-    /// they are evaluated outside the scheduler.
+    /// This node's time zone, in seconds east of UTC; 0 by default. The resource manager uses it when it evaluates
+    /// date-based rules itself, for example in cluster options or alerts, unless a rule specifies its own time zone.
     package var utcOffset: Int64 = 0
     /// The watchdog timeout and the minimum waits derived from it; `nil` if `watchdog_fencing` is not enabled in
     /// corosync.conf.

@@ -10,32 +10,37 @@ package import XMLTree
 extension ResourceManagerNode {
     /// An input to the resource manager of one node.
     package enum Event: Sendable, Equatable {
-        /// The daemon has started; this must be the first event. `document` is the newest undamaged CIB on disk, or
-        /// `nil` on a new node, and `lineage` was stored with it. `incarnation` must differ at every start of the
-        /// daemon, as the wall clock time in nanoseconds does.
+        /// The daemon has started. This must be the first event.
+        ///
+        /// - `document`: the newest undamaged CIB on disk, or `nil` on a new node.
+        /// - `lineage`: the generation number stored with that CIB, which decides whose CIB wins when partitions merge.
+        /// - `incarnation`: a number that differs at every start of the daemon, such as the wall clock time in
+        ///   nanoseconds.
         case started(document: CIBDocument?, lineage: CIBLineage = .none, incarnation: UInt64)
         case messaging(MessagingEvent)
         case timerFired(Timer)
-        /// The CIB of a `.store` effect is on disk and will survive a power failure.
+        /// The CIB write that a `.store` effect requested has completed. The data is on disk and will survive a power
+        /// failure.
         case documentStored(CIBStoreID)
-        /// A `.store` effect failed for the given reason.
+        /// The CIB write that a `.store` effect requested has failed. The string is the reason.
         case storeFailed(CIBStoreID, String)
-        /// The agent of a `.runAgent` effect has finished.
+        /// An agent process that was started by a `.runAgent` effect has finished.
         case agentFinished(AgentRun, AgentOutcome)
         case scheduleComputed(ScheduleID, ScheduleOutcome)
         case remoteLineChanged(RemoteSocketEvent)
-        /// A message to deliver to a client on a remote node.
+        /// A reply that must be forwarded to a client on a Pacemaker Remote node. `of` is the name of that node.
         case remoteClientReply(XMLElement, of: String)
         /// This node's stored secrets, as requested by `.readSecrets`. The event is omitted if there are none.
         case secretsRead([Secret])
-        /// The result of a `.changeFiles` effect on corosync.conf or the key. `refusal` is the reason why this node
-        /// cannot make the change, or `nil` on success.
+        /// This node has finished changing corosync.conf or the authentication key, as requested by a `.changeFiles`
+        /// effect. `refusal` is `nil` on success; otherwise it says why the change is not possible.
         case filesChanged(ClusterFileRequest, refusal: String?)
         case clientRequested(RequestID, ClientRequest, by: ClientIdentity)
-        /// The node list was reloaded; it is sorted by ID. Removed nodes stay in the CIB until an administrator deletes
-        /// them.
+        /// The node list in corosync.conf was reloaded. The payload is the new list, sorted by node ID. Removed nodes
+        /// stay in the CIB until an administrator deletes them.
         case nodesConfigured([NamedNode])
-        /// corosync.conf was reloaded on a node with `watchdog_fencing`.
+        /// corosync.conf was reloaded on a node with `watchdog_fencing`. The payload is the watchdog timeouts that now
+        /// apply.
         case watchdogConfigured(WatchdogLimits)
         /// The one-minute load average. It is reported about twice a minute.
         case loadMeasured(Double)
@@ -44,36 +49,44 @@ extension ResourceManagerNode {
         case shutdownRequested
     }
 
-    /// An action that the driver must perform. Effects must be performed in order.
+    /// An action that the resource manager asks its caller (the daemon or the simulator) to perform, such as sending a
+    /// message or running an agent. Effects must be performed in order.
     package enum Effect: Sendable, Equatable {
         case messaging(MessagingRequest)
-        /// Arms a timer, replacing an equal one that is already armed.
+        /// Starts a timer. If the same timer is already running, it is restarted with the new delay.
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// Durably writes the CIB (unless `nil`) and then its lineage. The result arrives as `.documentStored` or
-        /// `.storeFailed`. Only one write is in progress at a time.
+        /// Writes the CIB durably to disk, followed by its lineage (the generation number that decides whose CIB wins
+        /// when partitions merge). If the CIB is `nil`, only the lineage is written.
+        ///
+        /// The result arrives as `.documentStored` or `.storeFailed` with the same ID. Only one write is in progress at
+        /// a time.
         case store(CIBStoreID, CIBDocument?, CIBLineage)
         /// Runs a resource, fence or alert agent. Its result always arrives as `.agentFinished`.
         case runAgent(AgentRun, AgentInvocation)
         /// Terminates an agent early. `.agentFinished` still follows.
         case terminateAgent(AgentRun)
-        /// Controls the connection to a remote node. Its state changes arrive as `.remoteLineChanged`.
+        /// Performs a socket operation, such as opening the connection, for a Pacemaker Remote node. Changes in the
+        /// socket's state arrive as `.remoteLineChanged` events.
         case remoteLine(RemoteSocketRequest)
-        /// Handles a request from a client on the named remote node, which the daemon there has forwarded. The reply
-        /// arrives as `.remoteClientReply`.
+        /// Handles a request from a client that runs on a Pacemaker Remote node, whose daemon has forwarded it. `of` is
+        /// the name of that node. The reply arrives as a `.remoteClientReply` event.
         case remoteClientMessage(XMLElement, of: String)
         /// The connection to a remote node has ended, and so have the connections of its clients.
         case remoteClientsDisconnected(of: String)
         /// Runs the scheduler on a snapshot of the CIB. The result arrives as `.scheduleComputed`. A newer request
         /// supersedes an older one, whose result is then ignored and may be omitted.
         case computeSchedule(ScheduleID, snapshot: XMLElement, now: WallTime)
-        /// Stores a secret on this node and answers the client request, if one is given. With `isCopy`, a stored secret
-        /// is replaced only if it is older.
+        /// Stores a secret resource parameter on this node.
+        ///
+        /// - `isCopy`: whether this is a copy of an existing secret that a member has shared, not a new value. A copy
+        ///   replaces the stored secret only if the stored one is older.
+        /// - `for`: the client request to answer afterwards, if any.
         case storeSecret(Secret, isCopy: Bool, for: RequestID?)
         /// Reads this node's stored secrets. If there are any, they arrive as `.secretsRead`.
         case readSecrets
-        /// Changes corosync.conf or the key on this node and reloads it, or does a dry run. The result arrives as
-        /// `.filesChanged`.
+        /// Changes corosync.conf or the authentication key on this node and reloads it. If the request is a dry run,
+        /// only checks that the change is possible. The result arrives as a `.filesChanged` event.
         case changeFiles(ClusterFileRequest)
         case respond(RequestID, ClientResponse)
         case publish(ClusterEvent)
@@ -82,7 +95,8 @@ extension ResourceManagerNode {
         case exit(ExitReason)
     }
 
-    /// The timers of a resource manager. The driver keeps at most one timer armed for each value.
+    /// The timers of a resource manager. Each value identifies one timer, so arming the same value again restarts that
+    /// timer.
     package enum Timer: Hashable, Sendable {
         /// Ends the wait for configured nodes after a cold start.
         case startWait
@@ -95,8 +109,8 @@ extension ResourceManagerNode {
         /// The grace period after Pacemaker stopped on another node is over, so that node no longer counts as running
         /// Pacemaker.
         case pacemakerGrace
-        /// A shutdown has waited too long, either to join the cluster first or for confirmation that this node has left
-        /// the CPG group. The daemon exits.
+        /// Limits two waits during a shutdown: the wait to finish joining the cluster first, and the wait for
+        /// confirmation that this node has left the CPG group. When the timer fires, the daemon exits.
         case departure
         /// A timer of this node's executor, or of the executor for a connected remote node.
         case executor(OperationExecutor.Timer, remote: String? = nil)
@@ -107,9 +121,10 @@ extension ResourceManagerNode {
         case shutdownEscalation
         /// A failed fencing or scheduler run is due to be retried.
         case retry
-        /// No event has requested a transition for `transition-delay`.
+        /// `transition-delay` has passed since the last event that called for a new transition, so the scheduler may
+        /// run.
         case transitionDelay
-        /// The backoff after repeated identical transitions is over.
+        /// Ends the backoff that delays the next scheduler run when the scheduler keeps producing the same transition.
         case pause
         /// This node attribute has been unchanged for its dampening delay.
         case attribute(String)
@@ -149,7 +164,8 @@ package struct RequestID: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension RequestID {
-    /// The first number for requests from Pacemaker-compatible clients. The local API counts from 1.
+    /// The first request ID used for clients of the Pacemaker-compatible IPC services. Clients of Lockstep's own API
+    /// get IDs from 1 upward, so the two ranges do not overlap.
     package static let firstOfPacemakerClients = RequestID(1 << 62)
 
     package var isOfPacemakerClient: Bool { rawValue >= Self.firstOfPacemakerClients.rawValue }

@@ -4,10 +4,11 @@ import ClusterTypes
 import Replication
 import XMLTree
 
-/// Tracks which nodes join and leave. On the DC it also records that in the `node_state` elements of the CIB.
+/// Tracks which nodes join and leave the cluster. On the DC, it also writes these changes to the `node_state` elements
+/// of the CIB.
 ///
-/// A membership is *established* when all members have sent their `Hello`, and *settled* when they also have the same
-/// CIB.
+/// A membership change completes in two steps. The new membership is *established* once every member has sent its state
+/// to the others in a `Hello` message. It is *settled* once all members also have the same CIB.
 struct ClusterMembership: Sendable {
     /// The DC's wait for absent configured nodes after a cold start (`dc-deadtime`).
     private enum StartWait { case pending, armed, over }
@@ -15,12 +16,13 @@ struct ClusterMembership: Sendable {
     private var roster: DCElection
     private var nodesKnownDown = NodesKnownDown()
     private var startWait = StartWait.pending
-    /// The nodes that have left the CPG group since all members last exchanged their `Hello` messages, even if they
-    /// have rejoined.
+    /// The nodes that have left the resource managers' CPG group during the current membership change, including any
+    /// that have already rejoined. The list is cleared once every member has sent its `Hello` message.
     private var parted: [NodeID] = []
-    /// For each node that requested a state on joining: `true` for standby, `false` for online.
+    /// The nodes that asked to join in a particular mode (`startsInStandby`). The value is `true` for standby and
+    /// `false` for online.
     private var startStates: [NodeID: Bool] = [:]
-    /// The changes that have not been published as events yet.
+    /// The membership changes that have not been logged and published as cluster events yet.
     private var unpublished = MembershipChanges()
     /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
     private var unwritten = MembershipChanges()
@@ -33,7 +35,8 @@ struct ClusterMembership: Sendable {
     var isStartWaitOver: Bool { startWait == .over }
     var reportedFencingStates: [(name: String, said: DeferredFencing.Account)] { roster.reportedFencingStates }
 
-    /// Whether all configured nodes outside the group are known to be down, so that none can act for the cluster.
+    /// Returns whether every configured node that is not a member is known to be down. If so, no other partition can be
+    /// running resources or changing the CIB.
     func othersAreOff(in cluster: ClusterView) -> Bool {
         nodesKnownDown.areAll(of: cluster.settings.nodes, except: cluster.groupMembers)
     }
@@ -48,8 +51,10 @@ struct ClusterMembership: Sendable {
 
     // MARK: - Joining
 
-    /// Handles a change of the CPG group's membership. Returns the `Hello` message to send, to which the other
-    /// components must still add their state, or `nil` if this node is not in the group.
+    /// Handles a change in the membership of the resource managers' CPG group.
+    ///
+    /// - Returns: The `Hello` message that this node must now send to all members, or `nil` if it is not in the group.
+    ///   The caller must still add the attributes, fencing state and operation history to the message.
     mutating func viewChanged(_ view: GroupView?, settings: ManagerSettings) -> Hello? {
         if let view {
             nodesKnownDown.viewChanged(view)
@@ -62,23 +67,27 @@ struct ClusterMembership: Sendable {
         return hello
     }
 
-    /// Whether this node's `Hello` must include its operation history, because the next DC may not have it.
+    /// Returns whether this node must include its operation history in the `Hello` message that it sends after a
+    /// membership change. That is necessary when nodes have joined, because the next DC may not have the history.
     func needsHistories(in cluster: ClusterView) -> Bool {
         !unwritten.joined.isEmpty || cluster.groupMembers.contains { !cluster.isMember($0.node) }
     }
 
-    /// Records a member's `Hello`. If it was the last one missing, returns the new membership, which the caller must
-    /// pass to `record`; otherwise returns `nil`.
+    /// Records the `Hello` message (state report) that a member sends after a membership change.
+    ///
+    /// - Returns: The new membership if all members have now reported, or `nil` if some reports are still missing. The
+    ///   caller must pass the new membership to `record`.
     mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> DCElection.Establishment? {
         startStates[sender.node] = hello.startsInStandby
         guard case .established(let change)? = roster.receive(.helloDelivered(sender, hello)).first else { return nil }
         return change
     }
 
-    /// Notes a membership change for publishing and for the CIB.
+    /// Queues a membership change, to be published as cluster events and written to the CIB later.
     ///
-    /// - Parameter busy: The nodes that have actions in flight.
-    /// - Returns: The nodes whose actions in flight will never be reported.
+    /// - Parameter busy: The nodes on which actions are still running.
+    /// - Returns: The nodes that left, including those that have rejoined. The results of their running actions will
+    ///   never arrive.
     mutating func record(_ change: DCElection.Establishment, busy: Set<NodeID>, own: NodeID) -> [NodeID] {
         unpublished.add(change)
         unwritten.add(change)
@@ -94,7 +103,8 @@ struct ClusterMembership: Sendable {
 
     /// Chooses the DC and returns its node ID.
     ///
-    /// - Parameter holders: The members whose copy of the CIB the cluster continues with. The DC is chosen from them.
+    /// - Parameter holders: The candidates: the members that already had the winning copy of the CIB, which all other
+    ///   members have adopted.
     mutating func chooseDC(among holders: [GroupMember]) -> NodeID { roster.chooseDC(among: holders) }
 
     /// Returns the events, log lines and alerts for the nodes that have joined or left, and for a change of DC, since
@@ -138,13 +148,16 @@ struct ClusterMembership: Sendable {
         return [.controller(.deactivated), .emit(.cancel(.startWait))]
     }
 
-    /// Notes that the DC has recorded the joined nodes and started its work.
+    /// Records that the DC has written the newly joined nodes to the CIB and is now running transitions.
+    ///
+    /// - Parameter isOwn: Whether this node is that DC.
     mutating func controllerBecameActive(isOwn: Bool) {
         if !isOwn { unwritten.joined = [] }
         startWait = .over
     }
 
-    /// Starts the wait for absent configured nodes, or ends it if all of them have joined.
+    /// After a cold start, starts the timer for which the DC waits for absent nodes (`dc-deadtime`). Cancels the timer
+    /// once all configured nodes have joined.
     mutating func awaitConfiguredNodes(in cluster: ClusterView) -> [ComponentEffect] {
         if startWait != .over, cluster.settings.nodes.allSatisfy({ cluster.isMember($0.id) }) {
             startWait = .over
@@ -188,8 +201,8 @@ struct ClusterMembership: Sendable {
         )
     }
 
-    /// On the DC, records as absent any node that the CIB still shows as a member. This happens when the update for a
-    /// node's join is applied only after the node has left again.
+    /// On the DC, corrects the `node_state` of any node that has left but that the CIB still shows as a member. This
+    /// can happen if a node joins and leaves again before the CIB update for its join has been applied.
     func recordLateDepartures(fenced: Set<String>, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isControllerActive, cluster.isSettledDC, !Self.staleMembers(in: cluster).isEmpty else {
             return []
@@ -223,8 +236,11 @@ struct ClusterMembership: Sendable {
         }
     }
 
-    /// Removes the `shutdown` attribute of nodes that left before any DC recorded them as members. With the attribute,
-    /// the scheduler would consider them cleanly stopped and not fence them, although they were never probed.
+    /// Returns the CIB operations that delete the `shutdown` attribute of nodes that left before a DC had recorded them
+    /// as members.
+    ///
+    /// Such a node was never probed and may be running resources. If the attribute remained, the scheduler would assume
+    /// a clean shutdown and would not fence the node.
     private static func shutdownRetractions(in cluster: ClusterView) -> [CIBOperation] {
         cluster.settings.nodes.filter { node in
             !cluster.isMember(node.id) && cluster.document.nodeState(of: node.id)?["in_ccm"] != "true"

@@ -2,15 +2,19 @@ import ClusterTypes
 import Replication
 import XMLTree
 
-/// Chooses the DC (designated controller), and tracks the members that it is chosen from.
+/// Chooses the DC (designated controller), and tracks the cluster members.
 ///
-/// There is no voting. After every membership change each member sends a `Hello` message. Once all have, every member
-/// has the same information and makes the same choice.
+/// There is no voting. After every membership change, each member sends its state to all others in a `Hello` message.
+/// Every member then has the same information and applies the same rules:
 ///
-/// The current DC keeps its role. If there is none, or merging partitions have one each, the DC is chosen from the
-/// members whose CIB the cluster continues with, because only they know the history behind it. Among those, the member
-/// that joined in the oldest ring wins, and then the lowest node ID. A restarted daemon has a new incarnation number
-/// and counts as a new member.
+/// 1. If the members had different CIBs, only those that had the winning copy are candidates, because only they know
+///   the history behind it.
+/// 2. A candidate that is already the DC keeps its role.
+/// 3. If several candidates are DCs because partitions have merged, or if none is, the longest-standing of them wins:
+///    the one that joined in the oldest Totem ring.
+/// 4. The lowest node ID breaks a tie.
+///
+/// A restarted daemon counts as a new member.
 struct DCElection: Sendable {
     enum Event: Equatable {
         case viewChanged(GroupView?)
@@ -22,7 +26,8 @@ struct DCElection: Sendable {
         case established(Establishment)
     }
 
-    /// The membership that all members agree on once each has sent its `Hello`.
+    /// The outcome of a membership change: the new members, and the nodes that joined or left. It is known once every
+    /// member has sent its `Hello` message, and all members agree on the new member list.
     struct Establishment: Equatable {
         /// The members, sorted by node ID.
         var members: [Member]
@@ -43,11 +48,12 @@ struct DCElection: Sendable {
     private var joinedRing: RingID?
     private var reports = MemberReports<Hello>()
     private var hellos: [(member: GroupMember, hello: Hello)] { reports.all.map { ($0.member, $0.report) } }
-    /// The members, as of the last time that all of them had sent their `Hello` message.
+    /// The cluster members. After a membership change, this list is updated only once every member has sent its `Hello`
+    /// message.
     private(set) var members: [Member] = []
     /// The most recently chosen DC, or `nil` before the first choice.
     private(set) var controller: NodeID?
-    /// Whether all members of the current group have sent their `Hello`.
+    /// Whether every member has sent its state (a `Hello` message) since the last membership change.
     private(set) var isEstablished = false
 
     init(own: GroupMember, incarnation: UInt64) {
@@ -113,9 +119,10 @@ struct DCElection: Sendable {
         hellos.map { ($0.hello.name, $0.hello.fencing) }
     }
 
-    /// Chooses the DC of an established membership.
+    /// Chooses the DC and returns its node ID. Call this only after every member has sent its `Hello` message.
     ///
-    /// - Parameter holders: The members whose CIB all members have now.
+    /// - Parameter holders: The candidates: the members that already had the winning copy of the CIB, which all other
+    ///   members have adopted.
     @discardableResult
     mutating func chooseDC(among holders: [GroupMember]) -> NodeID {
         let informed = hellos.filter { holders.contains($0.member) }

@@ -2,8 +2,8 @@ import ClusterTypes
 import Replication
 
 extension Exclusion {
-    /// Returns the reaction to a member's exclusion from the cluster: an error in the log if it is another node, or the
-    /// daemon's exit if it is this node.
+    /// Returns what to do when a member has been excluded from the cluster. If the member is another node, an error is
+    /// logged. If it is this node, the daemon exits.
     func effect(in cluster: ClusterView) -> ComponentEffect {
         let text = explanation(in: cluster)
         guard member == cluster.settings.member else { return .log(.error, text) }

@@ -1,9 +1,9 @@
 import ClusterTypes
 
-/// Tracks the differences between the members' clocks. The cluster does not need synchronised clocks, but logs, the
-/// timeline and time-based rules do.
+/// Tracks the differences between the members' wall clocks. Membership and recovery do not depend on synchronised
+/// clocks, but log timestamps, the event timeline and time-based rules do.
 ///
-/// Each member reports its time once, and again only after its clock has been set.
+/// Each member reports its time once after a membership change, and again whenever its clock is set.
 struct MemberClocks: Sendable {
     /// The largest difference, in seconds, that is ignored because message delay could explain it.
     static let tolerance: Int64 = 10

@@ -1,12 +1,14 @@
 import ClusterTypes
 
-/// The membership changes that have accumulated since they were last published, or last recorded by the DC.
+/// The joins and departures that have not been processed yet. One instance collects those still to be published as
+/// cluster events, and another collects those still to be written to the CIB.
 struct MembershipChanges: Sendable {
     var joined: [NodeID] = []
     var lost: [NodeID] = []
     /// The nodes that were lost with actions in flight and have not rejoined.
     var interrupted: [NodeID] = []
-    /// Whether the local CIB was replaced by another node's, whose operation history for the members may be outdated.
+    /// Whether this node has replaced its CIB with another node's copy. That copy may have outdated operation history
+    /// for the members, so the DC must write their history again.
     var documentWasReplaced = false
     /// The DC before these changes, or `nil` if there was none.
     var previousDC: NodeID?

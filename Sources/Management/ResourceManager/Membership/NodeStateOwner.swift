@@ -17,7 +17,8 @@ struct NodeStateID: NodeStateOwner, Hashable, Sendable {
     init(_ node: NodeID) { stateID = node.stateID }
 }
 
-/// Where an operation runs: on a member, or on a remote node through that member's connection.
+/// The node on which an operation runs. If `remote` is `nil`, this is the cluster node `member`. Otherwise it is the
+/// named remote node, and `member` is the cluster node that hosts the connection to it.
 struct OperationTarget: NodeStateOwner, Hashable, Sendable {
     var member: NodeID
     var remote: String?

@@ -7,7 +7,7 @@ enum NodeStates {
     /// Returns the CIB operations that record a node as a member. Resources without history on the node will be probed.
     ///
     /// - Parameters:
-    ///   - told: The operation history and transient attributes that the node reported when it joined.
+    ///   - reported: The operation history and transient attributes that the node reported when it joined.
     ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
     static func member(
         _ node: NamedNode, told: [XMLElement] = [], reserved: [XMLElement] = [], origin: String
@@ -27,9 +27,11 @@ enum NodeStates {
             }
     }
 
-    /// Records a node that left without the DC's permission or with unfinished actions. It is still expected to be a
-    /// member, and is therefore unclean. Its transient attributes are deleted, because a node that was lost while
-    /// shutting down has not shut down cleanly.
+    /// Returns the CIB operations that record a node as unclean. This applies to a node that left without the DC's
+    /// permission or with unfinished actions.
+    ///
+    /// The node keeps `expected="member"`. Its transient attributes are deleted, because a leftover `shutdown`
+    /// attribute would make the loss look like a clean shutdown.
     static func lost(_ node: NamedNode) -> [CIBOperation] {
         let state = element(
             node, inMembership: false, isOnline: false, join: "down", expected: "member", origin: "node_lost")

@@ -1,13 +1,13 @@
 import ClusterTypes
 import Replication
 
-/// The nodes that certainly cannot act for the cluster: they were fenced or shut down cleanly, and have not been seen
-/// since.
+/// The nodes that are known to be down: they were fenced or shut down cleanly, and have not rejoined since. Unlike a
+/// node that is merely unreachable, they cannot be running resources or changing the CIB.
 struct NodesKnownDown: Sendable {
     private var nodes: Set<NodeID> = []
 
-    /// Adds the nodes that left the CPG group voluntarily, and removes the current members. A node that left
-    /// voluntarily has stopped its resources and makes no more changes, whereas a lost node may continue on its own.
+    /// Updates the set of down nodes after a membership change. Nodes that shut down cleanly are added, and current
+    /// members are removed. Lost nodes are not added, because they may still be running in another partition.
     mutating func viewChanged(_ view: GroupView) {
         for change in view.left where change.reason == .left { nodes.insert(change.member.node) }
         for member in view.members { nodes.remove(member.node) }

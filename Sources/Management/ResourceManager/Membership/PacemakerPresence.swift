@@ -2,18 +2,20 @@ import ClusterTypes
 internal import Fencing
 import XMLTree
 
-/// The nodes of the ring that run Pacemaker, for example during a node-by-node migration.
+/// Tracks the nodes that share the Totem ring with this node but run Pacemaker instead of Lockstep, for example during
+/// a node-by-node migration.
 ///
 /// Such a node looks unclean to the scheduler, but it is healthy and may be running resources. While any such node
-/// exists, no node is fenced and no resource is started. Pacemaker is similarly cautious about a ring member that does
-/// not join its controller group.
+/// exists, no node is fenced and no resource is started. Pacemaker is similarly cautious about a Corosync member on
+/// which its controller is not running.
 struct PacemakerPresence: Sendable {
     /// How long a node still counts as running Pacemaker after Pacemaker has stopped on it. This covers a restart of
     /// Pacemaker, and the time between stopping Pacemaker and stopping Corosync.
     private static let grace = Duration.seconds(10)
 
     private var running: Set<NodeID> = []
-    /// The nodes that are running Pacemaker or are in their grace period, in ascending order.
+    /// The nodes that are running Pacemaker or stopped running it within the last few seconds (`grace`), in ascending
+    /// order.
     private(set) var nodes: [NodeID] = []
 
     mutating func runs(on current: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
@@ -41,9 +43,11 @@ struct PacemakerPresence: Sendable {
         ]
     }
 
-    /// While any node runs Pacemaker, edits the scheduler's input to have no quorum and `no-quorum-policy=freeze`. The
-    /// scheduler then keeps active resources running, and can still stop resources and shut down nodes. The controller
-    /// blocks the few starts that this policy allows.
+    /// Prevents the scheduler from recovering resources while any node runs Pacemaker. It does this by setting
+    /// `have-quorum=0` and `no-quorum-policy=freeze` in the scheduler's copy of the CIB.
+    ///
+    /// The scheduler then leaves active resources running, and can still stop resources and shut down nodes. The
+    /// `freeze` policy still allows a few starts, which the controller blocks separately.
     func restrain(_ snapshot: inout XMLElement) {
         guard !nodes.isEmpty else { return }
         snapshot["have-quorum"] = "0"

@@ -1,7 +1,9 @@
 import ClusterTypes
 import XMLTree
 
-/// The quorum that applies to this node. It is the ring's quorum, except while `InitialSyncGate` makes the node wait.
+/// Tracks whether this node may act as part of a quorate partition. Normally this is the quorum state that the
+/// messaging layer reports. The exception is a newly started node that has not compared its CIB with a peer's yet (see
+/// `InitialSyncGate`), which is treated as having no quorum.
 struct QuorumTracker: Sendable {
     private(set) var view: QuorumView?
     private var ringView: QuorumView?
@@ -13,7 +15,8 @@ struct QuorumTracker: Sendable {
 
     mutating func ringChanged(_ view: QuorumView) { ringView = view }
 
-    /// Notes that the members have compared their CIBs, or that all absent nodes are known to be down.
+    /// Ends the startup wait, during which this node is treated as having no quorum because its CIB may be outdated.
+    /// Call this when the members have compared their CIBs, or when all absent nodes are known to be down.
     mutating func endInitialWait() { initialSync.make() }
 
     /// Recomputes this node's effective quorum state (`view`) from the ring's quorum and the members of the CPG group.
@@ -41,7 +44,8 @@ struct QuorumTracker: Sendable {
                 + "off, run: " + missing.map { "stonith_admin --confirm=\($0)" }.joined(separator: "; "))
     }
 
-    /// Returns the effects of gaining or losing quorum.
+    /// Returns the effects of gaining or losing quorum: a cluster event and a log message. On the DC, they also update
+    /// `have-quorum` and request a new transition.
     static func announce(_ view: QuorumView, in cluster: ClusterView) -> [ComponentEffect] {
         var effects: [ComponentEffect] = [
             .publish(.quorumChanged(isQuorate: view.isQuorate)),

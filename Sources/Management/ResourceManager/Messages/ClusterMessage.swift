@@ -41,8 +41,11 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
 }
 
 extension ManagerMessage {
-    /// How long an undelivered message remains valid. Status announcements and the DC's requests are dropped at the
-    /// next membership change, because they apply only to the current members and a new transition replaces them.
+    /// How long the sender keeps trying to deliver this message.
+    ///
+    /// Status reports (DC activity, load, clock) and the DC's requests are dropped at the next membership change. They
+    /// apply only to the current members, and a new transition replaces the requests. Most other messages are kept
+    /// until they are delivered.
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
@@ -54,8 +57,8 @@ extension ManagerMessage {
         }
     }
 
-    /// The number that identifies the client request waiting for this message to be delivered, or `nil` if this type of
-    /// message has none.
+    /// The number that links this message to a client request on the sending node. That client gets its response once
+    /// the message has been handled. `nil` if this type of message carries no such number.
     var clientNumber: UInt64? {
         switch self {
         case .attribute(let order): order.number

@@ -14,7 +14,8 @@ extension ManagerMessage {
         self = try Self.read(Kind(from: &reader), from: &reader)
     }
 
-    /// Reads a deferred fencing message from a member's `Hello`.
+    /// Decodes one of the queued fencing messages that a member passes on inside its `Hello` message. Throws for any
+    /// other type of message.
     fileprivate static func readFencing(from reader: inout ByteReader) throws(DecodingFailure) -> ManagerMessage {
         let kind = try Kind(from: &reader)
         switch kind {

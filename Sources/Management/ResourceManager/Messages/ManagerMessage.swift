@@ -13,21 +13,22 @@ enum ManagerMessage: Sendable, Equatable {
     case execute(ActionRequest)
     /// A node reports the result of an operation. The DC may report it on behalf of a node that does not respond.
     case reported(ActionReport)
-    /// A resource's operation history on a node was deleted, so that node's executor must forget the resource's
-    /// recurring operations.
+    /// A resource's operation history on a node was deleted, for example by a cleanup. The executor on that node must
+    /// drop the resource's recurring operations.
     case forget(resource: String, node: NodeStateID)
     /// The DC permits a node to shut down.
     case shutDown(NodeID)
     case activity(ActivityAnnouncement)
-    /// A member has made a change that requires a new transition.
+    /// Asks the DC for a new transition, because the sender has made a change that affects scheduling.
     case reconsider(reason: String)
     /// The sender's current load.
     case load(LoadLevel)
     /// The sender's wall clock time.
     case clock(WallTime)
     case attribute(AttributeUpdate)
-    /// A deleted attribute, or an attribute of an unknown node, for all members to remember. `number` identifies the
-    /// client request on the sender, or is 0 if there is none.
+    /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
+    /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is
+    /// 0 if no client is waiting.
     case attributeNoted(AttributeNotes.Note, number: UInt64)
     /// Requests fencing of a node. With `isConfirmation`, an administrator confirms that the node is already down.
     case fencingWanted(FencingRequest, isConfirmation: Bool)
@@ -42,20 +43,23 @@ enum ManagerMessage: Sendable, Equatable {
     /// problem or is `nil` if the device works.
     case deviceCheckRequested(DeviceCheck)
     case deviceChecked(DeviceCheck, complaint: String?)
-    /// Every member stores this secret. `number` identifies the request on the sender, or is 0 for a copy of an
-    /// existing secret.
+    /// Tells every member to store a secret resource parameter. `number` identifies the client request on the sending
+    /// node. It is 0 if the sender is only sharing a copy of an existing secret.
     case secret(Secret, number: UInt64)
     /// Every member changes corosync.conf or the authentication key, or does a dry run of the change.
     case changeFiles(ClusterFileRequest)
-    /// The sender's result of `changeFiles`: `nil` on success, or the reason for the failure.
+    /// A member's response to `changeFiles`. `refusal` is `nil` on success; otherwise it says why the member cannot
+    /// make the change.
     case changedFiles(ClusterFileRequest, refusal: String?)
 }
 
-/// The state that each member sends after every membership change. The membership is established once all have sent it.
+/// The state report that each member sends to all others after every membership change. The new membership takes effect
+/// once every member's report has arrived.
 struct Hello: Equatable {
     /// A number that identifies this run of the sender's daemon. It differs at every start.
     var incarnation: UInt64
-    /// The ring in which the sender's daemon joined the group. The longest-standing member has the lowest ring ID.
+    /// The Totem ring in which the sender's daemon joined the cluster. The DC election uses it to find the
+    /// longest-standing member, which has the lowest ring ID.
     var joined: RingID
     /// Whether the member was the DC when the group changed.
     var isController: Bool
@@ -67,7 +71,8 @@ struct Hello: Equatable {
     var startsInStandby: Bool?
     /// The node's private and dampened attributes.
     var attributes: [AttributeStore.Entry] = []
-    /// The deleted attributes, and attributes of unknown nodes, that the member remembers.
+    /// The transient attributes that the sender remembers outside the CIB: the names of deleted attributes, and
+    /// attributes set for nodes that have never joined.
     var notes: [AttributeNotes.Note] = []
     /// The node's operation history. It is sent only when there are new members (see `LocalHistory`).
     var history: [XMLElement] = []
@@ -81,7 +86,7 @@ struct Hello: Equatable {
 struct AttributeUpdate: Equatable {
     var node: NodeID
     var change: NodeAttributeChange
-    /// Identifies the request on the sender.
+    /// The number of the client request on the sending node that is waiting for this update.
     var number: UInt64
 }
 
@@ -147,17 +152,19 @@ struct ActionReport: Equatable {
     }
 }
 
-/// The DC's announcement of its current activity.
+/// The message in which the DC tells all members what it is doing: it is idle, running the scheduler, or executing a
+/// transition.
 struct ActivityAnnouncement: Equatable {
     var activity: ControllerActivity
-    /// The DC's CIB version at the time of the announcement. An idle announcement is valid only for that configuration.
+    /// The DC's CIB version when it sent this message. If the DC reported being idle and the configuration has changed
+    /// since, the members know that the report is out of date.
     var version: CIBVersion
-    /// How many requests for a new transition (`reconsider` messages) the DC had received since the last membership
-    /// change.
+    /// The number of requests for a new transition (`reconsider` messages) that the DC had received since the last
+    /// membership change. A member that has counted more knows that an idle report is out of date.
     var considered: UInt64
 
-    /// Counts a completed action. The DC announces only the start and end of a transition, so the members track its
-    /// progress themselves.
+    /// Adds one to the number of completed actions if `entry` belongs to the current transition. The DC reports only
+    /// the start and end of a transition, so the other members count its progress themselves.
     mutating func countEnd(of entry: InFlightActions.Entry) {
         guard case .transition(let id, let completed, let actions) = activity, entry.transition == Int64(id),
             completed < actions

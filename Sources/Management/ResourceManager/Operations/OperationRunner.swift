@@ -21,9 +21,11 @@ struct OperationRunner: Sendable {
         executor.receive(event, at: now, wallTime: wallTime)
     }
 
-    /// Translates an effect of this node's executor, or of a remote node's, into agent runs, CIB changes and reports.
+    /// Converts a request from an operation executor into agent runs, CIB changes and result messages.
     ///
-    /// - Parameter isConnected: Whether the connection to `remote` is open; `true` if `remote` is `nil`.
+    /// - Parameters:
+    ///   - remote: The remote node whose executor made the request, or `nil` for this node's own executor.
+    ///   - isConnected: Whether the connection to `remote` is open; `true` if `remote` is `nil`.
     mutating func handle(
         _ effect: OperationExecutor.Effect, on remote: String?, isConnected: Bool, hasAlerts: Bool,
         in cluster: ClusterView
@@ -103,8 +105,10 @@ struct OperationRunner: Sendable {
         hello.history = history.tell(from: cluster.document, node: cluster.settings.node)
     }
 
-    /// Records again the operations that finished after this node sent its history. The CIB that they were recorded
-    /// in may have been replaced since.
+    /// Writes the most recent operation results to the CIB a second time after a membership change.
+    ///
+    /// This concerns operations that finished after this node sent its operation history to the other members. Their
+    /// first CIB update may have been lost when the local CIB was replaced by another partition's.
     mutating func recordLateHistory(nodeName: String) -> [ComponentEffect] {
         let edits = history.markRecorded()
         guard !edits.isEmpty else { return [] }

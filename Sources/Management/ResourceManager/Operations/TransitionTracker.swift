@@ -3,7 +3,8 @@ import CIB
 import ClusterTypes
 import Executor
 
-/// Follows the DC's transitions on every member: the actions in flight, and the activity that the DC last announced.
+/// Tracks the DC's work on every member: which actions are running, and whether the DC last reported being idle,
+/// running the scheduler or executing a transition.
 struct TransitionTracker: Sendable {
     private(set) var inFlight = InFlightActions()
     private var announcement: ActivityAnnouncement?
@@ -29,9 +30,10 @@ struct TransitionTracker: Sendable {
         inFlight.removeUndelivered()
     }
 
-    /// Discards the DC's last announcement and the actions of lost nodes after a membership change.
+    /// Resets the tracking after a membership change. It forgets the DC's last status report (idle, computing or
+    /// executing a transition), and stops waiting for actions on nodes that have left.
     ///
-    /// - Parameter nodes: The nodes whose actions in flight will never be reported.
+    /// - Parameter nodes: The nodes that have left. The results of their running actions will never arrive.
     mutating func membershipEstablished(abandoning nodes: [NodeID]) {
         for node in nodes { abandonActions(on: node) }
         announcement = nil
@@ -50,8 +52,10 @@ struct TransitionTracker: Sendable {
         .activity(ActivityAnnouncement(activity: activity, version: version, considered: requestCount))
     }
 
-    /// Records the DC's announcement of its activity, and publishes events for the start and end of a transition. On
-    /// the DC (`isOwn`) nothing is published, because its controller publishes more detailed events.
+    /// Records a status report from the DC, and publishes a cluster event if a transition has started or finished.
+    ///
+    /// - Parameter isOwn: Whether this node is the DC. If so, nothing is published here, because the controller
+    ///   publishes more detailed events itself.
     mutating func announced(_ new: ActivityAnnouncement, isOwn: Bool) -> [ComponentEffect] {
         defer { announcement = new }
         if isOwn { return [] }
@@ -63,11 +67,15 @@ struct TransitionTracker: Sendable {
         }
     }
 
-    /// Returns the DC's last announced activity. An idle announcement is reported as `.computing` if it predates a
-    /// configuration change or a request for a new transition.
+    /// Returns what the DC is doing, according to its last status report.
     ///
-    /// - Parameter hasUndeliveredRequest: Whether this node has sent a request for a new transition that has not been
-    ///   delivered yet.
+    /// If the DC reported being idle, but the configuration has changed or a new transition has been requested since,
+    /// the result is `.computing`.
+    ///
+    /// - Parameters:
+    ///   - version: This node's current CIB version.
+    ///   - hasUndeliveredRequest: Whether this node has sent a request for a new transition that has not been delivered
+    ///     yet.
     func activity(at version: CIBVersion, hasUndeliveredRequest: Bool) -> ControllerActivity {
         guard let announcement else { return .computing }
         guard announcement.activity == .idle else { return announcement.activity }
@@ -100,7 +108,8 @@ struct TransitionTracker: Sendable {
         return order.request.startsLate ? effects + [confirm(order, code: order.request.expectedCode)] : effects
     }
 
-    /// Reports an action as done when there is no agent result to wait for.
+    /// Returns the message that reports an action as done without waiting for an agent. This is used for cancellations
+    /// and for operations with a long start delay.
     private func confirm(_ order: ActionRequest, code: ResultCode) -> ComponentEffect {
         .send(
             .reported(

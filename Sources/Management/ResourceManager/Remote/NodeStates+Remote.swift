@@ -13,7 +13,8 @@ extension NodeStates {
         return [.replace(state, in: .section(.status), allowsCreation: true)]
     }
 
-    /// Records that the connection was stopped. The node's resources were stopped first, and their history is kept.
+    /// Returns the CIB operations that record a remote node as offline after its connection resource was stopped
+    /// cleanly. The node's resources were stopped first, so their operation history is kept.
     static func remoteLeft(_ name: String) -> [CIBOperation] {
         [
             .modify(remote(name, isConnected: false, origin: "remote_node_down"), in: .section(.status)),
@@ -45,6 +46,7 @@ extension CIBDocument {
 }
 
 extension TransitionGraph.Action {
-    /// The IDs of the nodes that are down after this action.
+    /// The IDs of the nodes that are down once this action has completed, from its `downed` element in the transition
+    /// graph.
     var downedNodes: [String] { extra.filter { $0.name == "downed" }.flatMap(\.children).compactMap(\.id) }
 }

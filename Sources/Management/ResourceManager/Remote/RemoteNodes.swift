@@ -5,9 +5,10 @@ import Executor
 import RemoteExecution
 import XMLTree
 
-/// This node's connections to remote nodes.
+/// This node's connections to Pacemaker Remote nodes.
 ///
-/// The member that runs a connection resource talks to the daemon on the remote node and runs its operations.
+/// The cluster node that runs a remote node's connection resource keeps the connection open, and sends the remote node
+/// the resource operations to run.
 struct RemoteNodes: Sendable {
     private struct RemoteNode: Sendable {
         var connection: RemoteConnection
@@ -58,7 +59,8 @@ struct RemoteNodes: Sendable {
         return OperationExecutor(settings: settings, lastCall: lastCall)
     }
 
-    /// Translates an effect of the connection to a remote node into socket requests, CIB changes and executor events.
+    /// Converts a request from the `RemoteConnection` for node `name` into socket operations, CIB changes and executor
+    /// events.
     ///
     /// - Parameter operations: This node's own operations, which include the monitors of the connection resource.
     mutating func handle(
