@@ -15,7 +15,8 @@ package final class Session {
     package let environment: [String: String]
     package var options = GlobalOptions()
     package let facilities: SessionServices
-    /// The pending configuration changes of a batch, or `nil` outside a batch.
+    /// The uncommitted configuration changes in batch mode, where changes are held until `commit`. It is `nil` outside
+    /// batch mode.
     package var draft: ConfigurationDraft?
     /// Whether configuration changes are held until `commit`.
     package var isBatch = false
@@ -25,13 +26,14 @@ package final class Session {
     package var commandLine: [String] = []
     /// Whether commands are being read from a script or the interactive shell.
     package var isShell = false
-    /// Whether commands report a change's effect on resources. Callers that calculate it themselves turn this off.
+    /// Whether commands tell the user which resources a change will stop or move. Callers that calculate this
+    /// themselves, such as the web UI, turn it off.
     package var foretells = true
     /// Whether a change was made that `--confirm-within` can roll back.
     package var hasUnconfirmedChange = false
     /// The messages that the current command has printed, so that retrying after a version conflict does not repeat
     /// them.
-    package var told: Set<String> = []
+    package var printedMessages: Set<String> = []
     private var openConnection: (place: CIBSource, root: String?, user: String?, connection: any ClusterConnection)?
     /// The CIB cached for the current command, so that it is read only once and seen consistently.
     private var document: CIBDocument?
@@ -145,9 +147,10 @@ extension Session {
     /// Discards the cached CIB, because a new command is starting or the CIB has changed.
     package func invalidateCachedCIB() { document = nil }
 
-    /// Changes the configuration immediately or, in a batch, adds the change to the pending draft.
+    /// Applies `change` to the configuration. In batch mode, the result is held until `commit`; otherwise it is sent to
+    /// the cluster immediately.
     ///
-    /// If another client changed the configuration in the meantime, the change is retried on the new version.
+    /// If another client changed the configuration in the meantime, `change` is called again on the new version.
     package func edit(
         checks: Bool = true, consequences: ImpactNotice = .none,
         _ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void
@@ -195,8 +198,10 @@ extension Session {
         try settle()
     }
 
-    /// Applies a raw CIB operation. If `warnsAboutIneffectiveSettings` is true, warns about settings that have no
-    /// effect; they are stored in either case.
+    /// Sends a raw CIB operation to the cluster.
+    ///
+    /// - Parameter warnsAboutIneffectiveSettings: Whether to warn if the operation stores a setting that has no effect.
+    ///   Such a setting is stored either way.
     package func store(
         _ operation: CIBOperation, consequences: ImpactNotice = .asked, warnsAboutIneffectiveSettings: Bool = true
     ) throws(CommandFailure) {
@@ -213,7 +218,7 @@ extension Session {
 
     /// Prints a message unless the current command has already printed it.
     package func once(_ text: String, _ tell: (String) -> Void) {
-        if told.insert(text).inserted { tell(text) }
+        if printedMessages.insert(text).inserted { tell(text) }
     }
 
     private func warn(of problems: [CIBProblem]) {

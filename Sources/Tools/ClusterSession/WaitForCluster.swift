@@ -13,9 +13,9 @@ extension Session {
         return nil
     }
 
-    /// If `--wait` was given, waits until the cluster is idle with no pending actions on two consecutive polls.
+    /// Waits for the cluster to become idle if `--wait` was given, and otherwise returns immediately.
     ///
-    /// Shows progress on a terminal.
+    /// The cluster counts as idle when two consecutive polls find no pending actions. Progress is shown on a terminal.
     ///
     /// - Throws: `.timeout`, with the actions that were still in progress.
     package func settle() throws(CommandFailure) {

@@ -60,7 +60,8 @@ func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws 
 }
 
 extension CommandFailure {
-    /// Returns the failure with its script location, and a note if uncommitted changes are lost.
+    /// Returns this error prefixed with `place`, its location in a script. If there are uncommitted changes, the advice
+    /// adds that they were discarded.
     fileprivate func inScript(_ place: String, _ session: Session) -> CommandFailure {
         let isLost = session.draft?.isChanged == true
         let loss = isLost ? "Earlier uncommitted changes were discarded." : nil

@@ -8,7 +8,8 @@ package final class Console {
     package let usesColour: Bool
     /// The terminal width in columns, or 80 if unknown.
     package let width: Int
-    /// The width at which messages are wrapped, or `nil` if a program may be reading them.
+    /// The width at which error and warning messages are wrapped. It is `nil`, for no wrapping, if standard error is
+    /// not a terminal, because a program may be parsing it.
     private let messageWidth: Int?
     private let sink: (Stream, String) -> Void
     /// Suppresses all output, for callers that report a command's result in their own format.

@@ -3,7 +3,8 @@ internal import ToolReports
 
 /// Writes to standard output and standard error.
 ///
-/// As with any filter, a closed pipe exits the program quietly, except while interruptions are deferred.
+/// Like any Unix filter, the program exits quietly if its output pipe is closed. Between `hold()` and `release()`, it
+/// keeps running and drops the output instead.
 package final class StandardStreams {
     /// How long a terminal or pipe may block a write, in milliseconds, before it is treated as closed. This applies
     /// only between `hold()` and `release()`.

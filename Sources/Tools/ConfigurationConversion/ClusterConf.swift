@@ -70,7 +70,8 @@ extension ConvertedConfiguration {
         nodes.append(node)
     }
 
-    /// Reports each fence method as a fencing topology level.
+    /// Adds a conversion note for each fence device of a node, telling the user which fencing topology level to define
+    /// for it.
     private mutating func takeFence(_ fence: XMLElement, of node: String) {
         for (level, method) in fence.children("method").enumerated() {
             for device in method.children("device") {
@@ -169,7 +170,8 @@ extension ConvertedConfiguration {
         }
     }
 
-    /// Adds a note for an element that has no equivalent, and for each of its descendants.
+    /// Tells the user, in a conversion note, that an element was dropped because it has no equivalent. Does the same
+    /// for each of its descendants.
     private mutating func drop(_ element: XMLElement, _ reason: String) {
         let name = element["name"] ?? element["ref"]
         note(Int(element.line), "<\(element.name)>\(name.map { " '\($0)'" } ?? ""): \(reason)")

@@ -8,7 +8,8 @@ enum NumberText {
         return value
     }
 
-    /// Parses the number at the start of the text, clamping it on overflow. Returns `nil` if there is none.
+    /// Parses the decimal number at the start of the text, clamping it on overflow. Returns `nil` if there is none.
+    /// `isWhole` is true if nothing follows the number.
     static func signed(_ text: String) -> (value: Int64, isWhole: Bool)? {
         read(text) { Int64(strtoll($0, $1, 10)) }
     }

@@ -9,7 +9,7 @@ struct QuorumReport {
     let provider: String?
     let localNode: UInt32
     let notice: QuorumClient.Notice
-    /// The ring's representative.
+    /// The ID of the node that represents the Totem ring, which is the first part of the ring ID.
     let representative: UInt32
     let votes: VoteQuorumClient?
     let names: NodeNames

@@ -120,7 +120,7 @@ private struct QuorumTool {
             votes: votes, names: NodeNames(order, map, administration, streams))
     }
 
-    /// Starts tracking and returns the first notification. Reports an error and returns `nil` on failure.
+    /// Subscribes to quorum notifications and returns the first one. On failure, prints an error and returns `nil`.
     private func track(follows: Bool) throws -> QuorumClient.Notice? {
         do { try quorum.startTracking(follows: follows) } catch {
             streams.complain("Unable to start quorum status tracking: \(error.name)")
@@ -138,7 +138,8 @@ private struct QuorumTool {
         }
     }
 
-    /// Starts tracking votes and returns the ring's representative, or 0 without votequorum.
+    /// Subscribes to votequorum notifications and returns the node ID of the ring's representative. Returns 0 if
+    /// votequorum is not in use, or `nil` on failure.
     private func trackVotes(follows: Bool) throws -> UInt32? {
         guard let votes else { return 0 }
         do { try votes.startTracking(follows: follows) } catch {

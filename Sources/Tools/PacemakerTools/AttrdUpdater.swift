@@ -123,7 +123,8 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     try session.connection().perform(.setAttribute(change))
 }
 
-/// Returns the update options. As in Pacemaker, a plain `-U` does not change the delay, even with `-d`.
+/// Returns the attribute change that the command-line options describe, without its value. As in Pacemaker, `-U`
+/// changes only the value, even if a dampening delay is given with `-d`.
 private func change(
     of name: String, on node: String, _ arguments: Arguments, _ part: NodeAttributeChange.Part
 ) throws(CommandFailure) -> NodeAttributeChange {

@@ -227,7 +227,7 @@ private func runAttributeProgram(
     }
 }
 
-/// Returns the lines that list several attributes with the same name by value and ID.
+/// Returns the "Multiple attributes match" message, followed by one line with the value and ID of each attribute.
 private func matches(_ present: [NameValue]) -> [String] {
     ["Multiple attributes match name=\(present.first?.name ?? "")"]
         + present.map { "  Value: \($0.value) \t(id=\($0.id ?? ""))" }
@@ -350,7 +350,8 @@ private func updateExistingPermanentAttribute(
     }
 }
 
-/// Parses `NAME++` or `NAME+=N`, where NAME may also be the word `value`. Returns `nil` for a plain value.
+/// Parses an attribute value that requests an increment: `NAME++`, `NAME+=N`, `value++` or `value+=N`. Returns `nil`
+/// for an ordinary value.
 func valueIncrement(_ text: String, of name: String) -> ValueIncrement? {
     ValueIncrement(text, of: name) ?? ValueIncrement(text, of: "value")
 }

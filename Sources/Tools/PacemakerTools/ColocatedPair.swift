@@ -43,7 +43,8 @@ struct ColocatedPair {
         return pairs
     }
 
-    /// Pairs each member of a set with the previous one or, for a negative score, with all previous ones.
+    /// Returns the colocations between the members of one sequential resource set. Each member is paired with the
+    /// member before it. With a negative score, it is paired with all members before it.
     private static func within(_ set: XMLElement, score: String) -> [ColocatedPair] {
         guard isSequential(set) else { return [] }
         let members = set.children.compactMap(\.id)
@@ -62,7 +63,11 @@ struct ColocatedPair {
         return pairs
     }
 
-    /// Pairs a set with the next set. A sequential set is represented by its first or last member.
+    /// Returns the colocations between two adjacent resource sets: each member of `first` is colocated with each member
+    /// of `second`.
+    ///
+    /// If `first` is sequential, only its first member is used. If `second` is sequential, only its last member is
+    /// used.
     private static func between(
         _ first: XMLElement, _ second: XMLElement, id: String, score: String
     ) -> [ColocatedPair] {
@@ -86,7 +91,7 @@ struct ColocatedPair {
         TextValue.boolean(set["sequential"]) ?? true
     }
 
-    /// Returns the current name of a role, or `nil` for `Started`.
+    /// Normalizes a role name to its modern spelling, such as `Promoted` for `Master`. Returns `nil` for `Started`.
     private static func role(_ text: String?) -> String? {
         TextValue.role(text).flatMap { $0 == .started ? nil : $0.description }
     }

@@ -177,7 +177,8 @@ extension Session {
     }
 }
 
-/// Returns the environment for running an agent directly; see `AgentSource.operate`.
+/// Returns the `OCF_…` environment variables that pass a resource's name, parameters, timeout and interval to an agent
+/// that is run outside the cluster.
 package func operationVariables(
     of resource: String, _ parameters: [(name: String, value: String)], timeout: Duration = .seconds(20),
     interval: Duration = .zero

@@ -71,9 +71,9 @@ struct ResourceRelations {
     }
 
     private enum Direction: CaseIterable {
-        /// The resources that are colocated with this one.
+        /// The resources whose placement depends on this resource.
         case dependents
-        /// The resources that this one is colocated with.
+        /// The resources on which this resource's placement depends.
         case primaries
 
         func own(_ pair: ColocatedPair) -> String { self == .dependents ? pair.primary : pair.dependent }
@@ -84,8 +84,8 @@ struct ResourceRelations {
         }
     }
 
-    /// Returns the resources that are directly or indirectly colocated with `id` by a positive score, each after its
-    /// primary.
+    /// Returns the resources whose placement depends on `id`, directly or indirectly, through colocations with a
+    /// positive score. Each resource is listed after the one that it depends on.
     func dependents(of id: String) -> [String] {
         var found = [id]
         func follow(_ id: String) {

@@ -95,8 +95,8 @@ final class SupervisedInstance {
         sweep()
     }
 
-    /// Kills the command's leftover children, which have been reparented to this process. Their own children follow in
-    /// turn.
+    /// Kills the command's leftover children, which have been reparented to this process. Their children are then
+    /// reparented too, and are killed by a later call.
     private func sweep() {
         guard case .sweeping(let end, let limit) = state else { return }
         Children.reap(except: [])

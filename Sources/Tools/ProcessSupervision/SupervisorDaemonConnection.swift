@@ -18,7 +18,7 @@ final class SupervisorDaemonConnection {
         case publish(PublishedState)
         case publishHealth
         case withdraw
-        /// Ends the connection. `ended` acknowledges this once all earlier messages have been processed.
+        /// Asks the connection's thread to disconnect. It replies with `ended` after processing all earlier messages.
         case end
     }
 

@@ -74,7 +74,8 @@ package struct ToolOutput: Sendable {
     /// Adds an empty line to text output.
     package mutating func spacer() { if case .text = form { write("\n") } }
 
-    /// Begins a list. Without a title, it only indents the items that follow.
+    /// Begins a list. In text output, the following items are indented, under `title` if there is one. In XML output,
+    /// they become children of `element`.
     package mutating func begin(_ title: String?, _ element: XMLElement) {
         switch form {
         case .text(let isFancy):

@@ -23,7 +23,7 @@ final class ClusterWebBackend: WebBackend {
     let timeline: TimelineFollower
 
     private struct Memory {
-        /// The time until which each login is accepted without checking its account again.
+        /// For each logged-in user, the time until which the last successful account check remains valid.
         var admitted: [WebLogin: ContinuousClock.Instant] = [:]
         var messaging: (answer: JSON, isValidUntil: ContinuousClock.Instant)?
     }
@@ -113,8 +113,8 @@ final class ClusterWebBackend: WebBackend {
         return (try? JSON(parsing: Array(said.output.utf8))) ?? .null
     }
 
-    /// Returns the actions that the user may perform on a resource. This is a separate request because it is slower
-    /// than the explanation.
+    /// Returns the actions that the user may perform on a resource, and whether the resource has been moved. The web UI
+    /// requests this separately from the placement explanation, because it takes longer.
     private func choices(_ order: JSON, _ user: String) throws -> JSON {
         let object = try WebAction.name(order["resource"])
         let constraints =
@@ -201,9 +201,10 @@ final class ClusterWebBackend: WebBackend {
         NodeClient(socketPath: NodeDirectory(root: root).socket, clientName: "web", user: user)
     }
 
-    /// Returns the state of links, membership and quorum, as reported by the privileged helper. The result is cached
-    /// for four seconds. While a link is down, it is cached for only one second, because a link comes up shortly after
-    /// its ring forms.
+    /// Returns the state of links, membership and quorum, as reported by the privileged helper.
+    ///
+    /// The result is cached for four seconds. If a link is down, it is cached for only one second, because links often
+    /// come up shortly after a membership change.
     func messaging() -> JSON {
         let now = ContinuousClock.now
         if let known = memory.withLock({ $0.messaging }), known.isValidUntil > now { return known.answer }

@@ -29,7 +29,11 @@ struct MetricsText {
     mutating func add(_ name: String, _ value: Double) { add(name, [:], value) }
     mutating func add(_ name: String, _ value: Bool) { add(name, [:], value) }
 
-    /// Adds a histogram of `values`. `limits` are the upper bounds of the buckets, in ascending order.
+    /// Adds a histogram of `values`.
+    ///
+    /// - Parameters:
+    ///   - label: The name and value of a label to put on every sample.
+    ///   - limits: The upper bounds of the buckets, in ascending order.
     mutating func add(_ name: String, _ label: (String, String), _ values: [Double], limits: [Double]) {
         for limit in limits + [.infinity] {
             add(

@@ -16,7 +16,8 @@ internal import WebServer
 ///
 /// Each request runs in its own process, so that a slow or broken PAM module cannot delay other requests.
 enum PrivilegedRequest {
-    /// The markers that assign a background process its role: the helper itself, or the handler of one request.
+    /// The marker that tells a background process to run as the privileged helper. A second marker tells it to handle a
+    /// single request.
     static let helperMarker = "errands"
     private static let handlerMarker = "errand"
 

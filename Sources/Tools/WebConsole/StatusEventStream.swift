@@ -21,7 +21,8 @@ final class StatusEventStream: IteratorProtocol {
         var (hasTransition, hasMembership) = (false, false)
     }
 
-    /// The output of each step is sent before the next step runs, so a slow step never delays the status.
+    /// One step in producing the event stream. Each step's output is sent before the next step runs, so a slow step
+    /// never delays the cluster status.
     private enum Step {
         case subscribe
         case status(Changes)

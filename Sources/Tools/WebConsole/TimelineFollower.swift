@@ -38,7 +38,8 @@ final class TimelineFollower: Sendable {
         }
     }
 
-    /// Reads the new lines of a file, and makes it the current file.
+    /// Reads and processes the unread lines of the timeline file `descriptor`. If `reading` was following a different
+    /// file, that file is closed and `reading` switches to this one.
     private func readAll(_ reading: inout Reading, _ descriptor: Int32) {
         guard descriptor >= 0 else { return }
         if descriptor != reading.descriptor {

@@ -48,7 +48,7 @@ struct WebAction {
 
     /// The predicted effects of an action.
     struct Plan {
-        /// Descriptions of the action's effects. Each completes a sentence that begins with "this".
+        /// One phrase per effect of the action, such as `stops web on n1`. Each is worded to follow the word "this".
         var phrases: [String] = []
         var remarks: [String] = []
     }

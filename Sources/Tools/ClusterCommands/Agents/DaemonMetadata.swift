@@ -36,13 +36,14 @@ package let daemonOptions = [
     },
 ]
 
-/// The option sets that front ends request since Pacemaker 2.1.8, as in `--list-options=cluster`.
+/// The option lists that Pacemaker's tools can print since version 2.1.8, as in `--list-options=cluster`. Management
+/// front ends request them.
 package enum OptionList: String, CaseIterable {
     case cluster
     case primitive
     case fencing
 
-    /// The sets that `crm_attribute` and `crm_resource` support.
+    /// The option lists that `crm_attribute` can print. `ofResources` holds those of `crm_resource`.
     package static let ofAttributes: [OptionList] = [.cluster]
     package static let ofResources: [OptionList] = [.primitive, .fencing]
 
@@ -61,7 +62,10 @@ package enum OptionList: String, CaseIterable {
         }
     }
 
-    /// Handles `--list-options`. Returns `false` if the option is not given.
+    /// Handles `--list-options` by adding the requested option list to `output`.
+    ///
+    /// - Parameter known: The option lists that the calling tool supports.
+    /// - Returns: `false` if `--list-options` was not given.
     package static func answer(
         _ known: [OptionList], _ arguments: Arguments, _ output: inout ToolOutput
     ) throws(CommandFailure) -> Bool {

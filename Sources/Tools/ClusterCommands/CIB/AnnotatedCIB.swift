@@ -60,8 +60,10 @@ package struct AnnotatedCIB {
 }
 
 extension AccessTree {
-    /// Returns whether access changes to `level` at this element or any descendant. `around` is the parent's access
-    /// level.
+    /// Returns whether this element or any descendant has the access level `level` while its parent has a different
+    /// one.
+    ///
+    /// - Parameter around: The access level of this element's parent.
     fileprivate func marks(_ level: AccessLevel, around: AccessLevel?) -> Bool {
         self.level == level && around != level || children.contains { $0.marks(level, around: self.level) }
     }

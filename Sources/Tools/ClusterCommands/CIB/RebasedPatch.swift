@@ -11,10 +11,11 @@ extension CIBPatch {
         return patch
     }
 
-    /// Returns the changes in this patch that remain after `other`, a patch for the same CIB, has been applied.
+    /// Rebases this patch onto `other`, a patch made against the same CIB, by dropping the changes that `other` already
+    /// makes.
     ///
-    /// - Returns: The remaining patch and the paths that the two patches change differently. The patch is unusable if
-    ///   there are any conflicts.
+    /// - Returns: The rebased patch, and the path of each element that the two patches change in different ways. The
+    ///   rebased patch is unusable if there are any such conflicts.
     package func rebased(onto other: CIBPatch) -> (rest: CIBPatch, conflicts: [String]) {
         var rest = self
         var conflicts: [String] = []
@@ -41,9 +42,9 @@ extension CIBPatch {
 
 extension CIBPatch.Change {
     fileprivate enum ChangeOverlap {
-        /// The changes are independent.
+        /// The two changes do not affect each other.
         case nothing
-        /// The other patch already made this change.
+        /// The other patch makes exactly the same change.
         case same
         /// The other patch made part of this change; the associated value is the remainder.
         case partly(CIBPatch.Change)

@@ -17,7 +17,7 @@ struct ShadowCommit {
     private(set) var conflicts: [String] = []
     /// Whether the live configuration has changed since the shadow was created.
     private(set) var liveCIBHasChanged = false
-    /// Whether the CIB that the shadow was created from is known.
+    /// Whether a copy of the CIB that the shadow was created from is available.
     let isTraceable: Bool
 
     init(_ name: String, _ copy: CIBDocument, origin: CIBDocument?, present: CIBDocument) {

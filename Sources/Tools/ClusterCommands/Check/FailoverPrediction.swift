@@ -10,12 +10,13 @@ internal import XMLTree
 
 /// The predicted effect of a failure on the resources that are running now.
 struct FailoverPrediction: Equatable {
-    /// A component that can fail.
+    /// The failure to simulate: of a node, a network link or a fence device.
     enum Loss: Equatable {
         case node(String)
-        /// A link (by its number in corosync.conf) and the partitions that its failure would create.
+        /// The failure of a network link, identified by its number in corosync.conf. `parts` lists the node names in
+        /// each resulting partition.
         case link(Int, parts: [[String]])
-        /// A fence device, and a node that fails while the device is unavailable.
+        /// The failure of `node` while the fence device with the given ID is unavailable.
         case device(String, node: String)
     }
 
@@ -33,7 +34,7 @@ struct FailoverPrediction: Equatable {
         }
     }
 
-    /// One possible outcome. There are several if partitions race to fence each other.
+    /// One possible outcome of the failure. There are several outcomes if partitions race to fence each other.
     struct End: Equatable {
         /// The surviving nodes.
         var nodes: [String]
@@ -64,8 +65,8 @@ struct FailureSimulation {
     private let before: [String: Places]
     /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
     private let failedDevices: Set<String>
-    /// Returns whether the partition `part` has quorum and a majority, given the other partitions (`rivals`) that stay
-    /// up.
+    /// Calculates the quorum state of the partition `part`. `rivals` are the other partitions that stay up. Each
+    /// partition is a list of node names.
     private let votes: (_ part: [String], _ rivals: [[String]]) -> Votes
 
     /// The nodes where a resource is active, and where it is promoted.
@@ -213,7 +214,11 @@ struct FailureSimulation {
 }
 
 extension XMLElement {
-    /// Updates the CIB to the state that the remaining nodes see immediately after losing `nodes`.
+    /// Edits this CIB to show `nodes` as offline, which is what the surviving nodes see immediately after the failure.
+    ///
+    /// - Parameters:
+    ///   - controller: The surviving node to record as the DC.
+    ///   - keepsQuorum: Whether the surviving nodes still have quorum.
     fileprivate mutating func lose(_ nodes: [String], controller: String?, keepsQuorum: Bool) {
         self["have-quorum"] = keepsQuorum ? "1" : "0"
         if let state = child("status")?.children.first(where: { $0["uname"] == controller }) {

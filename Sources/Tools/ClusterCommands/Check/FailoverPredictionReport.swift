@@ -40,7 +40,8 @@ struct FailoverPredictionReport {
         return survival.obstacle.map { ", because \($0)" } ?? ""
     }
 
-    /// Returns `all resources would stop` or `these resources would stop`.
+    /// Returns the phrase `all resources would stop` if no resource survives the failure, and otherwise `these
+    /// resources would stop`.
     private func subject(_ survival: FailoverPrediction) -> String {
         losesAll(survival) ? "all resources would stop" : "these resources would stop"
     }

@@ -4,16 +4,17 @@ internal import ClusterTypes
 internal import CorosyncClient
 
 extension Session {
-    /// Returns one failure scenario for each link in corosync.conf, or none if the file is unreadable or there is only
-    /// one member.
+    /// Returns one failure scenario for each link in corosync.conf. The result is empty if the cluster has only one
+    /// member, or if `settings` is `nil` because the file could not be read.
     func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [FailoverPrediction.Loss] {
         guard let settings, members.count > 1 else { return [] }
         return settings.links.map { .link($0.number, parts: parts(without: $0.number, among: members, settings)) }
     }
 
-    /// Returns the partitions that would form if a link failed now, given that other links may already be down.
+    /// Returns the partitions that would form if `link` failed now, taking into account links that are already down.
     ///
-    /// Each node that this node could no longer reach is assumed to be in a partition of its own.
+    /// If the local node would lose contact with several nodes, each of them is assumed to end up alone in its own
+    /// partition.
     private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
         let client = try? CfgClient(at: servicePlace)
         let ownID = (try? client?.localNode()).map { NodeID($0) }

@@ -3,12 +3,14 @@ internal import CommandLineSupport
 internal import Scheduler
 
 extension Session {
-    /// Returns the warnings that `crm status` shows for failures that resources would not survive, one per kind of
-    /// damage.
+    /// Simulates node and link failures, and returns warnings for `crm status` about resources that would stop or run
+    /// twice.
     ///
-    /// Unlike `check survive`, it does not report the failure of the only link of three or more nodes, because that
-    /// outage is obvious. It also skips clusters that are too large to simulate quickly: more than 250 resources on two
-    /// nodes, 40 on five nodes, or more than eight nodes.
+    /// Unlike `check survive`, it does not warn that a cluster of three or more nodes would stop if its only link
+    /// failed, because that is obvious.
+    ///
+    /// Clusters that are too large to simulate quickly get no warnings. The limit is eight nodes, and the number of
+    /// resources allowed shrinks with the node count: 250 on two nodes, 40 on five.
     func survivalWarnings(_ present: ClusterSnapshot) -> [String] {
         let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,

@@ -11,9 +11,11 @@ package struct Votes: Equatable {
 }
 
 extension ClusterSettings {
-    /// Returns the quorum state of a partition that loses all other members at once, according to corosync.conf.
+    /// Returns the quorum state of the nodes in `part` if they lose contact with all other `members` at once, under the
+    /// quorum rules in corosync.conf.
     ///
-    /// - Parameter rivals: The other partitions that stay up. A quorum device votes for only one partition.
+    /// - Parameter rivals: The other partitions that stay up. They matter because a quorum device votes for only one
+    ///   partition.
     package func votes(of part: [String], among members: [String], against rivals: [[String]] = []) -> Votes {
         var simulation = VoteSimulation(self)
         for node in nodes where !members.contains(node.name) { _ = try? simulation.stop(node.id) }

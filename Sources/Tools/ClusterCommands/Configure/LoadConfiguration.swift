@@ -27,8 +27,9 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension ConfigurationDraft {
-    /// Restores the original order of existing objects. Resource order breaks placement ties, and a file may use a
-    /// different order.
+    /// Sorts the objects back into the order that they had in the CIB before a file was loaded. New objects go last.
+    ///
+    /// The order matters because the scheduler uses it to break ties when placing resources.
     fileprivate mutating func restoreOrder() {
         for index in configuration.children.indices {
             let before = base.configuration.child(configuration.children[index].name)?.children ?? []
@@ -106,7 +107,8 @@ extension ConfigurationDraft {
         return ids
     }
 
-    /// Merges a section: objects replace those with the same ID, and others are added. IDs are kept as in the file.
+    /// Merges one configuration section from an XML file into the draft. Each object replaces the existing object with
+    /// the same ID, or is added if there is none. The IDs in the file are used unchanged.
     private mutating func mergeSection(_ section: XMLElement) {
         if !section.commentsAtEnd.isEmpty {
             configuration.withChild(section.name) { $0.commentsAtEnd = section.commentsAtEnd }

@@ -47,8 +47,10 @@ private func configuration(of objects: [ConfigurationObject]) -> XMLElement {
     return configuration
 }
 
-/// Returns the objects that match selectors such as `vip`, `vip-*`, `type:group`, `related:vip` or `changed`, or all
-/// objects if there are none. Selectors are combined as a union, or as an intersection after `and`.
+/// Returns the objects that match the selectors in `words`, or all objects if `words` is empty.
+///
+/// Example selectors are `vip`, `vip-*`, `type:group`, `related:vip` and `changed`. Each selector adds its matches to
+/// the result, except that a selector after `and` narrows the result.
 func select(_ words: [String], in draft: ConfigurationDraft) throws(CommandFailure) -> [ConfigurationObject] {
     let all = orderedObjects(of: draft.configuration)
     guard !words.isEmpty else { return all }
@@ -89,7 +91,7 @@ private func isSelected(_ object: ConfigurationObject, by word: String, _ draft:
 }
 
 extension XMLElement {
-    /// Replaces the values of hidden attributes with asterisks.
+    /// Replaces the value of each nvpair in this subtree with asterisks if `isHidden` returns true for its name.
     mutating func obscure(_ isHidden: (String) -> Bool) {
         if name == "nvpair", let own = self["name"], isHidden(own) { self["value"] = "******" }
         for index in children.indices { children[index].obscure(isHidden) }

@@ -132,7 +132,8 @@ private func show(_ events: [TimelineEvent], _ console: Console) {
 }
 
 extension TimelineEvent {
-    /// Returns whether the event's name or any of its fields matches one of the words.
+    /// Returns whether any field of the event contains one of `words`, such as a resource or node name, as a whole
+    /// value.
     fileprivate func names(oneOf words: Set<String>) -> Bool {
         guard case .object(let members) = fields else { return false }
         let nodes = Set(words.map { NodeName($0) })

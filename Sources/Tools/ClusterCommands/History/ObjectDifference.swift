@@ -23,7 +23,10 @@ struct ObjectDifference {
         }
     }
 
-    /// Returns each object's keyword and ID, and its clauses: `primitive web apache`, `params …`, `op monitor …`.
+    /// Renders each configuration object in crmsh syntax.
+    ///
+    /// - Returns: For each object, a name such as `primitive web`, and its text split into clauses such as `primitive
+    ///   web apache`, `params …` and `op monitor …`.
     private static func texts(_ document: CIBDocument) -> [(name: String, parts: [String])] {
         let text = ConfigurationText(of: document.configuration)
         return orderedObjects(of: document.configuration).map { object in
@@ -32,8 +35,10 @@ struct ObjectDifference {
         }
     }
 
-    /// Describes the clauses and values that one version of an object (`parts`) has and the other (`others`) lacks.
-    /// Returns one line, or none if there are no such clauses.
+    /// Compares two versions of the object `name`, each given as a list of crmsh clauses.
+    ///
+    /// - Returns: One line that shows what is in `parts` but not in `others`, or an empty array if there is nothing to
+    ///   show.
     private static func line(_ name: String, _ parts: [String], without others: [String]) -> [String] {
         guard parts.first == others.first else { return [parts.joined(separator: " ")] }
         let news = parts.filter { !others.contains($0) }.compactMap { part -> String? in

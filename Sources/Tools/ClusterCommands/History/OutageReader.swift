@@ -21,7 +21,8 @@ package struct OutageReader {
     /// The outages, sorted by start time.
     package private(set) var outages: [Outage] = []
     private var services: [String: Service] = [:]
-    /// When the current ring formed, and when the previous ring last worked.
+    /// The time when the current Totem ring (cluster membership) formed, and the last time that the previous ring was
+    /// known to work.
     private var lastRing: (formed: Double, worked: Double)?
 
     package init() {}
@@ -127,7 +128,13 @@ package struct OutageReader {
         }
     }
 
-    /// Updates a resource's state, starting an outage when it goes down and ending the outage when it comes back up.
+    /// Applies `edit` to a resource's tracked state. Opens an outage if that takes the resource down, and closes the
+    /// outage if it brings the resource back up.
+    ///
+    /// - Parameters:
+    ///   - cause: The cause to record for a new outage.
+    ///   - begin: The start time to record for a new outage.
+    ///   - time: The time of the event being processed.
     private mutating func change(
         _ resource: String, _ cause: Outage.Cause, from begin: Double, at time: Double, _ edit: (inout Service) -> Void
     ) {

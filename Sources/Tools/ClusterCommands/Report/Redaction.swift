@@ -16,15 +16,17 @@ package final class Redaction {
     /// Creates a redactor for one report.
     ///
     /// - Parameters:
-    ///   - extraNames: A regular expression for additional names whose values are hidden.
-    ///   - secrets: The stored secrets. Older CIBs may contain them in plain text, and agents may have logged them.
+    ///   - extraNames: A regular expression for additional parameter names whose values must be redacted.
+    ///   - secrets: The secret resource parameters stored on this node. Older CIBs may contain them in plain text, and
+    ///     agents may have logged them.
     init(extraNames: String? = nil, secrets: [Secret] = []) {
         if let extraNames { self.extraNames = PatternExpression(extraNames) } else { self.extraNames = nil }
         secretNames = Set(secrets.map(\.parameter))
         values = Set(secrets.compactMap(\.value))
     }
 
-    /// Returns whether a name contains a word such as "pass" or "key", ignoring case.
+    /// Returns whether a parameter name suggests a secret, because it contains a word such as "pass" or "key" in any
+    /// letter case.
     package static func isSensitive(_ name: some StringProtocol) -> Bool {
         name.lowercased().withCString { name in sensitiveWords.contains { strstr(name, $0) != nil } }
     }
@@ -65,7 +67,8 @@ package final class Redaction {
         for index in element.children.indices { hide(in: &element.children[index]) }
     }
 
-    /// Returns corosync.conf with its keys hidden, even in comments. The `token` settings are timeouts and are kept.
+    /// Returns the text of corosync.conf with secret keys redacted, even in comments. Settings named `token…` are kept,
+    /// because they are timeouts, not secrets.
     package func configuration(_ text: String) -> String {
         text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             guard let colon = line.firstIndex(of: ":") else { return String(line) }
@@ -91,8 +94,12 @@ package final class Redaction {
         return Secret.conceal(Array(present), in: text)
     }
 
-    /// Returns whether a sensitive value starts after `index`. Recognizes `NAME=`, `"NAME":`, `name="NAME"`, `--NAME `,
-    /// `cluster join ` and `scheme://user:`.
+    /// Returns whether a sensitive value starts right after the byte at `index`.
+    ///
+    /// A value is sensitive if it follows one of these prefixes, where NAME is a sensitive name such as `password`:
+    /// - `NAME=`, `"NAME":`, `name="NAME"` or `--NAME`
+    /// - `cluster join`, which is followed by an invitation token
+    /// - `scheme://user:` in a URL
     private func startsSecret(after index: Int, in line: ArraySlice<UInt8>) -> Bool {
         let before = line[..<index]
         switch line[index] {
@@ -111,7 +118,8 @@ package final class Redaction {
         }
     }
 
-    /// Returns whether the bytes end with `opening`, a sensitive name and a quotation mark.
+    /// Returns whether `bytes` ends with the sequence: `opening`, a sensitive parameter name, `"`. An example is
+    /// `name="password"`.
     private func endsWithHiddenName(_ bytes: ArraySlice<UInt8>, after opening: String) -> Bool {
         guard bytes.last == UInt8(ascii: "\"") else { return false }
         let name = Self.lastName(of: bytes.dropLast())

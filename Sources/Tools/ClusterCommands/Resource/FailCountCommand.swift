@@ -58,7 +58,8 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension Session {
-    /// Reports the effects of clearing fail counts. A `nil` resource or node means all.
+    /// Tells the user which resources will stop or move when fail counts are cleared. A `nil` resource means all
+    /// resources; a `nil` node means all nodes.
     func announceCleanup(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
         guard commandLine.isEmpty, try connection().isLive else { return }
         var prefixes = [FailureAttribute.count.prefix]

@@ -285,8 +285,10 @@ extension ConfigurationDraft {
     }
 }
 
-/// Restores `target-role` after a failed restart, and returns the failure to report, with advice if restoring failed
-/// too.
+/// Restores `target-role` after a failed restart, so that the resources do not stay stopped.
+///
+/// - Returns: The error to report. If `target-role` could not be restored, the error includes the command that starts
+///   the resources.
 private func restoreAfterFailedRestart(
     after error: any Error, _ ids: [String], _ roles: [String: String]?, _ session: Session
 ) -> CommandFailure {
@@ -307,7 +309,7 @@ private func restoreAfterFailedRestart(
     return failure
 }
 
-/// Clears the failures or the whole history selected by `words`, which have the form `[RESOURCE [NODE]] [force]`.
+/// Runs a cleanup or refresh for command arguments of the form `[RESOURCE [NODE]] [force]`.
 private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [String]) throws {
     let names = words.filter { $0 != "force" }
     try forgetHistory(
@@ -315,10 +317,10 @@ private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [St
         isAlone: names.count < words.count)
 }
 
-/// Clears failures or the whole history, and waits until the cluster has probed again. A `nil` resource or node means
-/// all.
+/// Runs a cleanup or refresh, then waits for the cluster to probe the resources again. A `nil` resource means all
+/// resources; a `nil` node means all nodes.
 ///
-/// - Parameter isAlone: Whether to clear only this resource, instead of the whole group or clone that contains it.
+/// - Parameter onlyThis: Whether to clear only `resource`, instead of the whole group or clone that contains it.
 package func forgetHistory(
     _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, isAlone: Bool
 ) throws {

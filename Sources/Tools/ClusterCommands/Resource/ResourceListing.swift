@@ -53,7 +53,8 @@ extension ClusterStatus {
         return places.uniqued
     }
 
-    /// Returns the nodes that a move takes a resource away from. For a clone with promoted instances, only those count.
+    /// Returns the nodes that `resource move` would move a resource away from, which are normally the nodes where it is
+    /// active. If a clone has promoted instances, only their nodes are returned.
     ///
     /// - Parameter isPromoted: Whether to consider only promoted instances, even if there are none.
     package func seats(of name: String, isPromoted: Bool) -> [String] {
@@ -79,8 +80,13 @@ func showConstraints(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// Returns the command `resource meta|param|utilization RESOURCE set|show|delete NAME [VALUE]` for one kind of
-/// attribute set.
+/// Builds one of the subcommands `resource meta`, `resource param` and `resource utilization`, which show, set or
+/// delete a value.
+///
+/// - Parameters:
+///   - name: The subcommand's name.
+///   - setName: The XML element that holds the values, such as `instance_attributes`.
+///   - what: The phrase that describes such a value in the help.
 func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command {
     Command(
         name, "Show, set or delete \(what) of a resource",

@@ -16,7 +16,8 @@ private struct MoveRequest {
     /// Whether the request applies only to promoted instances.
     var isPromoted: Bool
 
-    /// The phrase for how long the constraint lasts, to be followed by the command that removes it.
+    /// The part of a message that says how long the constraint lasts, such as "until you run". The caller appends the
+    /// command that removes the constraint.
     var end: String { lifetime.map { "for \($0), or until you run" } ?? "until you run" }
 
     init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
@@ -142,9 +143,10 @@ package func restartInstance(of id: String, on node: String, _ session: Session)
 }
 
 extension ConfigurationDraft {
-    /// Returns whether the resource still has an allowed node and, if it is running, would keep running somewhere.
+    /// Returns whether this draft still allows the resource on at least one node. For a running resource, also checks
+    /// that the draft would not stop it everywhere.
     ///
-    /// - Parameter present: The nodes where it is running now.
+    /// - Parameter present: The nodes where the resource is running now.
     fileprivate func leavesAllowedNode(
         for id: String, _ present: [String], _ session: Session
     ) throws(CommandFailure) -> Bool {
@@ -206,9 +208,12 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Removes the constraints that `move` and `ban` created for a resource, on one node or on all.
+    /// Removes the location constraints that `move` and `ban` created for a resource.
     ///
-    /// - Parameter time: If set, only constraints that have expired by this time are removed.
+    /// - Parameters:
+    ///   - node: The node whose constraints are removed, or `nil` for all nodes.
+    ///   - preferencesOnly: Whether to keep the bans. The constraint from `move` is then removed regardless of `node`.
+    ///   - time: If set, only constraints that have expired by this time are removed.
     fileprivate mutating func removeMoves(
         of resource: String, onNode node: String?, preferencesOnly: Bool, expiredBy time: WallTime? = nil
     ) {

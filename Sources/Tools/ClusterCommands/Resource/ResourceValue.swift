@@ -87,8 +87,10 @@ package struct ResourceValue {
         init(_ id: String) { self.id = id }
     }
 
-    /// Returns the resource on which to make the change: a clone or its child. A meta attribute or utilization value is
-    /// changed where it is already set, and otherwise on the clone.
+    /// Decides whether to change the value on a clone or on the resource inside it, when `id` names either one.
+    ///
+    /// A meta attribute or utilization value is changed on the inner resource if it is already set there, and otherwise
+    /// on the clone. A parameter is always changed on `id` itself.
     private func holder(
         _ id: String, isDeleting: Bool, _ draft: ConfigurationDraft
     ) throws(CommandFailure) -> Holder {

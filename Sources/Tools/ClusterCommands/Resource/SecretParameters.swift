@@ -8,8 +8,9 @@ internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
-/// Runs a `cibsecret` command. `words` holds the command, the resource, the parameter and, for `set`, an optional
-/// value.
+/// Runs a `cibsecret` command.
+///
+/// - Parameter words: `COMMAND RESOURCE PARAMETER`, or `set RESOURCE PARAMETER VALUE`.
 package func runSecretCommand(_ words: [String], usesCIB: Bool = true, _ session: Session) throws {
     guard let verb = words.first, words.count == 3 || words.count == 4 && verb == "set" else {
         throw CommandFailure.usage(

@@ -135,7 +135,7 @@ extension ConfigurationDraft {
 }
 
 extension XMLElement {
-    /// Updates a value in this set, or appends it without an ID.
+    /// Sets the nvpair `name` in this attribute set. If there is none, appends a new nvpair that has no ID yet.
     mutating func setPair(_ name: String, _ value: String) {
         if let index = children.firstIndex(where: { $0["name"] == name }) {
             children[index]["value"] = value

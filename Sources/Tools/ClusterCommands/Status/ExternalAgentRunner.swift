@@ -25,7 +25,7 @@ struct ExternalAgentRunner {
         self.watchesFencing = watchesFencing
     }
 
-    /// The event details passed to the program.
+    /// The details of one event, as passed to the external agent.
     struct Notice: Equatable {
         var node: String
         var resource: String?
@@ -36,7 +36,7 @@ struct ExternalAgentRunner {
         var status = 0
     }
 
-    /// Runs the program once for each event since the previous check.
+    /// Runs the external agent once for each event that has occurred since the previous call.
     mutating func look(at session: Session) throws(CommandFailure) {
         var notices = self.notices(try session.connection().document())
         if watchesFencing {

@@ -68,7 +68,8 @@ extension FencingConfiguration.Standing {
 
     package var isGood: Bool { if case .verified = self { true } else { false } }
 
-    /// Returns whether this event is the fencing test that verified the devices.
+    /// Returns whether `event` is the successful fencing test that gave the node its "verified" status. The two are
+    /// matched by time, within 5 seconds.
     func isVerified(by event: FencingEvent) -> Bool {
         guard case .verified(let time) = self, event.state == .succeeded, let end = event.completed else {
             return false

@@ -26,9 +26,11 @@ package let statusViewOptions: [CommandOption] = [
 ]
 
 extension StatusView {
-    /// Applies the options in the order in which they were given.
+    /// Applies the display options in `arguments` to this view, in command-line order.
     ///
-    /// - Parameter everything: The sections that `all` selects.
+    /// - Parameters:
+    ///   - usual: The sections that are shown by default.
+    ///   - everything: The sections that `--include=all` selects.
     package mutating func apply(
         _ arguments: Arguments, usual: StatusSections, everything: StatusSections
     ) throws(CommandFailure) {

@@ -14,7 +14,7 @@ package enum StatusFormat: String {
     /// The sections shown by default.
     package var defaultStatusSections: StatusSections { self == .xml ? .all : .usual }
 
-    /// The sections that `all` selects. Text output omits the cluster options.
+    /// The sections that `--include=all` selects. For text output, they do not include the cluster options.
     package var allSections: StatusSections { self == .text ? StatusSections.all.subtracting(.options) : .all }
 }
 

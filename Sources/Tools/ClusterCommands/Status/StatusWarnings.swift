@@ -18,8 +18,10 @@ package struct StatusWarnings {
 
     package init(_ session: Session) { self.session = session }
 
-    /// Returns the warnings for the "Attention" section of the status. Current problems come first; if there are none,
-    /// it lists what would go wrong in a future failure. Reminders come last.
+    /// Returns the warnings for the "Attention" section of the status.
+    ///
+    /// Problems that block the cluster now come first. If there are none, warnings about what would go wrong in a
+    /// future failure take their place. Other warnings and reminders come last.
     func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
         var lines = obstacles(present.status, activity)
         if lines.isEmpty {
@@ -152,8 +154,8 @@ package struct StatusWarnings {
         return obstacles
     }
 
-    /// Returns a warning, with its remedy, if fencing a node is known not to work. Returns `nil` if there is no such
-    /// problem or no fencing at all.
+    /// Returns a warning, with its remedy, if a node failed its fencing test or no device can fence it. Returns `nil`
+    /// otherwise, and also if fencing is disabled or not set up at all.
     package func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)

@@ -6,7 +6,8 @@ internal import ToolReports
 package import XMLTree
 
 extension Session {
-    /// Returns a renderer whose output parses back to the same configuration on any node with the same agents.
+    /// Returns a renderer that prints configuration objects in crmsh syntax. It omits the `ocf:heartbeat:` prefix only
+    /// for agents installed here, so the text parses back to the same configuration on any node with the same agents.
     package func configurationText(
         of configuration: XMLElement, style: ConfigurationStyle = .plain, breaksLines: Bool = true
     ) -> ConfigurationText {

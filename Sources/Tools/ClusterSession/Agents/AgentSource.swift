@@ -14,7 +14,8 @@ package protocol AgentSource: AnyObject {
     ///
     /// - Returns: The combined standard output and error, or `nil` if the agent is not installed or times out.
     func ask(_ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]) -> ProgramOutput?
-    /// Runs an operation locally, bypassing the cluster. Returns `nil` if the agent is not installed or times out.
+    /// Runs a resource operation on this node, bypassing the cluster. Returns `nil` if the agent is not installed or
+    /// times out.
     ///
     /// - Parameter variables: Additional environment variables. `OCF_RESKEY_CRM_meta_timeout` sets the time limit.
     func operate(

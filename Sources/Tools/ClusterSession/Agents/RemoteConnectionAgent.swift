@@ -4,7 +4,8 @@ extension AgentReference {
     /// The pseudo-agent for a remote node connection. The cluster implements it, so no such program needs to exist.
     static let remoteConnection = AgentReference(.ocf, provider: "pacemaker", "remote")
 
-    /// The Debian package that provides most agents of this kind, or `nil` if there is no single package.
+    /// The Debian package that provides most agents of this agent's class and provider, such as `fence-agents`, or
+    /// `nil` if there is no single package.
     var package: String? {
         switch (standard, provider) {
         case (.stonith, _): "fence-agents"

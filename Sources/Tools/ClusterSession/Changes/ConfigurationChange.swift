@@ -7,7 +7,7 @@ internal import XMLTree
 
 /// A past configuration change, reconstructed from the CIB versions saved on this node's disk.
 package struct ConfigurationChange {
-    /// The number of the saved CIB that resulted from the change.
+    /// The sequence number of the CIB version that was saved to disk after the change.
     package var number: Int
     package var old: CIBDocument
     package var new: CIBDocument

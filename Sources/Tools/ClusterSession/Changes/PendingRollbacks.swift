@@ -11,7 +11,7 @@ internal import ToolReports
 /// change. The rollback does not survive a reboot, so a change that could get a node fenced should be made from another
 /// node.
 package struct PendingRollbacks {
-    /// The hidden command that the waiting process runs.
+    /// The name of the internal command that waits in the background and then rolls back an unconfirmed change.
     package static let revertCommandName = "__take-back"
 
     package let directory: String
@@ -46,7 +46,8 @@ package struct PendingRollbacks {
 
     package func end(_ version: CIBVersion) { unlink(file(of: version)) }
 
-    /// Confirms all pending changes and returns their number.
+    /// Confirms all changes made with `--confirm-within`, so that they are not rolled back. Returns how many there
+    /// were.
     package func confirmAll() -> Int { directoryEntries(directory).count { unlink("\(directory)/\($0)") == 0 } }
 }
 
@@ -76,7 +77,10 @@ extension Session {
         )
     }
 
-    /// Rejects `--confirm-within` for a change outside the CIB, which cannot be rolled back.
+    /// Throws if `--confirm-within` was given. Commands call it before a change outside the CIB, which cannot be rolled
+    /// back.
+    ///
+    /// - Parameter what: The change as named in the error message, such as `changes to secrets`.
     package func refuseConfirmWithin(of what: String) throws(CommandFailure) {
         guard options.confirmTimeout != nil else { return }
         throw .usage("--confirm-within cannot roll back \(what); nothing was changed")

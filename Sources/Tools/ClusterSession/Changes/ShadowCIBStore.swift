@@ -21,7 +21,8 @@ package struct ShadowCIBStore {
 
     /// Returns the path of an existing shadow CIB.
     ///
-    /// - Throws: `.noSuchObject`, so that a change intended for a shadow never reaches the cluster instead.
+    /// - Throws: `.noSuchObject` if there is no such shadow. This keeps a change intended for a shadow from being
+    ///   applied to the live cluster.
     package func file(of name: String) throws(CommandFailure) -> String {
         guard has(name) else {
             throw .noSuchObject(
@@ -62,8 +63,8 @@ package struct ShadowCIBStore {
         try remember(origin, of: name)
     }
 
-    /// Saves `origin` as the base against which the shadow's changes are calculated, or removes the base if `origin` is
-    /// `nil`.
+    /// Saves `origin`, the CIB that the shadow `name` was copied from, so that the shadow's changes can be calculated
+    /// later. If `origin` is `nil`, deletes the saved copy.
     package func remember(_ origin: CIBDocument?, of name: String) throws(CommandFailure) {
         let path = originFile(of: name)
         if let origin {
@@ -91,7 +92,8 @@ extension Session {
         try connection(to: shadowOriginSource).document()
     }
 
-    /// The source of shadow CIBs: the cluster, or `CIB_file` for the Pacemaker-compatible tools.
+    /// Where new shadow CIBs are copied from. This is the live cluster, except that the Pacemaker-compatible tools
+    /// honour `CIB_file`.
     private var shadowOriginSource: CIBSource {
         guard !commandLine.isEmpty, let path = environment["CIB_file"], !path.isEmpty else { return .cluster }
         return .file(path)
@@ -111,9 +113,10 @@ extension Session {
         try shadows.write(source, to: name, from: source)
     }
 
-    /// Replaces the live CIB or its configuration with a shadow CIB, overwriting any changes made in the meantime.
+    /// Replaces the live configuration with that of a shadow CIB, overwriting any changes made in the meantime.
     ///
-    /// - Parameter withStatus: Whether to replace the whole CIB, which must then not be older than the live one.
+    /// - Parameter withStatus: Whether to replace the whole CIB, including the status section. In that case, the
+    ///   shadow's version must not be older than the live CIB's.
     package func replaceWithShadow(_ name: String, withStatus: Bool) throws(CommandFailure) {
         let document = try shadows.read(name)
         let element = withStatus ? document.root : document.configuration

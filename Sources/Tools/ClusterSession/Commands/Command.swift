@@ -11,7 +11,7 @@ package struct Command: Sendable {
     /// Explanation and examples for `help`.
     package var details: String
     package var options: [CommandOption]
-    /// The kind of each positional argument, for completion. The last kind repeats.
+    /// The kind of each positional argument, for tab completion. The last entry also applies to any further arguments.
     package var words: [WordKind]
     /// Whether arguments may begin with `-` without being options (for scores such as `-inf:`).
     package var takesRawWords: Bool

@@ -3,7 +3,8 @@ package import CommandLineSupport
 /// Parses a command's options and positional arguments.
 ///
 /// Accepts `--name value`, `--name=value`, `-n value` and combined flags such as `-abc`; `--` ends the options. A
-/// command that takes raw words accepts only long options, so that `-inf:` remains an argument.
+/// command with `takesRawWords` set accepts only long options, so that a score such as `-inf:` is not mistaken for
+/// short options.
 package func parseArguments(_ words: some Sequence<String>, for command: Command) throws(CommandFailure) -> Arguments {
     var arguments = Arguments(words: [])
     var rest = Array(words)[...]
@@ -24,8 +25,8 @@ package func parseArguments(_ words: some Sequence<String>, for command: Command
     return arguments
 }
 
-/// Returns whether a word is the value in `set NAME VALUE` and not a known option, such as `-1`, `-INFINITY` or `"-o
-/// ro"`.
+/// Returns whether `word`, despite a leading `-`, is the VALUE in `set NAME VALUE`. Examples are `-1`, `-INFINITY` and
+/// `"-o ro"`. A known option is never treated as a value.
 private func isValue(_ word: String, after words: [String], of command: Command) -> Bool {
     guard words.dropLast().last == "set" else { return false }
     return !(command.options + globalOptions).contains { option in

@@ -10,9 +10,10 @@ package struct HostedProgram: Sendable {
     /// The subcommand name.
     package var name: String
     package var summary: String
-    /// The tool that it implements when the executable is invoked under that name, such as `crm_simulate`.
+    /// The standalone tool, such as `crm_simulate`, that this program replaces, if any. Invoking the executable under
+    /// the tool's name runs this program.
     package var tool: CompatibleTool?
-    /// Whether the program reads a CIB file given with `-x`, which allows passing it the session's CIB.
+    /// Whether the program accepts a CIB file with `-x`. If so, the session's CIB can be passed to it that way.
     package var readsCIB: Bool
     /// The program's options, for help and completion only.
     package var options: [CommandOption]

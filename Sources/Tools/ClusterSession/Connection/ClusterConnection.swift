@@ -23,11 +23,13 @@ package protocol ClusterConnection: AnyObject {
     /// - Parameter version: If set, the change fails with `.outdated` unless the CIB is at this version.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion?) throws(CommandFailure) -> CIBVersion
 
-    /// Warns about nodes that cannot write the CIB to disk. `change` does this itself; call this method when a change
-    /// is skipped because it is already in effect.
+    /// Warns about nodes that cannot write the CIB to disk.
+    ///
+    /// `change(_:expecting:)` prints these warnings automatically. Call this method when a command skips that call
+    /// because there is nothing to change.
     func warnOfFailingDisks()
 
-    /// Returns the cluster's current activity, or `nil` for a file.
+    /// Returns the daemon's status, including the members and the actions in progress, or `nil` for a CIB file.
     func activity() throws(CommandFailure) -> NodeStatus?
 
     /// Returns the fencing history, oldest first, followed by pending actions. Empty for a file.
@@ -71,14 +73,15 @@ extension ClusterConnection {
     }
 }
 
-/// The part of a resource's history to clear.
+/// How much of a resource's operation history to clear, named after the command that does it.
 package enum HistoryKind: String, Sendable {
     /// Only failed operations.
     case cleanup
     /// The entire history.
     case refresh
 
-    /// Returns the request that clears this history of a resource (all when `nil`) on a node (all when `nil`).
+    /// Returns the cleanup or refresh request to send to the daemon. A `nil` resource means all resources; a `nil` node
+    /// means all nodes.
     package func request(resource: String?, node: String?) -> ClientRequest {
         self == .cleanup ? .cleanup(resource: resource, node: node) : .refresh(resource: resource, node: node)
     }

@@ -17,7 +17,7 @@ package final class LiveConnection: ClusterConnection {
     /// Creates a connection that sends its requests through `client`.
     ///
     /// - Parameters:
-    ///   - silence: The advice to show if the daemon does not respond.
+    ///   - downAdvice: The advice to show if the daemon does not respond.
     ///   - warn: Shows the user a warning about a reply.
     package init(client: NodeClient, silence: DaemonDownAdvice, warn: @escaping (String) -> Void) {
         self.client = client

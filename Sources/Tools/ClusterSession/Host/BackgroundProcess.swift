@@ -10,7 +10,8 @@ package enum BackgroundProcess {
 
     package static func isThisOne(_ environment: [String: String]) -> Bool { environment[mark] != nil }
 
-    /// Returns the secret that the parent process passed in the environment, where other users cannot read it.
+    /// Returns the secret that the parent process passed to this background process. It is passed in the environment
+    /// because other users cannot read it there.
     package static func secret(_ environment: [String: String]) -> String? { environment[mark] }
 
     /// Runs the command line again as a detached process, and writes its PID to a file.

@@ -6,7 +6,7 @@ package struct FencingHardware: Sendable, Equatable {
     package var vendor = ""
     package var product = ""
     package var assetTag = ""
-    /// Whether the host has a BMC that supports IPMI, and the BMC's network address.
+    /// Whether the host has a BMC that supports IPMI.
     package var hasBMC = false
     package var bmcAddress: String?
     /// The shared disks that SBD is configured to use.

@@ -1,9 +1,11 @@
 package import Scheduler
 internal import XMLTree
 
-/// The effects of a change on running resources and nodes: the actions that the scheduler plans only with the change.
+/// The impact of a configuration change on running resources and nodes. It consists of the actions that the scheduler
+/// plans with the change but would not plan without it.
 package struct ChangeImpact: Equatable {
-    /// Phrases that complete a sentence starting with "this": `stops web on n1`, `fences n2 (reason)`.
+    /// One phrase per effect, such as `stops web on n1` or `fences n2 (reason)`. Messages print them after the word
+    /// "this".
     package private(set) var phrases: [String] = []
     /// The affected nodes and primitives.
     package private(set) var concerned: Set<String> = []
@@ -56,7 +58,8 @@ package struct ChangeImpact: Equatable {
         }
     }
 
-    /// Adds a phrase for running resources that are being deleted, unless another phrase already covers them.
+    /// Adds a phrase warning that `resources` are being deleted while they are still running. Resources that are
+    /// already listed as affected are skipped.
     package mutating func add(abandoned resources: [String]) {
         let others = resources.filter { !concerned.contains($0) }
         guard !others.isEmpty else { return }
@@ -71,7 +74,10 @@ package struct ChangeImpact: Equatable {
         return element["node"]
     }
 
-    /// Returns one phrase per distinct effect, listing all resources with that effect, in order of first appearance.
+    /// Groups effects that differ only in their resource, and returns one phrase per group, in order of first
+    /// appearance.
+    ///
+    /// - Parameter phrase: Builds the phrase from an effect and the formatted list of its resources.
     private static func phrases(
         _ effects: [Effect], _ groups: ResourceGroups, _ phrase: (Effect, String) -> String
     ) -> [String] {
@@ -121,7 +127,8 @@ private struct Effect: Hashable {
         }
     }
 
-    /// This effect without its action and source node, for grouping by destination.
+    /// A copy of this effect with the action and source node cleared, so that effects can be grouped by destination
+    /// node.
     var withoutOrigin: Effect {
         var copy = self
         (copy.action, copy.from) = ("", nil)

@@ -12,15 +12,16 @@ package enum ImpactNotice: Equatable {
     case none
     /// Report the resources that stop or move, and the nodes that are fenced.
     case told
-    /// Report the effects only if they go beyond these resources and their children, which the user targeted
-    /// deliberately.
+    /// Report the effects only if they reach resources other than the listed ones and their children. The list holds
+    /// the IDs of the resources that the user targeted deliberately.
     case reportedIfOthersAffected([String])
     /// Report the effects and, on a terminal, ask for confirmation unless forced.
     case asked
 }
 
 extension Session {
-    /// Reports the effects of a configuration change on running resources, if there are any.
+    /// Tells the user how a configuration change will affect running resources, if at all. `notice` determines whether
+    /// to also ask for confirmation.
     package func announce(_ draft: ConfigurationDraft, _ announcement: ImpactNotice) throws(CommandFailure) {
         guard announcement != .none else { return }
         let edited: CIBDocument
@@ -45,7 +46,7 @@ extension Session {
             if consequences.concerned.isSubset(of: expected) { return }
         }
         let text = "this " + list(consequences.phrases, last: "and")
-        guard told.insert(text).inserted else { return }
+        guard printedMessages.insert(text).inserted else { return }
         guard announcement == .asked else { return console.note(text) }
         console.warning(text)
         guard console.isTerminal, !options.forces else { return }
@@ -69,7 +70,8 @@ extension Session {
         return consequences
     }
 
-    /// Reports the effects of changing transient node attributes.
+    /// Tells the user how setting these transient node attributes will affect running resources. A `nil` value deletes
+    /// the attribute.
     package func announce(
         _ attributes: [(node: String, name: String, value: String?)], in draft: ConfigurationDraft
     ) throws(CommandFailure) {
@@ -81,7 +83,7 @@ extension Session {
         try announce(operations, insteadOf: draft.base, .told)
     }
 
-    /// Reports the effects of raw CIB operations.
+    /// Tells the user how applying raw CIB operations will affect running resources.
     package func announce(
         _ operations: [CIBOperation], insteadOf old: CIBDocument, _ announcement: ImpactNotice
     ) throws(CommandFailure) {
@@ -93,9 +95,10 @@ extension Session {
         try announce(changed, insteadOf: old, announcement)
     }
 
-    /// Returns whether the cluster would take no action because fencing is enabled but unavailable.
+    /// Returns whether the cluster would take no action because fencing is enabled but there is no fence device.
     ///
-    /// This asks the scheduler, because a deleted fence device still counts while it has an operation history.
+    /// It uses the scheduler's view instead of the configuration alone, because the scheduler still counts a deleted
+    /// fence device as long as the device has an operation history.
     private func waitsForFencing(_ document: CIBDocument) throws(CommandFailure) -> Bool {
         let options = try status(of: document).summary.options
         return options.isFencingEnabled && !options.hasFencing

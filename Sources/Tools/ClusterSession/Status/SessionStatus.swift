@@ -35,7 +35,8 @@ extension Session {
         return ClusterSnapshot(try schedulerInput(document, options))
     }
 
-    /// Returns the scheduler input for a CIB at the current time. A live CIB is interpreted as the daemon does.
+    /// Returns the scheduler input for a CIB at the current time. A live CIB is normalized in the same way as in the
+    /// daemon; a CIB file is upgraded to the current schema.
     package func schedulerInput(
         _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions()
     ) throws(CommandFailure) -> SchedulerInput {

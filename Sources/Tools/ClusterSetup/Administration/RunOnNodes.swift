@@ -24,9 +24,10 @@ let clusterCopyCommand = Command(
     }
 }
 
-/// Runs an action for the nodes named after the first argument, or for all nodes.
+/// Calls `act` for each node named on the command line after the first argument, or for all nodes if none is named.
 ///
-/// - Throws: An error that lists the nodes where it failed.
+/// - Parameter act: Receives a node name and whether it is the local node. Returns whether it succeeded.
+/// - Throws: An error that lists the nodes where `act` failed.
 private func onEach(_ arguments: Arguments, _ session: Session, _ act: (String, Bool) -> Bool) throws {
     let (isHereToo, others) = try session.nodes(Array(arguments.words.dropFirst()))
     var failed = others.filter { !act($0, false) }

@@ -45,7 +45,8 @@ let clusterRestartCommand = Command(
     try startDaemon(session, enables: false)
 }
 
-/// Returns whether this node is selected, and which other nodes are. The default is this node only.
+/// Returns the nodes that the arguments select: a flag for whether the local node is included, and the names of the
+/// other nodes. By default, only the local node is selected.
 private func chosenNodes(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> (Bool, [String]) {
     if arguments.has("all") { return try session.nodes([]) }
     return arguments.words.isEmpty ? (true, []) : try session.nodes(arguments.words)
@@ -70,7 +71,7 @@ private func isLocked(_ path: String) -> Bool {
 }
 
 extension Session {
-    /// Returns whether this node is among `names`, and the other nodes among them. An empty list means all nodes.
+    /// Splits `names` into the local node and the other nodes. An empty list means all nodes.
     package func nodes(_ names: [String]) throws(CommandFailure) -> (isHereToo: Bool, others: [String]) {
         let known = (try? LocalCorosyncConfiguration(self))?.settings.nodes.map(\.name) ?? []
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }

@@ -55,8 +55,8 @@ struct FenceAgentPrompts: Sendable {
         ("fence_aws", "Amazon EC2"), ("fence_gce", "Google Compute Engine"), ("fence_azure_arm", "Microsoft Azure"),
     ]
 
-    /// The parameters to prompt for, and their defaults, for agents whose metadata does not mark the ones that users
-    /// need.
+    /// Overrides for fence agents whose metadata does not show which parameters users need, by agent name. `asks` lists
+    /// the parameters to prompt for, and `usual` holds recommended parameter values.
     private static let particular: [String: (asks: [String], usual: [String: String])] = [
         "fence_ipmilan": (["ip", "username", "password"], ["lanplus": "1"]),
         "fence_vmware_rest": (["ip", "username", "password"], ["ssl": "1"]),
@@ -64,7 +64,8 @@ struct FenceAgentPrompts: Sendable {
         "fence_azure_arm": (["subscriptionId", "resourceGroup"], ["msi": "1"]), "fence_sbd": (["devices"], [:]),
     ]
 
-    /// Returns the default name of a node on the fence device, which is its cluster node name.
+    /// Returns the default answer to a prompt, or `nil` if there is none. A per-node parameter other than `ip`
+    /// identifies the node on the fence device, so it defaults to the node name.
     func guess(_ question: Question, for node: String) -> String? {
         question.isForOneNode && question.parameter != "ip" ? node : nil
     }

@@ -98,7 +98,7 @@ struct FencingAnswers: Sendable, Equatable {
 
     subscript(_ name: String, for node: String) -> String? { values["\(node):\(name)"] ?? values[name] }
 
-    /// The value that applies to all nodes.
+    /// The value of the parameter `name` that was given for all nodes, without a `NODE:` prefix.
     subscript(_ name: String) -> String? {
         get { values[name] }
         set { values[name] = newValue }
@@ -253,8 +253,10 @@ private struct FencingSetup {
 
     // MARK: - Testing and saving devices
 
-    /// Rejects two devices that would control the same host. Both would report success, but one node would never
-    /// actually be fenced.
+    /// Throws if the fence devices of two different nodes would control the same host. Both devices would report
+    /// success, but one of the nodes would never actually be fenced.
+    ///
+    /// - Parameter others: The devices that are already configured.
     func requireDistinctTargets(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
         guard let own = form?.questions.first(where: \.isForOneNode)?.parameter else { return }
         var taken = others.map { (id: $0.id, agent: $0.agent, address: $0["ip"], machine: $0[own]) }

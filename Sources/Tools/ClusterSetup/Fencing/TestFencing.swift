@@ -141,7 +141,8 @@ struct FencingTest {
 
     private var isHere: Bool { node == activity.node }
 
-    /// Fences the local node. The other nodes record a success, so if this process survives, the test has failed.
+    /// Fences the local node. The other nodes record the successful test, because this process is killed. If it is
+    /// still running 5 seconds later, the test has failed.
     private func fenceLocalNode() throws(CommandFailure) {
         do throws(CommandFailure) {
             try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
@@ -221,7 +222,10 @@ struct FencingTest {
         return try session.consequences(of: changed, insteadOf: document)
     }
 
-    /// Waits until the node has rejoined. Interrupting only stops the wait.
+    /// Waits up to `limit` seconds for the fenced node to leave the cluster and rejoin, and returns whether it did.
+    /// Ctrl-C only stops the wait.
+    ///
+    /// - Parameter wasGone: Whether the node is already known to have left.
     private func waitForRejoin(_ limit: Int, wasGone: Bool) throws(CommandFailure) -> Bool {
         var isAway = wasGone
         for step in 0..<limit * 5 {

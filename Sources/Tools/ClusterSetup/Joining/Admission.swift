@@ -42,14 +42,18 @@ enum Admission: Sendable, Equatable {
                 basis: settings.nodeListDigest))
     }
 
-    /// Returns whether the name is valid as a node name in other tools and files too.
+    /// Returns whether `name` is acceptable as a node name, not only to Lockstep but also to other cluster tools and
+    /// their files.
     static func isUsable(_ name: String) -> Bool {
         !name.isEmpty && name != "localhost" && name.utf8.count < 256
             && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
     }
 
     /// Returns a node ID that has never been used, so that a removed host that restarts is not mistaken for the new
-    /// node. This relies on `config_version`, which these commands increment on every change.
+    /// node.
+    ///
+    /// The ID is higher than both the existing IDs and `config_version`, which the `cluster` commands increment on
+    /// every change to corosync.conf.
     private static func nextID(in settings: ClusterSettings) -> NodeID {
         let highest = settings.nodes.map(\.id.rawValue).max() ?? 0
         let next = max(highest, UInt32(clamping: settings.totem.configVersion)) &+ 1

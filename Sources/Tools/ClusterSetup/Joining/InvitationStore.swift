@@ -4,11 +4,11 @@ internal import Glibc
 internal import SystemAccess
 internal import ToolReports
 
-/// The open invitations for one address of this node. Each is a file with its expiry time, its secret, and the host
-/// that it is bound to.
+/// The pending invitations to join the cluster through one of this node's addresses. Each invitation is a file that
+/// holds its expiry time, its secret and, once used, the host that used it.
 ///
-/// A single listener process serves all of them, so that a firewall needs only one open port. It exits when no
-/// invitations remain. Removing the directory withdraws them all.
+/// A single listener process serves all invitations in the directory, so that a firewall needs only one open port. The
+/// listener exits when no invitations remain. Removing the directory withdraws them all.
 struct InvitationStore {
     let path: String
 
@@ -16,7 +16,7 @@ struct InvitationStore {
 
     init(root: String?, host: String) { path = Self.top(root: root) + "/" + host }
 
-    /// Returns the parent directory of the invitations for all addresses.
+    /// Returns the directory under which invitations are stored. It has one subdirectory for each local address.
     static func top(root: String?) -> String { NodeDirectory(root: root).run + "/invitations" }
 
     /// Adds an invitation, calling `open` to start a listener if none is running.
@@ -55,15 +55,17 @@ struct InvitationStore {
         return String(words[1])
     }
 
-    /// Claims an invitation, which admits only one host. Returns false if another host has claimed it.
+    /// Marks an invitation as in use, because each invitation admits only one host. Returns false if another host has
+    /// already claimed it.
     func take(_ name: String) -> Bool {
         (try? File.rename(path + "/" + name, to: path + "/" + name + Self.takenMark)) != nil
     }
 
-    /// Binds a claimed invitation to the host that is about to receive the cluster key, unless it is already bound.
+    /// Records which host is using an invitation, just before that host receives the cluster key. If a host is already
+    /// recorded, nothing changes.
     ///
-    /// - Parameter machine: The host's name and address.
-    /// - Returns: The host that the invitation is bound to.
+    /// - Parameter machine: The joining host's name and address.
+    /// - Returns: The recorded host, which differs from `machine` if another host used the invitation first.
     /// - Throws: If the invitation has been withdrawn or cannot be written.
     func bind(_ name: String, to machine: String) throws -> String {
         try alone {
@@ -76,7 +78,8 @@ struct InvitationStore {
         }
     }
 
-    /// Releases an invitation after a failed attempt. It remains bound to the same host.
+    /// Makes an invitation available again after a failed join. If a host was recorded with `bind`, only that host can
+    /// retry.
     func releaseInvitation(_ name: String) {
         try? File.rename(path + "/" + name + Self.takenMark, to: path + "/" + name)
     }

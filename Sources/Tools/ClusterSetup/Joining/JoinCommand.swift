@@ -131,7 +131,12 @@ private func call(_ token: InvitationToken, _ session: Session) throws(CommandFa
     }
 }
 
-/// Checks that this host can use the offered configuration, before the cluster adds it as a node.
+/// Checks that this host can use the configuration files received from the cluster, before the cluster adds it as a
+/// node.
+///
+/// - Parameters:
+///   - clock: The inviting node's time in seconds since the epoch, used to warn about clock skew.
+///   - name: This host's node name.
 private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Session) throws(CommandFailure) {
     let settings: ClusterSettings
     do { settings = try ClusterSettings.parse(files.configuration, file: "corosync.conf").settings } catch {
@@ -184,7 +189,7 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
 
 // MARK: - By ssh
 
-/// Asks a node of the cluster for an invitation.
+/// Runs `crm cluster invite` over SSH on `host`, an existing cluster node, and returns the invitation token.
 private func invitation(of host: String) throws(CommandFailure) -> InvitationToken {
     let lines = try shellOutput(on: host, "crm cluster invite --quiet")
     guard let word = lines.split(whereSeparator: \.isWhitespace).last else {
@@ -202,7 +207,7 @@ func addOverSSH(_ host: String, _ session: Session) throws(CommandFailure) {
 /// Runs a command as root on another host and returns its output. SSH prompts and errors go to this terminal.
 ///
 /// - Parameters:
-///   - isPatient: Whether SSH may prompt for a password. If false, the call fails unless login succeeds immediately.
+///   - mayPrompt: Whether SSH may prompt for a password. If false, the call fails unless login succeeds immediately.
 ///   - input: A line for the command's standard input. It does not appear in any process's arguments.
 func shellOutput(
     on host: String, _ command: String, isPatient: Bool = true, input: String? = nil

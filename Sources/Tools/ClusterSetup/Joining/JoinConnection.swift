@@ -78,7 +78,7 @@ package struct WaitDeadline {
 /// An error on a join connection.
 struct JoinConnectionError: Error, Sendable, CustomStringConvertible {
     let description: String
-    /// Whether the peer does not know the secret.
+    /// Whether the connection failed because the two hosts do not have the same invitation secret.
     var isForeign = false
 
     init(_ description: String, isForeign: Bool = false) {

@@ -4,14 +4,16 @@ internal import NetworkAddresses
 
 /// Accepts connections from joining hosts, and limits the resources that unauthenticated peers can consume.
 ///
-/// A connection gets a process only after it has sent data, and only a few are served at a time.
+/// A handler process is started for a connection only after the peer has sent data, and only a few handlers run at a
+/// time.
 struct JoinListener {
-    /// The maximum number of waiting connections. When it is exceeded, the address with the most connections loses its
-    /// oldest one.
+    /// The maximum number of connections that may wait for a handler process. Beyond that, the oldest connection from
+    /// the address with the most connections is closed.
     static let waitingLimit = 64
     /// The maximum number of concurrent processes, in total and per address.
     static let (processLimit, processLimitPerAddress) = (6, 2)
-    /// The delay after starting each process, in milliseconds. It limits the rate of log messages.
+    /// The delay after starting each handler process, in milliseconds. It limits how fast a peer can cause log
+    /// messages.
     private static let pause: Int32 = 100
 
     private let listener: Int32

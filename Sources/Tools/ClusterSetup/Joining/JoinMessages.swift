@@ -67,8 +67,10 @@ struct JoinRefusal: Error, Sendable, Equatable, CustomStringConvertible {
 
 /// A cluster node's reply to a joining host.
 enum JoinAnswer: Sendable, Equatable {
-    /// The files that the new node needs, and the systemd units that the cluster manages. The host must confirm that it
-    /// is ready before it is added.
+    /// The cluster offers to add the host, which must confirm that it is ready first.
+    ///
+    /// The values are the files that the new node needs, the sender's time in seconds since the epoch, and the systemd
+    /// units that start services which the cluster manages.
     case offer(NodeFiles, clock: Int64, units: [String] = [])
     /// All members have added the new node, so it may start.
     case welcome

@@ -1,14 +1,16 @@
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 
-/// A template for a service and its dependencies, equivalent to a crmsh script.
+/// A template for the resources of a common service, such as a web server with its IP address. crmsh calls this a
+/// script.
 ///
-/// - Source: the configuration that crmsh 4.4.1 generates for the scripts with these names.
+/// - Source: the configuration that crmsh 4.4.1 generates for its scripts of the same names.
 struct ServiceScript: Sendable {
-    /// A dependency: another script whose resource starts earlier in the same group.
+    /// Another service template that this one depends on. Its resource is placed earlier in the same group, so it
+    /// starts first.
     struct ScriptDependency: Sendable {
         var script: String
-        /// The suffix appended to the service's ID, as in `web-vip`.
+        /// The suffix that is appended to the service's ID to form the dependency's resource ID, as in `web-vip`.
         var ending: String
         /// Whether the dependency is omitted if no parameters are given for it.
         var isOptional = true

@@ -102,7 +102,8 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Resolves a reference to an object, such as `params $id-ref=vip`, to that object's first child of the same kind.
+    /// Fixes up each `id-ref` that names a whole object instead of one of its parts. For example, `params $id-ref=vip`
+    /// is changed to refer to the first `instance_attributes` set of `vip`.
     private func resolveReferences(in element: inout XMLElement) {
         if let reference = element["id-ref"], let owner = object(reference)?.element {
             var parts: [String] = []
@@ -138,9 +139,10 @@ extension ConfigurationDraft {
         return orderedObjects(of: configuration).first { $0.id == id && !isResource($0.element) }?.element
     }
 
-    /// Moves the member resources into the element.
+    /// Moves the resources named in `members` into `element`, which is a new group, clone or bundle.
     ///
-    /// - Returns: The first member's original index in `resources`, if it was a top-level resource.
+    /// - Returns: The lowest index that any of them had in the `resources` section, or `nil` if none was a top-level
+    ///   resource.
     private mutating func takeMembers(
         _ members: [String], into element: inout XMLElement, replacing old: XMLElement?
     ) throws(CommandFailure) -> Int? {
@@ -188,7 +190,7 @@ extension ConfigurationDraft {
         return found
     }
 
-    /// Turns members that were removed from a container into top-level resources.
+    /// Moves the members of the group or clone `old` out to the top level, except for those whose IDs are in `kept`.
     private mutating func restoreMembers(of old: XMLElement, besides kept: [String]) {
         for child in old.children where isResource(child) && !kept.contains(child.id ?? "") {
             configuration.withChild("resources") { resources in

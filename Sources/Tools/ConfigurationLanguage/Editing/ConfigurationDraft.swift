@@ -11,7 +11,7 @@ package struct ConfigurationDraft: Sendable {
     package let base: CIBDocument
     /// The `configuration` element, including the changes so far.
     package var configuration: XMLElement
-    /// Notes for the user about input that was adjusted or converted.
+    /// Informational messages about input that was adjusted or converted. They are printed when the draft is committed.
     package var notes: [String] = []
 
     package init(_ document: CIBDocument) {

@@ -53,7 +53,8 @@ extension XMLElement {
         return seen.count < minimum ? nil : seen.count == 2 ? constraint.withoutNeedlessSets : constraint
     }
 
-    /// This two-resource ordering or colocation in its simple form without sets, if that is equivalent.
+    /// This ordering or colocation constraint rewritten without resource sets, if it has only two resources and the
+    /// simple form means the same. Otherwise, the constraint unchanged.
     private var withoutNeedlessSets: XMLElement {
         var constraint = self
         for index in children.indices

@@ -3,10 +3,10 @@ internal import CommandLineSupport
 package import XMLTree
 
 extension ConfigurationDraft {
-    /// Converts legacy cluster options: each is renamed, moved to the resource or operation defaults, or dropped, with
-    /// a note.
+    /// Converts the legacy cluster options in `set`, and returns the updated set. Each legacy option is renamed, moved
+    /// to the resource or operation defaults, or dropped, and the user is told which.
     ///
-    /// A configuration with a schema before pacemaker-3 keeps these options.
+    /// Nothing is converted if the CIB uses a schema older than pacemaker-3.
     mutating func convertLegacyOptions(outOf set: XMLElement) throws(CommandFailure) -> XMLElement {
         if isLegacySchema(base.root) { return set }
         var present = set

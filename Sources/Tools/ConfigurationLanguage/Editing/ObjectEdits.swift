@@ -2,8 +2,10 @@ internal import CIB
 internal import XMLTree
 
 extension XMLElement {
-    /// Returns the smallest edits that turn the old version of this object into this one. They need no write access to
-    /// the rest of the object, and preserve both elements hidden by ACLs and concurrent changes.
+    /// Returns the smallest CIB operations that turn `old`, the previous version of this object, into this version.
+    ///
+    /// Unlike replacing the whole object, these operations need write access only to the changed parts. They also
+    /// preserve concurrent changes, and elements that ACLs hide from the user.
     ///
     /// - Returns: `nil` if the whole object must be replaced, for example because its children were reordered.
     func edits(from old: XMLElement, in section: CIBSection) -> [CIBOperation]? {
@@ -13,7 +15,10 @@ extension XMLElement {
         return deletions + (isNothing ? [] : [.modify(news, in: .section(section))])
     }
 
-    /// Returns a copy of the element with only its ID and the parts that differ from `old`.
+    /// Returns a copy of the element with only its ID and the parts that differ from `old`. Operations that delete
+    /// removed children are appended to `deletions`.
+    ///
+    /// - Returns: `nil` if the difference cannot be expressed this way.
     private func news(
         since old: XMLElement, in section: CIBSection, _ deletions: inout [CIBOperation]
     ) -> XMLElement? {

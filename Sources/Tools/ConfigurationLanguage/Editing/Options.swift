@@ -31,8 +31,8 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Gives each option in `given` the same value under any alias that is already set, because the alias may take
-    /// precedence.
+    /// Keeps option aliases consistent. If an option in `given` is already set under another of its names, that entry
+    /// gets the new value too, because it could otherwise take precedence.
     private mutating func updateOptionAliases(of given: XMLElement, inSet id: String, of section: CIBSection) {
         let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
         guard let place = configuration.child(section.rawValue)?.childIndex(given.name, id: id) else { return }
@@ -155,7 +155,8 @@ extension ConfigurationDraft {
     }
 }
 
-/// Sets one option in a set, or adds a rule or a reference to it.
+/// Merges one child element into an attribute set. An nvpair updates the existing nvpair of the same name. Any other
+/// child, such as a rule or an `id-ref`, is added.
 func mergePart(_ child: XMLElement, into set: inout XMLElement, _ identifiers: inout IDGenerator) {
     if child.name == "nvpair", let name = child["name"],
         let index = set.children.firstIndex(where: { $0.name == "nvpair" && $0["name"] == name })

@@ -2,8 +2,10 @@ internal import CIB
 internal import ClusterTypes
 package import XMLTree
 
-/// Returns the unique names of all remote and guest nodes, both those defined by resources and those seen in the status
-/// section, such as bundle nodes. Only those with permanent attributes have an entry in `nodes`.
+/// Returns the names of all remote and guest nodes, without duplicates.
+///
+/// The names come from resource definitions and from the status section, which also lists bundle nodes. The CIB's
+/// `nodes` section is not enough, because a remote node appears there only if it has permanent attributes.
 ///
 /// - Parameter elements: The `resources` section, the status section, or parts of them.
 package func remoteNodeNames(in elements: [XMLElement]) -> [String] {

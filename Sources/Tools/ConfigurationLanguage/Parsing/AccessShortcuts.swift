@@ -3,7 +3,8 @@
 /// - Source: the crmsh manual, "role"; the expressions are those that crmsh 4.4.1 generates.
 package struct AccessShortcut {
     package var word: String
-    /// The pieces of the expression, one per argument. `%` is the placeholder for the argument.
+    /// The fragments of the XPath expression, one for each colon-separated argument of the shortcut. In each fragment,
+    /// `%` stands for the argument.
     private var steps: [String]
 
     private init(_ word: String, _ steps: String...) {

@@ -5,7 +5,12 @@ internal import XMLTree
 /// The keywords that start a new clause in an alert.
 private let alertKeywords: Set<String> = ["attributes", "meta", "select", "to", "{", "}"]
 
-/// Parses `alert ID PATH [description=TEXT] [attributes …] [meta …] [select EVENTS] [to [{] RECIPIENT [attributes …] [meta …] [}]] …`.
+/// Parses an `alert` statement:
+///
+///     alert ID PATH [description=TEXT] [attributes …] [meta …] [select EVENTS]
+///         [to RECIPIENT [attributes …] [meta …]] …
+///
+/// A recipient and its clauses may be enclosed in braces.
 func parseAlert(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var alert = XMLElement("alert", ["id": try reader.takeIdentifier("the ID of the new alert")])
     alert["path"] = try reader.take("the path of the alert agent")

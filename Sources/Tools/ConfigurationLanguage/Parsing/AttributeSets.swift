@@ -8,7 +8,10 @@ private let partKeywords: Set<String> = [
     "params", "meta", "utilization", "operations", "op", "op_params", "op_meta", "rule", "attributes",
 ]
 
-/// Parses `[$id=ID | $id-ref=ID] [SCORE:] [rule …] NAME=VALUE …` up to the next clause.
+/// Parses the contents of an attribute set, such as the words after `params`, up to the next clause:
+///
+///     [$id=ID] [SCORE:] [rule …] NAME=VALUE …
+///     $id-ref=ID
 ///
 /// - Parameter keywords: Additional keywords that start a clause.
 func parseAttributeSet(
@@ -31,7 +34,12 @@ func parseAttributeSet(
     return set
 }
 
-/// Parses one `NAME=VALUE`, `NAME`, `$ID:NAME=VALUE` or `@ID[:NAME]`. Returns `nil` at the end of the clause.
+/// Parses one nvpair. Returns `nil` at the end of the clause. The accepted forms are:
+///
+/// - `NAME=VALUE`
+/// - `NAME`, without a value
+/// - `$ID:NAME=VALUE`, with an explicit ID
+/// - `@ID` or `@ID:NAME`, a reference to another nvpair
 func parsePair(_ reader: inout WordReader) -> XMLElement? {
     guard let word = reader.next, !partKeywords.contains(word.lowercased()) else { return nil }
     if word.hasPrefix("@"), word.utf8.count > 1 {
@@ -54,8 +62,8 @@ func parsePair(_ reader: inout WordReader) -> XMLElement? {
 /// Parses an object's clauses (`params …`, `meta …`, `op …`) in any order, up to the end of the line.
 ///
 /// - Parameters:
-///   - parts: The keyword and element name of each allowed clause.
-///   - implicit: The element for leading pairs that have no keyword.
+///   - parts: The keyword and XML element name of each allowed clause.
+///   - implicit: The XML element name for `NAME=VALUE` pairs that come before any keyword.
 ///   - allowsOperations: Whether `op` and `operations` are allowed.
 func parseParts(
     _ reader: inout WordReader, into element: inout XMLElement, parts: KeyValuePairs<String, String>, implicit: String,
@@ -84,7 +92,12 @@ package let operationAttributes: Set<String> = [
     "role", "on-fail", "requires",
 ]
 
-/// Parses `[operations $id=ID|$id-ref=ID] op NAME [NAME=VALUE …] [op_params …] [op_meta …] …`.
+/// Parses a resource's operations:
+///
+///     [operations {$id=ID | $id-ref=ID}]
+///     op NAME [NAME=VALUE …] [op_params …] [op_meta …]
+///
+/// The `op` clause may be repeated.
 private func parseOperations(_ reader: inout WordReader, into element: inout XMLElement) throws(CommandFailure) {
     var operations = XMLElement("operations")
     if reader.take(keyword: "operations") {

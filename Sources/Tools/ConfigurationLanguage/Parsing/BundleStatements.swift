@@ -3,12 +3,18 @@ internal import CommandLineSupport
 internal import XMLTree
 
 private let containers = ["docker", "podman", "rkt"]
-/// Maps each mapping clause to its parent clause.
+/// The bundle clause in which each `port-mapping` or `storage-mapping` clause belongs.
 private let mappings = ["port-mapping": "network", "storage-mapping": "storage"]
 package let bundleParts = containers + ["network", "port-mapping", "storage", "storage-mapping", "meta", "primitive"]
 
-/// Parses `bundle ID [description=TEXT] {docker|podman|rkt} NAME=VALUE … [network NAME=VALUE … [port-mapping NAME=VALUE …] …]
-/// [storage storage-mapping NAME=VALUE … …] [meta …] [primitive ID]`, the parts in any order.
+/// Parses a `bundle` statement. The clauses after the ID may come in any order.
+///
+///     bundle ID [description=TEXT]
+///         {docker|podman|rkt} NAME=VALUE …
+///         [network NAME=VALUE … [port-mapping NAME=VALUE …] …]
+///         [storage [storage-mapping NAME=VALUE …] …]
+///         [meta …]
+///         [primitive ID]
 func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var bundle = XMLElement("bundle", ["id": try reader.takeIdentifier("the ID of the new bundle")])
     if let description = reader.take(attribute: "description") { bundle["description"] = description.value }

@@ -4,9 +4,12 @@ internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// Parses `location ID RESOURCES [ATTRIBUTE=VALUE …] {SCORE: NODE | rule … …}`.
+/// Parses a `location` statement in either form:
 ///
-/// RESOURCES is an id, `/pattern/`, or `{ id … }`.
+///     location ID RESOURCES [ATTRIBUTE=VALUE …] SCORE: NODE
+///     location ID RESOURCES [ATTRIBUTE=VALUE …] rule … [rule …]
+///
+/// RESOURCES is a resource ID, a `/pattern/`, or a list of IDs in braces.
 func parseLocation(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_location")
     element["id"] = try reader.takeIdentifier("the ID of the new constraint")
@@ -65,8 +68,11 @@ func parseColocation(_ reader: inout WordReader) throws(CommandFailure) -> Confi
     return ConfigurationStatement(.object(.constraints), element)
 }
 
-/// Parses `order ID [KIND:] A[:ACTION] B[:ACTION] … [symmetrical=BOOLEAN]`; a score instead of a kind means Optional (0) or
-/// Mandatory (any other).
+/// Parses an `order` statement:
+///
+///     order ID [KIND:] FIRST[:ACTION] THEN[:ACTION] … [symmetrical=BOOLEAN]
+///
+/// A score may be given instead of KIND. A score of 0 means `Optional`, and any other score means `Mandatory`.
 func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_order")
     element["id"] = try reader.takeIdentifier("the ID of the new constraint")

@@ -17,8 +17,9 @@ package struct LoadedStatement {
         return statement.members
     }
 
-    /// Sorts statements so that each follows the definitions it needs, and otherwise keeps the file order. Constraints
-    /// come last, because a new group would take over existing constraints on its members.
+    /// Sorts statements so that each resource is defined before it is used, and otherwise keeps the file order.
+    ///
+    /// Constraints come last. Otherwise, adding a group would redirect the constraints on its members to the group.
     package static func inOrder(_ statements: [LoadedStatement]) -> [LoadedStatement] {
         var missing = Set(statements.compactMap(\.definedID))
         let constraints = statements.filter { $0.statement.kind == .object(.constraints) }

@@ -72,8 +72,12 @@ func parseTag(_ reader: inout WordReader) throws(CommandFailure) -> Configuratio
         .object(.tags), XMLElement("tag", ["id": word], children: objects.map { XMLElement("obj_ref", ["id": $0]) }))
 }
 
-/// Parses `fencing_topology [TARGET:] DEVICE[,DEVICE] …`, where TARGET is a node, `attr:NAME=VALUE` or `pattern:REGEX`.
-/// Levels without a target apply to all nodes and get the placeholder target `@@`.
+/// Parses a `fencing_topology` statement:
+///
+///     fencing_topology [TARGET:] DEVICE[,DEVICE] …
+///
+/// TARGET is a node name, `attr:NAME=VALUE` or `pattern:REGEX`. Levels without a target apply to all nodes; the parser
+/// gives them the placeholder target `@@`.
 func parseFencingTopology(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var topology = XMLElement("fencing-topology")
     var target = XMLElement("fencing-level", ["target": "@@"])

@@ -3,7 +3,7 @@ internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// The kind of suffix that may follow a resource and a colon in a constraint.
+/// What the suffix in `RESOURCE:SUFFIX` means in a constraint: a role or an action.
 enum ConstraintQualifier: String {
     case role, action
 
@@ -22,7 +22,10 @@ enum ConstraintQualifier: String {
     }
 }
 
-/// Sets `NAME` and `NAME-role`, `NAME-action` or `NAME-instance` from `RESOURCE[:QUALIFIER]`.
+/// Parses `word`, of the form `RESOURCE[:SUFFIX]`, into attributes of a constraint element.
+///
+/// The resource is stored in the attribute `name`, such as `rsc`. The suffix is stored in `rsc-role` or `rsc-action`,
+/// depending on `qualifier`, or in `rsc-instance` if it is a number.
 func setResource(
     _ word: String, as name: String, _ qualifier: ConstraintQualifier, of element: inout XMLElement,
     _ reader: WordReader

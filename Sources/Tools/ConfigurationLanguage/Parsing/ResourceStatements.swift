@@ -3,7 +3,10 @@ internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// Parses `primitive ID {[CLASS:[PROVIDER:]]TYPE | @TEMPLATE} [description=TEXT] [params …] [meta …] [utilization …] [op …]`.
+/// Parses a `primitive` statement or, if `isTemplate` is true, a resource template:
+///
+///     primitive ID {[CLASS:[PROVIDER:]]TYPE | @TEMPLATE}
+///         [description=TEXT] [params …] [meta …] [utilization …] [op …]
 func parsePrimitive(_ reader: inout WordReader, isTemplate: Bool) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement(isTemplate ? "template" : "primitive")
     element["id"] = try reader.takeIdentifier("the ID of the new resource")

@@ -70,7 +70,13 @@ private let dateParts: Set<String> = [
     "weekyears", "moon",
 ]
 
-/// Parses the arguments of `date`: `lt TIME`, `gt TIME`, `in start=TIME (end=TIME | PART=N …)`, `spec PART=RANGE …`.
+/// Parses the words after `date` in a rule. UNIT is a date component such as `hours`.
+///
+///     lt TIME
+///     gt TIME
+///     in start=TIME end=TIME
+///     in start=TIME UNIT=NUMBER …
+///     spec UNIT=RANGE …
 private func parseDateExpression(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement {
     let expected = "lt, gt, in or spec"
     let word = try reader.take(expected).lowercased()

@@ -149,7 +149,7 @@ private struct VerifyTool {
     }
 
     /// Returns the nodes that are unclean but cannot be fenced, because quorum or a fence device is missing. As in
-    /// Pacemaker, this is the only scheduler result that counts against the configuration.
+    /// Pacemaker, no other outcome of running the scheduler makes `crm_verify` report a problem.
     private func unfenceableNodes(_ root: XMLElement) -> [String] {
         guard root.child("status") != nil else { return [] }
         let clock = console.clock()

@@ -16,7 +16,7 @@ package struct SimulateOptions: Sendable, Equatable {
     package var storesInPlace = false
     package var isQuiet = false
     package var verbosity = 0
-    /// Whether a CIB file is scheduled as the daemon schedules it, rather than exactly as Pacemaker does.
+    /// Whether to schedule a CIB file the way lockstepd would, instead of exactly reproducing Pacemaker's scheduler.
     package var showsLockstepPlan = false
     package var showsScores = false
     package var showsUtilization = false
@@ -57,7 +57,7 @@ package struct Injections: Sendable, Equatable {
     package var ticketsStandby: [String] = []
     package var ticketsActivated: [String] = []
 
-    /// Whether there is nothing to inject. As in Pacemaker, quorum alone does not count.
+    /// Whether there are no events to inject. As in Pacemaker, the `quorum` setting is ignored for this test.
     package var isEmpty: Bool {
         var rest = self
         rest.quorum = nil

@@ -1,11 +1,12 @@
 internal import XMLTree
 
-/// An index of the `node_state` entries and resource histories in the status section.
+/// An index of the `node_state` and `lrm_resource` (resource history) elements in the status section.
 ///
-/// A transition records many results, and without the index each would search all histories of its node. The positions
-/// are valid until entries are added or removed by other code.
+/// A transition records many results. Without the index, recording each one would search all `lrm_resource` elements of
+/// its node. The index becomes invalid when other code adds or removes elements.
 struct HistoryIndex: Sendable {
-    /// The position of the history with a given ID, unless the node has several.
+    /// The position of the `lrm_resource` element with a given ID, or `several` if a node has more than one with that
+    /// ID.
     private enum Place {
         case single(Int)
         case several
@@ -27,9 +28,12 @@ struct HistoryIndex: Sendable {
     /// Returns the positions of a node's `node_state` entries.
     func states(of node: String) -> [Int] { states[node] ?? [] }
 
-    /// Returns the position of a resource's history in a node's list, trying `name.resource` and then `name.preferred`.
+    /// Returns the position of a resource's `lrm_resource` element in `list`. It looks for the ID `name.resource`
+    /// first, and then for `name.preferred`.
     ///
-    /// As in Pacemaker, a duplicated history is not reused; a new one is started instead.
+    /// As in Pacemaker, an ID that occurs more than once counts as not found, so the caller starts a new history.
+    ///
+    /// - Parameter state: The position of the `node_state` element that contains `list`.
     mutating func history(of name: ResourceHistoryName, state: Int, in list: XMLElement) -> Int? {
         if histories[state] == nil {
             histories[state] = [:]

@@ -3,11 +3,12 @@ internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
 
-/// The names and the agent under which a resource's results are recorded.
+/// The IDs and the agent that identify a resource's operation history (its `lrm_resource` element) in the status
+/// section.
 struct ResourceHistoryName: Sendable {
-    /// The history ID to look for first.
+    /// The `lrm_resource` ID to look for first.
     var resource: String
-    /// The ID to give a new history.
+    /// The ID to use if a new `lrm_resource` element has to be created.
     var preferred: String
     var standard: String
     var provider: String?
@@ -30,7 +31,7 @@ struct ResourceHistoryName: Sendable {
     }
 }
 
-/// A failure to record in a node's fail count attributes.
+/// An operation failure that is to be recorded in a node's `fail-count-…` and `last-failure-…` attributes.
 struct FailureCounter: Sendable {
     var resource: String
     var task: String
@@ -149,8 +150,8 @@ extension SimulatedCIB {
         }
     }
 
-    /// Sets an attribute under its generated ID. An attribute of the same name that a user or agent set is left
-    /// unchanged.
+    /// Sets an attribute in `set`, finding its nvpair by a generated ID instead of by name. If a user or an agent has
+    /// set the same attribute under another ID, that nvpair is left unchanged.
     private static func apply(_ name: String, _ value: String, to set: inout XMLElement) {
         let id = (set.id.map { "\($0)-" } ?? "") + name.map { allowedInID($0) ? String($0) : "." }.joined()
         set.withChild("nvpair", id: id) { pair in

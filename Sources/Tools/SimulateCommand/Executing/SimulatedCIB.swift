@@ -4,7 +4,8 @@ internal import XMLTree
 /// A CIB that is edited as the cluster would edit it, so that every change increments its version.
 struct SimulatedCIB: Sendable {
     private(set) var document: XMLElement
-    /// Whether to add a configuration entry for a modified node that has none.
+    /// Whether updating a node's status also adds the node to the configuration's `nodes` section, if it is missing
+    /// there.
     var makesNodeEntries = false
     /// The index of the status section. It is built on demand, and discarded whenever the entries may have changed.
     private var places: HistoryIndex?
@@ -86,10 +87,11 @@ struct SimulatedCIB: Sendable {
         }
     }
 
-    /// Modifies the resource histories of a node that has a `node_state`, as one update. This is the only way to add
-    /// histories.
+    /// Lets `body` modify the operation histories in a node's `node_state`, and counts that as one CIB update. Does
+    /// nothing if the node has no `node_state`. Histories must be added only through this method.
     ///
-    /// It does not compare before and after, because a result is always a change and there can be 100,000 of them.
+    /// Unlike `updateStatus`, it does not check whether anything changed. Recording a result always changes the CIB,
+    /// and a transition can record 100,000 results.
     mutating func editHistories(
         of node: String, _ body: (inout HistoryIndex, _ position: Int, inout XMLElement) -> Void
     ) {

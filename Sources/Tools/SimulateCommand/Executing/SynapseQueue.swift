@@ -1,10 +1,11 @@
 internal import TransitionGraph
 
-/// Yields a graph's synapses in execution order: repeated passes from first to last, each running the synapses whose
-/// inputs have all completed.
+/// Yields the synapses of a transition graph in execution order. A synapse is an action together with its inputs, the
+/// actions that must complete first.
 ///
-/// The queue computes that order without rescanning waiting synapses. When a synapse's last input completes, it runs in
-/// the same pass if it comes later in the graph, and otherwise in the next pass.
+/// The order is that of repeated passes over the graph from first to last, where each pass runs the synapses whose
+/// inputs have all completed. The queue computes it without rescanning waiting synapses. When a synapse's last input
+/// completes, the synapse runs in the same pass if it comes later in the graph, and otherwise in the next pass.
 struct SynapseQueue {
     private let synapses: [TransitionGraph.Synapse]
     /// The number of incomplete inputs of each synapse.

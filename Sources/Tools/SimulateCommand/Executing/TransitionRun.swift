@@ -12,7 +12,8 @@ struct TransitionRun {
     private let failures: [String]
     /// The time recorded for simulated operations, in seconds since the epoch.
     private let time: Int64
-    /// The failed actions. They count as complete only for synapses that cannot be aborted.
+    /// The failed actions. An action that depends on one of them runs only if it is marked to run even after the
+    /// transition is aborted.
     private var failed: Set<TransitionGraph.ActionID> = []
     /// Whether the transition was aborted. From then on, only pseudo-actions and synapses that cannot be aborted are
     /// started.
@@ -149,7 +150,10 @@ struct TransitionRun {
         return Score(parsing: offset) == .infinity
     }
 
-    /// Returns the exit status that `--op-fail` requests for this operation, and the resource name that it matched.
+    /// Returns the exit status that `--op-fail` requests for this operation, or `nil` if it requests none.
+    ///
+    /// - Parameter names: The names by which the option may refer to the resource. The result includes the name that
+    ///   matched.
     private func requestedFailure(
         of task: String, _ interval: UInt32, _ names: [String], on node: String, _ output: inout ToolOutput
     ) -> (name: String, status: Int32)? {

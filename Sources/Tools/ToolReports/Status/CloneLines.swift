@@ -69,7 +69,8 @@ struct CloneLines {
         return isPromoted ? .promoted(place.node) : .started(place.node)
     }
 
-    /// Returns the nodes where the clone could run but is not running, grouped and sorted by label.
+    /// Returns the nodes where the clone could run but is not running. Each entry is a label, such as `Stopped` or
+    /// `Stopped (disabled)`, and the names of the nodes in that state. Entries are sorted by label.
     private func idleNodes() -> [(String, [String])] {
         var result: [String: [String]] = [:]
         for node in traits.idle where view.shows(node: node.name) {

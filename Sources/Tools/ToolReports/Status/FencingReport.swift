@@ -36,8 +36,8 @@ package struct FencingEvent: Sendable, Equatable {
 
     var hasFailed: Bool { if case .failed = state { true } else { false } }
 
-    /// The node that executed the action, or `a human` if it succeeded without one, which means that it was confirmed
-    /// manually.
+    /// The name to display as the executor: the node that ran the fence agent, or `a human` if the fencing was
+    /// confirmed manually.
     var delegate: String? { executor ?? (state == .succeeded ? "a human" : nil) }
 }
 
@@ -89,7 +89,8 @@ package struct FencingReport {
         return text + (laterSuccess(event).map { " (a later attempt from \($0) succeeded)" } ?? "")
     }
 
-    /// Returns the origin of a later, successful attempt at the same action, if there was one.
+    /// If `event` failed and the same action on the same target later succeeded, returns the node that requested the
+    /// successful attempt. Otherwise returns `nil`.
     private func laterSuccess(_ event: FencingEvent) -> String? {
         guard event.hasFailed, let completed = event.completed else { return nil }
         return events.first {
@@ -118,7 +119,7 @@ package struct FencingReport {
 }
 
 extension ToolOutput {
-    /// Reports failed fencing actions. XML output gets the entire fencing history here.
+    /// Reports failed fencing actions. In XML output, this method reports the entire fencing history instead.
     mutating func reportFailedFencing(_ report: FencingReport) {
         let sections = report.view.sections
         if form == .xml {

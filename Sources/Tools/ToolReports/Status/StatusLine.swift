@@ -1,7 +1,7 @@
 /// A line of status output, with its nesting depth.
 struct StatusLine: Sendable, Equatable {
     var depth = 0
-    /// A prefix shown in fancy lists, such as `Online`.
+    /// A prefix such as `Online`, which is shown only in bulleted (`--text-fancy`) output.
     var label: String?
     var text: String
     /// Whether this line is the title of the deeper lines that follow.

@@ -53,7 +53,8 @@ package struct StatusSections: OptionSet, Sendable {
 package struct StatusView: Sendable {
     /// Which Pacemaker version's wording to use.
     package enum Wording: Sendable {
-        /// The wording of the Pacemaker release that distributions ship and `ToolVersion` reports. Scripts expect it.
+        /// The wording of the Pacemaker version that Linux distributions ship, which is also the version that
+        /// `--version` reports. Scripts expect this wording.
         case packaged
         /// Like `packaged`, but more precise where that helps: for example, it shows maintenance instead of unmanaged.
         case exact

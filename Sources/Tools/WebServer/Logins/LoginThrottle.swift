@@ -1,12 +1,14 @@
-/// Slows down password guessing: each failure doubles the delay before the next attempt from the same address.
+/// Slows down password guessing: each failed login doubles the delay before the next attempt from the same address.
 ///
-/// Failures for the same user at other addresses lengthen that delay but never start one, so an attacker cannot lock a
-/// user out from another address. Times are in seconds on a monotonic clock.
+/// Failed logins for the same user from other addresses also count, but only at an address where that user has already
+/// failed to log in. An attacker therefore cannot lock a user out from elsewhere. Times are in seconds on a monotonic
+/// clock.
 package struct LoginThrottle: Sendable {
     private enum Key: Hashable {
         case address(String)
         case user(String)
-        /// The failures of one user from one address. A login as another user from that address does not clear them.
+        /// Counts the failed logins for one user name from one client address. Logging in as another user from that
+        /// address does not reset the count.
         case userAtAddress(String, String)
     }
 

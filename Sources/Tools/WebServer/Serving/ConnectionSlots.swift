@@ -1,10 +1,11 @@
 /// Limits the number of connections in a way that prevents idle clients from locking others out.
 ///
-/// When no slot is free, the address with the most unauthenticated connections loses the oldest of them.
+/// When no slot is free, the oldest unauthenticated connection is evicted from the address that has the most
+/// unauthenticated connections.
 struct ConnectionSlots: Sendable {
     enum Admission: Equatable {
         case admitted
-        /// The connection with this id has lost its slot and must be closed.
+        /// The new connection takes over the slot of the connection with this ID, which the caller must close.
         case replacing(Int32)
         case refused
     }

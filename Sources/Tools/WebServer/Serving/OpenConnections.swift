@@ -57,7 +57,7 @@ final class OpenConnections: Sendable {
         state.withLock { $0.connections[socket]?.deadline = timeout.map { .now + $0 } }
     }
 
-    /// Runs `work` without counting its time against the client, and then sets a new deadline.
+    /// Runs `work` with the connection's timeout suspended, and then gives the client `timeout` for its next step.
     func withoutDeadline<Result>(_ socket: Int32, then timeout: Duration, _ work: () -> Result) -> Result {
         setTimeout(nil, for: socket)
         defer { setTimeout(timeout, for: socket) }
