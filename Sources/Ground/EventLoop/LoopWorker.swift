@@ -21,13 +21,13 @@ package final class LoopWorker<Message: Sendable> {
     }
 
     /// Sets the closure that handles the messages posted to `mailbox`. Call it once, before the thread starts.
-    package func settle(_ receive: @escaping (Message) -> Void) { resident.receive = receive }
+    package func setReceiver(_ receive: @escaping (Message) -> Void) { resident.receive = receive }
 
     /// Starts the thread. From then on it owns the loop and everything that the receiver uses.
     package static func start(
-        _ station: sending LoopWorker<Message>, name: String, setUp: @escaping @Sendable () -> Void = {}
+        _ loopWorker: sending LoopWorker<Message>, name: String, setUp: @escaping @Sendable () -> Void = {}
     ) throws(SystemCallFailure) -> EventLoopThread {
-        try EventLoopThread.start(name: name, loop: station.loop) { _ in
+        try EventLoopThread.start(name: name, loop: loopWorker.loop) { _ in
             setUp()
             return nil
         }

@@ -46,8 +46,8 @@ package final class WorkQueue: Sendable {
     }
 
     /// Blocks until all jobs are done, but for no longer than the given time.
-    package func drain(within patience: Duration) {
-        let deadline = ContinuousClock.now + patience
+    package func drain(within timeout: Duration) {
+        let deadline = ContinuousClock.now + timeout
         while backlog > 0, ContinuousClock.now < deadline { usleep(1000) }
     }
 }

@@ -22,13 +22,13 @@ final class Connection {
     let chunkLimit: Int
     /// The number of requests that are waiting in the ring buffer, as counted by the notification bytes that the client
     /// has written to the socket.
-    private(set) var announcedRequests = 0
+    private(set) var notifiedRequests = 0
     private var waitingEvents: [[UInt8]] = []
     private var firstWaiting = 0
     private(set) var waitingBytes = 0
     /// The number of events that are in the ring buffer, but whose notification bytes have not been written to the
     /// socket yet.
-    private var unannouncedEvents = 0
+    private var unnotifiedEvents = 0
     /// Whether the connection is in use. It is false once `ServiceHost` has dropped it.
     var isOpen = true
     /// Whether the next `ServiceHost.flush` has work to do for this connection: queued events to write to the ring
@@ -65,17 +65,17 @@ final class Connection {
     /// Whether events are waiting for space in the ring buffer.
     var hasWaitingEvents: Bool { firstWaiting < waitingEvents.count }
     /// Whether the client has yet to be notified of some events, because its socket was full.
-    var mustAnnounce: Bool { unannouncedEvents > 0 }
+    var mustNotify: Bool { unnotifiedEvents > 0 }
 
     // MARK: Requests
 
     /// Reads the client's notification bytes from the socket. Each announces one request in the ring buffer.
-    func takeAnnouncements() throws(Failure) {
-        let count = withUnsafeTemporaryAllocation(byteCount: Self.announcementLimit, alignment: 1) {
+    func readNotifications() throws(Failure) {
+        let count = withUnsafeTemporaryAllocation(byteCount: Self.notificationLimit, alignment: 1) {
             recv(descriptor, $0.baseAddress, $0.count, Int32(MSG_DONTWAIT))
         }
         if count > 0 {
-            announcedRequests += count
+            notifiedRequests += count
         } else if count == 0 {
             throw .ended
         } else if errno != EAGAIN, errno != EINTR {
@@ -86,8 +86,8 @@ final class Connection {
     /// Copies the next request from the ring buffer to the end of `block`. Returns the request's range in `block`, or
     /// `nil` if no request is waiting.
     func nextRequest(into block: inout [UInt8]) throws(Failure) -> Range<Int>? {
-        guard announcedRequests > 0 else { return nil }
-        announcedRequests -= 1
+        guard notifiedRequests > 0 else { return nil }
+        notifiedRequests -= 1
         let start = block.count
         do { try rings.request.read(limit: chunkLimit, into: &block) } catch {
             throw .broken("its request ring buffer is damaged (\(error))")
@@ -96,7 +96,7 @@ final class Connection {
     }
 
     /// The size of the next request, as claimed by the client.
-    var nextRequestLength: Int { announcedRequests > 0 ? rings.request.statedLength : 0 }
+    var nextRequestLength: Int { notifiedRequests > 0 ? rings.request.claimedLength : 0 }
 
     // MARK: Responses and events
 
@@ -126,7 +126,7 @@ final class Connection {
         do {
             guard try rings.event.write(event, rest) else { return false }
         } catch { throw .broken("its event ring buffer is damaged (\(error))") }
-        unannouncedEvents += 1
+        unnotifiedEvents += 1
         return true
     }
 
@@ -145,14 +145,14 @@ final class Connection {
             waitingEvents.removeFirst(firstWaiting)
             firstWaiting = 0
         }
-        while unannouncedEvents > 0 {
-            let count = Self.announcement.withUnsafeBytes {
+        while unnotifiedEvents > 0 {
+            let count = Self.notification.withUnsafeBytes {
                 Glibc.send(
-                    descriptor, $0.baseAddress, min(unannouncedEvents, $0.count),
+                    descriptor, $0.baseAddress, min(unnotifiedEvents, $0.count),
                     Int32(MSG_DONTWAIT) | Int32(MSG_NOSIGNAL))
             }
             if count > 0 {
-                unannouncedEvents -= count
+                unnotifiedEvents -= count
             } else if count < 0, errno == EINTR {
                 continue
             } else if count < 0, errno == EAGAIN {
@@ -163,7 +163,7 @@ final class Connection {
         }
     }
 
-    private static let announcement = [UInt8](repeating: 0, count: 4096)
-    /// The maximum number of notification bytes that one call to `takeAnnouncements` reads.
-    private static let announcementLimit = 512
+    private static let notification = [UInt8](repeating: 0, count: 4096)
+    /// The maximum number of notification bytes that one call to `readNotifications` reads.
+    private static let notificationLimit = 512
 }

@@ -19,7 +19,7 @@ extension ServiceHost {
         }
         let rank = rank(of: peer)
         if rank == .unauthorized {
-            complain(
+            logRateLimited(
                 of: "unauthorized \(peer.user)",
                 "\(listener.service.name): user \(peer.user), group \(peer.group) may not connect (process \(peer.process))"
             )
@@ -30,8 +30,8 @@ extension ServiceHost {
             reportClientLimit(listener.service, peer, rank)
             return refuse(descriptor, EMFILE)
         }
-        let timer = loop.schedule(after: Self.patience) { [unowned self] in dismiss(descriptor) }
-        newcomers[descriptor] = Newcomer(listener: listener, peer: peer, place: place, timer: timer)
+        let timer = loop.schedule(after: Self.handshakeTimeout) { [unowned self] in dismiss(descriptor) }
+        pendingClients[descriptor] = PendingClient(listener: listener, peer: peer, place: place, timer: timer)
         do {
             try loop.watch(descriptor, for: .readable) { [unowned self] _ in hear(descriptor) }
         } catch { dismiss(descriptor) }
@@ -52,7 +52,7 @@ extension ServiceHost {
             rank == .administrator
             ? limits.clients.map { "the limit is \($0)" } ?? budget.bottleneck
             : "user \(peer.user) has used up its share of the \(clientLimit) connections (process \(peer.process))"
-        complain(
+        logRateLimited(
             of: "limit \(peer.user)",
             "\(service.name): refusing new clients because \(quota.count) are connected: \(reason)")
     }
@@ -68,7 +68,7 @@ extension ServiceHost {
     /// Stops accepting connections on a listening socket for one second, because the process has run out of file
     /// descriptors. Without a free descriptor, a client can be neither accepted nor refused.
     private func pause(_ socket: Int32, _ listener: Listener) {
-        complain(of: "descriptors", "\(listener.service.name): cannot accept clients: out of file descriptors")
+        logRateLimited(of: "descriptors", "\(listener.service.name): cannot accept clients: out of file descriptors")
         loop.unwatch(socket)
         loop.schedule(after: .seconds(1)) { [unowned self] in
             guard listeners[socket] != nil else { return }
@@ -76,51 +76,51 @@ extension ServiceHost {
         }
     }
 
-    private func forget(_ descriptor: Int32) -> Newcomer? {
-        guard let newcomer = newcomers.removeValue(forKey: descriptor) else { return nil }
-        loop.cancel(newcomer.timer)
+    private func forget(_ descriptor: Int32) -> PendingClient? {
+        guard let pendingClient = pendingClients.removeValue(forKey: descriptor) else { return nil }
+        loop.cancel(pendingClient.timer)
         loop.unwatch(descriptor)
-        return newcomer
+        return pendingClient
     }
 
     /// Closes the connection of a client that was not admitted.
     func dismiss(_ descriptor: Int32) {
-        guard let newcomer = forget(descriptor) else { return }
-        quota.release(newcomer.place)
+        guard let pendingClient = forget(descriptor) else { return }
+        quota.release(pendingClient.place)
         Glibc.close(descriptor)
     }
 
     private func hear(_ descriptor: Int32) {
-        guard let newcomer = newcomers[descriptor] else { return }
-        var buffer = [UInt8](repeating: 0, count: Handshake.requestSize - newcomer.bytes.count)
+        guard let pendingClient = pendingClients[descriptor] else { return }
+        var buffer = [UInt8](repeating: 0, count: Handshake.requestSize - pendingClient.bytes.count)
         let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
         if count < 0, errno == EAGAIN || errno == EINTR { return }
         guard count > 0 else { return dismiss(descriptor) }
-        newcomers[descriptor]?.bytes += buffer.prefix(count)
-        guard newcomer.bytes.count + count == Handshake.requestSize else { return }
-        let bytes = newcomer.bytes + buffer.prefix(count)
+        pendingClients[descriptor]?.bytes += buffer.prefix(count)
+        guard pendingClient.bytes.count + count == Handshake.requestSize else { return }
+        let bytes = pendingClient.bytes + buffer.prefix(count)
         guard let limit = Handshake.messageLimit(of: bytes) else { return dismiss(descriptor) }
         let asked = Int(clamping: limit)
-        if let code = refusal(of: newcomer, asking: asked) {
+        if let code = refusal(of: pendingClient, asking: asked) {
             answer(descriptor, Handshake.refused(code))
             return dismiss(descriptor)
         }
-        welcome(descriptor, newcomer, asking: asked)
+        welcome(descriptor, pendingClient, asking: asked)
     }
 
     /// Decides whether to admit a new client that requests a maximum message size of `size` bytes. Returns `nil` to
     /// admit the client, or the error number (see errno(3)) to refuse it with.
-    private func refusal(of newcomer: Newcomer, asking size: Int) -> Int32? {
-        if newcomer.place.rank == .unauthorized { return EACCES }
+    private func refusal(of pendingClient: PendingClient, asking size: Int) -> Int32? {
+        if pendingClient.place.rank == .unauthorized { return EACCES }
         if size > limits.message { return EMSGSIZE }
         guard connections.count >= clientLimit else { return nil }
-        reportClientLimit(newcomer.listener.service, newcomer.peer, .administrator)
+        reportClientLimit(pendingClient.listener.service, pendingClient.peer, .administrator)
         return EMFILE
     }
 
-    private func welcome(_ descriptor: Int32, _ newcomer: Newcomer, asking asked: Int) {
-        let (listener, service) = (newcomer.listener, newcomer.listener.service)
-        let (process, user, group) = (newcomer.peer.process, newcomer.peer.user, newcomer.peer.group)
+    private func welcome(_ descriptor: Int32, _ pendingClient: PendingClient, asking asked: Int) {
+        let (listener, service) = (pendingClient.listener, pendingClient.listener.service)
+        let (process, user, group) = (pendingClient.peer.process, pendingClient.peer.user, pendingClient.peer.group)
         let limit = max(asked, min(listener.minimumMessageSize(), limits.message), Handshake.responseSize)
         do {
             let rings = try SharedRings(
@@ -137,7 +137,7 @@ extension ServiceHost {
             updateWatch(connection)
             handler(.connected(client))
         } catch {
-            complain(of: "failed \(user)", "\(service.name): cannot serve process \(process): \(error)")
+            logRateLimited(of: "failed \(user)", "\(service.name): cannot serve process \(process): \(error)")
             answer(descriptor, Handshake.refused(error.code))
             dismiss(descriptor)
         }

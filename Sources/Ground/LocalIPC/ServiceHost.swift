@@ -32,7 +32,7 @@ package final class ServiceHost {
     /// The socket files to remove on closing.
     private var socketFiles: [String] = []
     /// Clients that have not completed the handshake, by descriptor.
-    var newcomers: [Int32: Newcomer] = [:]
+    var pendingClients: [Int32: PendingClient] = [:]
     var connections: [UInt64: Connection] = [:]
     /// The numbers of the services whose clients' requests are currently not being read (flow control).
     private var held: Set<UInt32> = []
@@ -74,7 +74,7 @@ package final class ServiceHost {
         var (process, user, group) = (pid_t(0), uid_t(0), gid_t(0))
     }
 
-    struct Newcomer {
+    struct PendingClient {
         var listener: Listener
         var peer: Peer
         var place: ConnectionQuota.Place
@@ -83,7 +83,7 @@ package final class ServiceHost {
     }
 
     /// The time allowed for a client's handshake.
-    static let patience: Duration = .seconds(5)
+    static let handshakeTimeout: Duration = .seconds(5)
     /// The maximum number of requests from one client that are served per event loop iteration, so that a busy client
     /// cannot delay other clients or the Totem token. This many small requests fill one Totem frame.
     ///
@@ -160,7 +160,7 @@ package final class ServiceHost {
     }
 
     /// Logs a problem that a client can trigger at will. Each `kind` of problem is logged at most once a minute.
-    func complain(of kind: String, _ text: @autoclosure () -> String) {
+    func logRateLimited(of kind: String, _ text: @autoclosure () -> String) {
         if complaints.admits(kind, at: .now()) { handler(.reported(text())) }
     }
 
@@ -187,7 +187,7 @@ package final class ServiceHost {
         socketFiles = []
         for timer in openTimers.values { loop.cancel(timer) }
         openTimers = [:]
-        for descriptor in newcomers.keys { dismiss(descriptor) }
+        for descriptor in pendingClients.keys { dismiss(descriptor) }
         for connection in connections.values { loop.unwatch(connection.descriptor) }
         connections = [:]
         directory = nil
@@ -251,7 +251,7 @@ package final class ServiceHost {
         for id in connections.keys.sorted() {
             guard let connection = connections[id], connection.client.service.number == service else { continue }
             updateWatch(connection)
-            if !isHeld, connection.announcedRequests > 0 { serveLater(id) }
+            if !isHeld, connection.notifiedRequests > 0 { serveLater(id) }
         }
     }
 
@@ -304,7 +304,7 @@ package final class ServiceHost {
             if place?.rank == .administrator {
                 handler(.reported(text))
             } else {
-                complain(of: "disconnected \(client.userID)", text)
+                logRateLimited(of: "disconnected \(client.userID)", text)
             }
         }
         handler(.disconnected(client))
@@ -318,7 +318,7 @@ extension ServiceHost {
         connection.isHeld =
             held.contains(connection.client.service.number) || connection.waitingBytes > Connection.pauseThreshold
         var wanted: Readiness = connection.isHeld ? [] : .readable
-        if connection.mustAnnounce { wanted.insert(.writable) }
+        if connection.mustNotify { wanted.insert(.writable) }
         wanted.insert(.hangup)
         guard wanted != connection.watched else { return }
         connection.watched = wanted
@@ -337,7 +337,7 @@ extension ServiceHost {
             updateWatch(connection)
         }
         if readiness.contains(.readable), !connection.isHeld {
-            attempt(connection) { (connection) throws(Connection.Failure) in try connection.takeAnnouncements() }
+            attempt(connection) { (connection) throws(Connection.Failure) in try connection.readNotifications() }
             serve(id)
         }
     }
@@ -351,8 +351,8 @@ extension ServiceHost {
             guard let connection = connections[id] else { continue }
             connection.isBusy = false
             if connection.isHeld { continue }
-            attempt(connection) { (connection) throws(Connection.Failure) in try connection.takeAnnouncements() }
-            if connection.announcedRequests > 0 { serve(id) }
+            attempt(connection) { (connection) throws(Connection.Failure) in try connection.readNotifications() }
+            if connection.notifiedRequests > 0 { serve(id) }
         }
     }
 
@@ -362,16 +362,16 @@ extension ServiceHost {
             connection.isBusy = true
             busy.append(id)
         }
-        if connection.isOpen, !connection.isHeld { takeRound(of: connection) }
+        if connection.isOpen, !connection.isHeld { readBatch(of: connection) }
         handler(.paused)
-        if connection.isOpen, !connection.isHeld, connection.announcedRequests > 0 { serveLater(id) }
+        if connection.isOpen, !connection.isHeld, connection.notifiedRequests > 0 { serveLater(id) }
     }
 
     /// Reads as many of a client's requests as one loop iteration allows, and passes them to the handler as one batch.
-    private func takeRound(of connection: Connection) {
+    private func readBatch(of connection: Connection) {
         var block: [UInt8] = []
         var ranges: [Range<Int>] = []
-        block.reserveCapacity(min(Self.bytesInOneRound, connection.announcedRequests * connection.nextRequestLength))
+        block.reserveCapacity(min(Self.bytesInOneRound, connection.notifiedRequests * connection.nextRequestLength))
         var failure: Connection.Failure?
         while failure == nil, ranges.count < Self.requestsInOneRound,
             ranges.isEmpty || block.count + connection.nextRequestLength <= Self.bytesInOneRound

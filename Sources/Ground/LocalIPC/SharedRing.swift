@@ -132,7 +132,7 @@ package final class SharedRing {
     }
 
     /// The length of the next chunk as claimed by the peer. It is not validated until the chunk is read.
-    var statedLength: Int { Int(lockstep_load_word(place(ofWord: position))) }
+    var claimedLength: Int { Int(lockstep_load_word(place(ofWord: position))) }
 
     /// Returns the address of the 4-byte word with this index in the data file. The index may wrap around the end once.
     private func place(ofWord number: Int) -> UnsafeMutableRawPointer {

@@ -161,7 +161,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
                 return exclude([exclusion], from: view, at: now)
             }
             guard frame.view == view.id else { return [] }
-            detector.heard(from: sender)
+            detector.recordFrame(from: sender)
             return try receive(frame.content, from: sender, in: view, at: now)
         } catch { return reject(from: sender, error) }
     }

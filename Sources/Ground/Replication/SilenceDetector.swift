@@ -22,7 +22,7 @@ struct SilenceDetector: Sendable {
         missed = Dictionary(others.map { ($0, missed[$0] ?? 0) }) { first, _ in first }
     }
 
-    mutating func heard(from member: GroupMember) { missed[member]? = 0 }
+    mutating func recordFrame(from member: GroupMember) { missed[member]? = 0 }
 
     mutating func ownHeartbeatDelivered() { receivedOwnHeartbeat = true }
 

@@ -25,7 +25,7 @@ final class AgentProcess {
 
     /// How long to wait for a process to exit after SIGKILL before its outcome is delivered anyway. A process in
     /// uninterruptible sleep does not exit at once.
-    private static let vanishGrace = Duration.seconds(1)
+    private static let killWait = Duration.seconds(1)
 
     private let job: SpawnJob
     private var invocation: AgentInvocation { job.invocation }
@@ -131,7 +131,7 @@ final class AgentProcess {
     private func sendSIGKILL() {
         guard case .ending(let pid, let descriptor, as: let ending) = state else { return }
         kill(-pid, SIGKILL)
-        arm(Self.vanishGrace) { $0.answer(ending, leaving: .lingering(pid, descriptor: descriptor)) }
+        arm(Self.killWait) { $0.answer(ending, leaving: .lingering(pid, descriptor: descriptor)) }
     }
 
     private func processEnded() {

@@ -64,7 +64,7 @@ final class Spawner {
     /// - Parameter completion: Called on the event loop with the result. If no thread can be created, the process is
     ///   started on the current thread and `completion` is called at once.
     func start(_ job: SpawnJob, completion: @escaping (Result<SpawnedProcess, SpawnFailure>) -> Void) {
-        let files = Files(executables: job.invocation.executables, readsSecrets: job.invocation.secretsOwner != nil)
+        let files = Files(executables: job.invocation.executables, readsSecrets: job.invocation.secretsResource != nil)
         guard let queue = queue(for: files) else { return completion(job.perform()) }
         let mailbox = loop.makeMailbox(completion)
         queue.submit { mailbox.post(job.perform()) }

@@ -44,7 +44,7 @@ package struct AgentInvocation: Sendable, Equatable {
     package var outputLimit: Int
     /// The ID of the resource whose secret parameters must be filled in before the agent runs, or `nil` if it needs no
     /// secrets. Until then, each secret parameter has the placeholder value `lrm://`.
-    package var secretsOwner: String?
+    package var secretsResource: String?
     /// Whether to run the agent even if one of its secrets is missing. This is set for stop operations.
     package var runsWithoutSecrets = false
 

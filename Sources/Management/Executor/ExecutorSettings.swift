@@ -20,7 +20,7 @@ package struct ExecutorSettings: Sendable, Equatable {
     /// - uses actions and parameters exactly as given, and reads no agent metadata;
     /// - reports every run of a recurring operation;
     /// - cancels recurring operations only for a stop, not for other state changes.
-    package var isLiteral = false
+    package var servesIPCClients = false
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(),

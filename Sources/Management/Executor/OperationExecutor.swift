@@ -113,7 +113,7 @@ package struct OperationExecutor: Sendable {
         var effects: [Effect] = []
         // Cancel monitors before a state change. They expect the old state and would report false failures.
         let endsRecurring =
-            settings.isLiteral ? request.operation == "stop" && request.interval == .zero : request.changesState
+            settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring { effects += queue.cancelRecurring() }
         if request.operation == "stop" { queue.running.restoreParameters(&request) }
         let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
@@ -151,7 +151,7 @@ package struct OperationExecutor: Sendable {
             let request = queue.operations[index].request
             if request.agent.standard == .stonith || isDelegated(request) {
                 let run = nextRun(.operation(resource: resource))
-                queue.begin(index, run, moment, isElsewhere: true)
+                queue.begin(index, run, moment, isHandedOff: true)
                 effects.append(isDelegated(request) ? .delegate(run, request) : .operateDevice(run, request))
                 break
             }
@@ -214,8 +214,8 @@ package struct OperationExecutor: Sendable {
             lastChange: operation.request.interval == .zero ? lastRun : operation.nextChange(at: moment.wallTime),
             executionTime: ran,
             queueTime: waited)
-        if !settings.isLiteral { queue.running.learn(from: &result) }
-        let isNews = queue.conclude(index, result) || settings.isLiteral
+        if !settings.servesIPCClients { queue.running.learn(from: &result) }
+        let isNews = queue.conclude(index, result) || settings.servesIPCClients
         var effects: [Effect] = []
         if isNews, !metadata.hold(result) { effects.append(.finished(complete(result))) }
         if operation.request.interval > .zero {
@@ -227,7 +227,7 @@ package struct OperationExecutor: Sendable {
     // MARK: - Metadata and digests
 
     private mutating func fetchMetadata(_ request: OperationRequest) -> [Effect] {
-        guard !settings.isLiteral, metadata.isWanted(for: request),
+        guard !settings.servesIPCClients, metadata.isWanted(for: request),
             let invocation = OperationInvocation(settings: settings).metadata(of: request.agent)
         else { return [] }
         metadata.fetchBegan(request.agent)

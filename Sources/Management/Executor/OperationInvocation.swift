@@ -60,13 +60,13 @@ struct OperationInvocation {
         let provider = request.agent.provider ?? ""
         // The scheduler uses one name for a reload, but agents implement either `reload` or `reload-agent`.
         let operation =
-            request.isReload && !settings.isLiteral ? metadata?.reloadOperation ?? "reload-agent" : request.operation
+            request.isReload && !settings.servesIPCClients ? metadata?.reloadOperation ?? "reload-agent" : request.operation
         var invocation = AgentInvocation(
             executables: settings.directories.ocfDirectories.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)
         if request.attributes.contains(where: { $0.value == Secret.placeholder }) {
             // All instances of a clone share the same secrets.
-            invocation.secretsOwner = String(request.resource.prefix { $0 != ":" })
+            invocation.secretsResource = String(request.resource.prefix { $0 != ":" })
             invocation.runsWithoutSecrets = operation == "stop"
         }
         return invocation
@@ -74,7 +74,7 @@ struct OperationInvocation {
 
     private func lsb(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {
         let known = ["start": "start", "stop": "stop", "monitor": "status"][request.operation]
-        guard let verb = known ?? (settings.isLiteral ? request.operation : nil) else {
+        guard let verb = known ?? (settings.servesIPCClients ? request.operation : nil) else {
             return .failure(unknown(request))
         }
         return .success(

@@ -53,7 +53,7 @@ package struct OperationRecord: Sendable, Equatable {
     /// recorded as `monitor`.
     private var operation: String {
         guard result.request.isReload else { return result.request.operation }
-        return result.status == .done ? result.renewedOperation : "monitor"
+        return result.status == .done ? result.reloadRecordedAs : "monitor"
     }
 
     private var key: String {

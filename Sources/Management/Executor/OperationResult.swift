@@ -25,7 +25,7 @@ package struct OperationResult: Sendable, Equatable {
     package var digests: OperationDigests
     /// For a reload, the operation name under which it is recorded in the history: `promote` if the resource is
     /// promoted, and otherwise `start`.
-    package var renewedOperation = "start"
+    package var reloadRecordedAs = "start"
     /// Whether this was a reload that did nothing, because the agent advertises the action but does not implement it.
     /// The resource then keeps its old parameters until it is restarted, and `request` contains those old parameters.
     package var needsRestart = false

@@ -9,7 +9,7 @@ struct Operation: Sendable {
         case waiting(since: Instant)
         case running(AgentRunID, Times)
         /// A recurring operation between two runs.
-        case resting
+        case betweenRuns
     }
 
     struct Times: Sendable {
@@ -36,7 +36,7 @@ struct Operation: Sendable {
     var isCancelled = false
     /// Whether the operation was handed to the fencer or to a remote node's connection, instead of running as a local
     /// agent process.
-    var isElsewhere = false
+    var isHandedOff = false
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {
         self.request = request
@@ -102,7 +102,7 @@ struct ResourceOperations: Sendable {
                 operations.append(operation)
             case .waiting where !operation.isRecurring:
                 operations.append(operation)
-            case .delayed, .resting, .waiting:
+            case .delayed, .betweenRuns, .waiting:
                 effects.append(.cancel(Timer(operation.key)))
                 if !operations[index].isAnswered { effects.append(.abandoned(operations[index].request)) }
                 operation.lastChange = operations[index].lastChange
@@ -121,7 +121,7 @@ struct ResourceOperations: Sendable {
     mutating func elapse(_ key: OperationKey, at now: Instant) {
         for index in operations.indices where operations[index].key == key {
             switch operations[index].phase {
-            case .delayed, .resting: operations[index].phase = .waiting(since: now)
+            case .delayed, .betweenRuns: operations[index].phase = .waiting(since: now)
             case .waiting, .running: break  // The timer raced with a request that restarted the operation.
             }
         }
@@ -137,14 +137,14 @@ struct ResourceOperations: Sendable {
             switch operation.phase {
             case .running: return nil
             case .waiting(let since): if next.map({ since < $0.since }) ?? true { next = (index, since) }
-            case .delayed, .resting: break
+            case .delayed, .betweenRuns: break
             }
         }
         return next?.index
     }
 
-    mutating func begin(_ index: Int, _ run: AgentRunID, _ moment: Moment, isElsewhere: Bool = false) {
-        operations[index].isElsewhere = isElsewhere
+    mutating func begin(_ index: Int, _ run: AgentRunID, _ moment: Moment, isHandedOff: Bool = false) {
+        operations[index].isHandedOff = isHandedOff
         let waited = operations[index].waitingSince.map { moment.now - $0 } ?? .zero
         operations[index].phase = .running(
             run, Operation.Times(began: moment.now, wallTime: moment.wallTime, waited: waited))
@@ -161,7 +161,7 @@ struct ResourceOperations: Sendable {
             operations.remove(at: index)
             return true
         }
-        operations[index].phase = .resting
+        operations[index].phase = .betweenRuns
         let report = Operation.Report(status: result.status, code: result.code)
         if operations[index].reported == report { return false }
         operations[index].reported = report
@@ -188,7 +188,7 @@ struct ResourceOperations: Sendable {
                 continue
             }
             switch operation.phase {
-            case .running where operation.isRecurring && operation.isElsewhere:
+            case .running where operation.isRecurring && operation.isHandedOff:
                 break  // There is no local process to kill. The outcome will be ignored when it arrives.
             case .running(let run, _):
                 if operation.isRecurring {
@@ -197,7 +197,7 @@ struct ResourceOperations: Sendable {
                 }
                 kept.append(operation)
                 if !operation.isRecurring { continue }
-            case .delayed, .resting: effects.append(.cancel(Timer(operation.key)))
+            case .delayed, .betweenRuns: effects.append(.cancel(Timer(operation.key)))
             case .waiting: break
             }
             effects.append(.cancelled(operation.key))
@@ -215,7 +215,7 @@ struct ResourceOperations: Sendable {
 
     var isBusy: Bool {
         operations.contains {
-            if case .resting = $0.phase { return false }
+            if case .betweenRuns = $0.phase { return false }
             return true
         }
     }

@@ -21,7 +21,7 @@ struct RunningResource: Sendable {
     /// reload, it also rewrites `result` to show the parameters that the resource is really running with.
     mutating func learn(from result: inout OperationResult) {
         if result.request.isReload {
-            result.renewedOperation = roleOperation
+            result.reloadRecordedAs = roleOperation
             if result.status == .done, result.code == .unimplemented {
                 // The resource is still healthy and still has its old parameters.
                 result.needsRestart = true

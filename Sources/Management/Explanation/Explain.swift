@@ -8,17 +8,17 @@ package struct ExplanationRequest: Sendable, Equatable {
     package var node: String?
     /// The node given with `--why-not`. The answer explains why the resource is not there, and what would move it
     /// there.
-    package var absentFrom: String?
+    package var whyNotNode: String?
     /// The maximum number of scheduler runs for the what-if search. The default is 300; 0 disables the search.
     package var searchLimit: Int
     /// Whether to add a note when the partition has no quorum. Callers that can give a more detailed reason turn this
     /// off.
     package var mentionsQuorum = true
 
-    package init(_ resource: String, on node: String? = nil, absentFrom: String? = nil, searchLimit: Int = 300) {
+    package init(_ resource: String, on node: String? = nil, whyNotNode: String? = nil, searchLimit: Int = 300) {
         self.resource = resource
         self.node = node
-        self.absentFrom = absentFrom
+        self.whyNotNode = whyNotNode
         self.searchLimit = searchLimit
     }
 }
@@ -47,7 +47,7 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
     }
     var leaves = resources.flatMap { cluster.leaves(of: $0) }
     var wanted: Int?
-    for name in [request.node, request.absentFrom].compactMap({ $0 }) {
+    for name in [request.node, request.whyNotNode].compactMap({ $0 }) {
         guard let node = cluster.node(named: name) else {
             throw ExplanationFailure("node \"\(name)\" does not exist", known: cluster.ledger.nodes.map(\.name))
         }
@@ -62,12 +62,12 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
         }
     }
     let subjects = leaves.map { Reasoning(cluster, $0).explained() }
-    let goal: SearchGoal = request.absentFrom == nil ? .differs : wanted.map { .runs(on: $0) } ?? .differs
+    let goal: SearchGoal = request.whyNotNode == nil ? .differs : wanted.map { .runs(on: $0) } ?? .differs
     let search =
         request.searchLimit > 0
         ? WhatIfSearch(cluster, leaves, goal: goal, limit: request.searchLimit).run() : WhatIfSearch.Result()
     return Explanation(
-        resource: request.resource, absentFrom: request.absentFrom, subjects: subjects,
+        resource: request.resource, whyNotNode: request.whyNotNode, subjects: subjects,
         alterations: search.alterations, combination: search.combination, neededPreference: search.neededPreference,
         triedCount: search.triedCount, remarks: cluster.remarks(mentionsQuorum: request.mentionsQuorum))
 }
@@ -105,7 +105,7 @@ package func explainNodes(_ input: SchedulerInput) -> [NodeExplanation] {
 
 /// Explains each resource that has an action in the transition.
 package func explainChanges(_ input: SchedulerInput) -> [SubjectExplanation] {
-    explainAll(input).filter { $0.outcome.isChange || !$0.besides.isEmpty }
+    explainAll(input).filter { $0.outcome.isChange || !$0.otherActions.isEmpty }
 }
 
 /// Explains the placement of every primitive and clone instance.

@@ -5,7 +5,7 @@ package struct Explanation: Sendable {
     /// The resource named in the request.
     package var resource: String
     /// The node given with `--why-not`.
-    package var absentFrom: String?
+    package var whyNotNode: String?
     /// One explanation per primitive: the requested resource itself, or each member or instance of a group, clone or
     /// bundle.
     package var subjects: [SubjectExplanation]
@@ -40,7 +40,7 @@ package struct SubjectExplanation: Sendable {
     package var actions: [String]
     /// Sentences about the resource's other actions in the transition: probes, recurring monitors that are started or
     /// cancelled, and cleanups of its history or fail count.
-    package var besides: [String]
+    package var otherActions: [String]
     /// The most important reasons, in one or two sentences.
     package var brief: [String]
     /// The candidate nodes, best first.

@@ -32,12 +32,12 @@ struct DeviceRunner: Sendable {
     ///
     /// - Parameter isPatient: Whether to pause before retrying a failed attempt, as is done for manual requests.
     mutating func fence(
-        _ step: FencingStep, isPatient: Bool, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ step: FencingStep, pausesBeforeRetry: Bool, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        guard world.configuration.device(step.device) != nil else {
+        guard context.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
-        guard !step.life.isSpared(at: world.incarnation(of: step.target)) else {
+        guard !step.life.isSpared(at: context.incarnation(of: step.target)) else {
             return [.reportStep(step.id, Self.spared(step.target))]
         }
         for index in tasks.indices where tasks[index].device == step.device && !tasks[index].isSpared {
@@ -45,7 +45,7 @@ struct DeviceRunner: Sendable {
                 continue
             }
             if !steps.contains(step.id) { steps.append(step.id) }
-            if !isPatient { tasks[index].isPatient = false }
+            if !pausesBeforeRetry { tasks[index].pausesBeforeRetry = false }
             tasks[index].kind = .fence(
                 target: step.target, life: life, action: step.action, steps: steps, delay: delay)
             return []
@@ -53,15 +53,15 @@ struct DeviceRunner: Sendable {
         let kind = DeviceTask.Kind.fence(
             target: step.target, life: step.life, action: step.action, steps: [step.id], delay: step.delay)
         tasks.append(DeviceTask(id: nextTask(), device: step.device, kind: kind, timeout: step.timeout))
-        tasks[tasks.count - 1].isPatient = isPatient
-        return prepare(tasks.count - 1, world, &numbers)
+        tasks[tasks.count - 1].pausesBeforeRetry = pausesBeforeRetry
+        return prepare(tasks.count - 1, context, &runIDs)
     }
 
     mutating func operate(
-        _ asker: AgentRunID, _ operation: DeviceOperation, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ executorRun: AgentRunID, _ operation: DeviceOperation, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         let answer = { (ending: AgentOutcome.Ending, words: String) in
-            [Effect.deviceOperationFinished(asker, AgentOutcome(ending, errorOutput: words))]
+            [Effect.deviceOperationFinished(executorRun, AgentOutcome(ending, errorOutput: words))]
         }
         switch operation.operation {
         case "stop":
@@ -72,12 +72,12 @@ struct DeviceRunner: Sendable {
         case "monitor" where !startedDevices.contains(operation.device):
             return answer(.exited(7), "the fence device is not started on this node")
         case "start", "monitor":
-            guard let options = world.options(operation.device) else {
+            guard let options = context.options(operation.device) else {
                 return answer(.exited(5), "the fence device is not in the configuration")
             }
             if options.device.agent == FencingConfiguration.watchdogAgent {
                 // The watchdog device has no agent to run. It only lists the nodes that have a watchdog.
-                guard world.hasWatchdogs, operation.device == FencingConfiguration.watchdog else {
+                guard context.hasWatchdogs, operation.device == FencingConfiguration.watchdog else {
                     return answer(
                         .exited(6),
                         "a fence_watchdog device must be named watchdog, and requires fencing-watchdog-timeout in the CIB and "
@@ -88,23 +88,23 @@ struct DeviceRunner: Sendable {
                 return answer(.exited(0), "")
             }
             let isStart = operation.operation == "start"
-            let kind = DeviceTask.Kind.monitor(asker: asker, isStart: isStart)
+            let kind = DeviceTask.Kind.monitor(executorRun: executorRun, isStart: isStart)
             let timeout = options.timeout("monitor") ?? operation.timeout
             tasks.append(DeviceTask(id: nextTask(), device: operation.device, kind: kind, timeout: timeout))
-            return prepare(tasks.count - 1, world, &numbers)
+            return prepare(tasks.count - 1, context, &runIDs)
         default: return answer(.exited(3), "fence devices do not support the \(operation.operation) action")
         }
     }
 
-    mutating func check(_ check: DeviceCheck, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
-        guard let options = world.options(check.device) else {
+    mutating func check(_ check: DeviceCheck, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
+        guard let options = context.options(check.device) else {
             return [.reportCheck(check, complaint: "fence device \(check.device) does not exist")]
         }
         // The watchdog device has no agent to run. It only lists the nodes that have a watchdog.
         if options.device.agent == FencingConfiguration.watchdogAgent { return [.reportCheck(check, complaint: nil)] }
         let timeout = options.timeout("status") ?? .seconds(20)
         tasks.append(DeviceTask(id: nextTask(), device: check.device, kind: .check(check), timeout: timeout))
-        return prepare(tasks.count - 1, world, &numbers)
+        return prepare(tasks.count - 1, context, &runIDs)
     }
 
     private mutating func abandonMonitors(_ device: String) -> [Effect] {
@@ -117,31 +117,31 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    mutating func metadataArrived(_ agent: String, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
+    mutating func metadataArrived(_ agent: String, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
         var effects: [Effect] = []
         for task in tasks {
-            guard case .unprepared = task.phase, world.configuration.device(task.device)?.agent == agent,
+            guard case .unprepared = task.phase, context.configuration.device(task.device)?.agent == agent,
                 let index = index(task.id)
             else { continue }
-            effects += prepare(index, world, &numbers)
+            effects += prepare(index, context, &runIDs)
         }
         return effects
     }
 
-    mutating func delayOver(_ id: DeviceTask.ID, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
+    mutating func delayOver(_ id: DeviceTask.ID, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
         guard let index = index(id), case .delayed = tasks[index].phase else { return [] }
         if tasks[index].began == nil { tasks[index].attempts = 0 }
         tasks[index].phase = .queued
-        return serve(tasks[index].device, world, &numbers)
+        return serve(tasks[index].device, context, &runIDs)
     }
 
     /// Handles a membership change. Pending fencing of a node that has rejoined is cancelled, unless the fence agent is
     /// already running.
-    mutating func membersChanged(_ world: FencerContext) -> [Effect] {
+    mutating func membersChanged(_ context: FencerContext) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
             guard let index = index(id), case .fence(let target, let life, _, _, _) = tasks[index].kind,
-                life.isSpared(at: world.incarnation(of: target))
+                life.isSpared(at: context.incarnation(of: target))
             else { continue }
             tasks[index].isSpared = true
             if !tasks[index].isRunning { effects += finish(index, Self.spared(target), AgentOutcome(.terminated)) }
@@ -153,82 +153,82 @@ struct DeviceRunner: Sendable {
         .unable(reason: "\(target) has rejoined the cluster")
     }
 
-    mutating func configurationChanged(_ world: FencerContext) {
+    mutating func configurationChanged(_ context: FencerContext) {
         lists.removeAll()
-        startedDevices = startedDevices.filter { world.configuration.device($0) != nil }
+        startedDevices = startedDevices.filter { context.configuration.device($0) != nil }
     }
 
     // MARK: - Host checks and delays
 
     /// Continues with a task once its agent's metadata is available.
-    private mutating func prepare(_ index: Int, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
-        guard let options = world.options(tasks[index].device) else {
+    private mutating func prepare(_ index: Int, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
+        guard let options = context.options(tasks[index].device) else {
             return giveUp(index, "the fence device was removed from the configuration")
         }
-        guard options.metadata != nil || world.metadataIsSettled(options.device.agent) else { return [] }
-        guard let target = tasks[index].target else { return enqueue(index, world, &numbers) }
+        guard options.metadata != nil || context.metadataIsSettled(options.device.agent) else { return [] }
+        guard let target = tasks[index].target else { return enqueue(index, context, &runIDs) }
         if tasks[index].isFencing, target != settings.nodeName, options.isForTargetOnly(tasks[index].action) {
             // Running the agent here would unfence this node under the target's name.
             return giveUp(index, "\(options.device.agent) can only unfence the node that it runs on")
         }
         switch options.hostCheck {
-        case .none: return delay(index, options, world, &numbers)
-        case .staticList: return decide(index, options.staticHosts.contains(NodeName(target)), world, &numbers)
+        case .none: return delay(index, options, context, &runIDs)
+        case .staticList: return decide(index, options.staticHosts.contains(NodeName(target)), context, &runIDs)
         case .dynamicList:
-            if let hosts = lists.hosts(of: tasks[index].device, at: world.now) {
-                return decide(index, hosts.contains(NodeName(options.port(of: target))), world, &numbers)
+            if let hosts = lists.hosts(of: tasks[index].device, at: context.now) {
+                return decide(index, hosts.contains(NodeName(options.port(of: target))), context, &runIDs)
             }
-            return check(index, options, "list", nil, &numbers)
-        case .status: return check(index, options, "status", target, &numbers)
+            return check(index, options, "list", nil, &runIDs)
+        case .status: return check(index, options, "status", target, &runIDs)
         }
     }
 
     private mutating func check(
         _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?,
-        _ numbers: inout RunIDSource
+        _ runIDs: inout RunIDSource
     ) -> [Effect] {
         let call = FenceAgentCall(settings: settings).invocation(
             options, action: action, target: target, timeout: options.timeout(action) ?? .seconds(20))
         guard let call else { return giveUp(index, noAgent(options)) }
-        let run = numbers.next()
+        let run = runIDs.next()
         tasks[index].attempts += 1
         tasks[index].phase = .checking(run)
         return [.run(run, call)]
     }
 
     private mutating func decide(
-        _ index: Int, _ isAble: Bool, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ index: Int, _ isAble: Bool, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        guard isAble, let options = world.options(tasks[index].device) else {
+        guard isAble, let options = context.options(tasks[index].device) else {
             let reason = "\(tasks[index].device) cannot fence \(tasks[index].target ?? "")"
             return giveUp(index, reason)
         }
-        return delay(index, options, world, &numbers)
+        return delay(index, options, context, &runIDs)
     }
 
     /// Applies the delays that prevent two nodes from fencing each other at the same time.
     private mutating func delay(
-        _ index: Int, _ options: DeviceOptions, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         guard case .fence(let target, _, let action, _, let requested?) = tasks[index].kind, action != .on else {
-            return enqueue(index, world, &numbers)
+            return enqueue(index, context, &runIDs)
         }
         let total = requested + generator.duration(in: options.baseDelay(target)...options.longestDelay(target))
-        if total <= .zero { return enqueue(index, world, &numbers) }
+        if total <= .zero { return enqueue(index, context, &runIDs) }
         tasks[index].phase = .delayed
         return [.arm(.delay(task: tasks[index].id.rawValue), after: total)]
     }
 
     // MARK: - Device queue
 
-    private mutating func enqueue(_ index: Int, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
+    private mutating func enqueue(_ index: Int, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
         tasks[index].phase = .queued
-        return serve(tasks[index].device, world, &numbers)
+        return serve(tasks[index].device, context, &runIDs)
     }
 
     /// Starts a device's queued tasks, up to its action limit. Fencing takes priority over monitors.
-    private mutating func serve(_ device: String, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
-        guard let options = world.options(device) else { return failQueued(device) }
+    private mutating func serve(_ device: String, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
+        guard let options = context.options(device) else { return failQueued(device) }
         var effects: [Effect] = []
         while let index = nextQueued(device) {
             let running = tasks.indices.filter { tasks[$0].device == device && tasks[$0].isRunning }
@@ -236,7 +236,7 @@ struct DeviceRunner: Sendable {
                 if tasks[index].isFencing { effects += preemptMonitors(running) }
                 break
             }
-            effects += attempt(index, options, world, &numbers)
+            effects += attempt(index, options, context, &runIDs)
         }
         return effects
     }
@@ -257,24 +257,24 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func attempt(
-        _ index: Int, _ options: DeviceOptions, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
-            world.pacemakerNodes.contains(target)
+            context.pacemakerNodes.contains(target)
         {
             return giveUp(index, "\(target) is running Pacemaker")
         }
-        let spent = task.began.map { world.now - $0 } ?? .zero
+        let spent = task.began.map { context.now - $0 } ?? .zero
         let call = FenceAgentCall(settings: settings).invocation(
             options, action: task.action, target: task.target,
-            number: world.configuration.nodes.first { $0.name == task.target }?.number,
+            number: context.configuration.nodes.first { $0.name == task.target }?.number,
             timeout: max(.seconds(1), task.timeout - spent))
         guard let call else { return giveUp(index, noAgent(options)) }
-        let run = numbers.next()
-        tasks[index].began = task.began ?? world.now
+        let run = runIDs.next()
+        tasks[index].began = task.began ?? context.now
         tasks[index].attempts += 1
-        tasks[index].phase = .running(run, since: world.now)
+        tasks[index].phase = .running(run, since: context.now)
         return [.run(run, call)]
     }
 
@@ -285,23 +285,23 @@ struct DeviceRunner: Sendable {
     // MARK: - Results
 
     mutating func agentFinished(
-        _ run: AgentRunID, _ outcome: AgentOutcome, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ run: AgentRunID, _ outcome: AgentOutcome, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         guard let index = tasks.firstIndex(where: { $0.run == run }) else { return [] }
         let device = tasks[index].device
         switch tasks[index].phase {
         case .unprepared, .delayed, .queued: return []
-        case .checking: return checked(index, outcome, world, &numbers)
+        case .checking: return checked(index, outcome, context, &runIDs)
         case .running:
-            let effects = conclude(index, outcome, world, &numbers)
-            return effects + serve(device, world, &numbers)
+            let effects = conclude(index, outcome, context, &runIDs)
+            return effects + serve(device, context, &runIDs)
         }
     }
 
     private mutating func checked(
-        _ index: Int, _ outcome: AgentOutcome, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ index: Int, _ outcome: AgentOutcome, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        guard let options = world.options(tasks[index].device), let target = tasks[index].target else {
+        guard let options = context.options(tasks[index].device), let target = tasks[index].target else {
             return giveUp(index, "the fence device was removed from the configuration")
         }
         let (action, subject) = options.hostCheck == .status ? ("status", target) : ("list", nil)
@@ -309,21 +309,21 @@ struct DeviceRunner: Sendable {
         if case .exited(let code) = outcome.ending, code != 0, code != 2 || subject == nil,
             tasks[index].attempts < options.attempts(action)
         {
-            return check(index, options, action, subject, &numbers)
+            return check(index, options, action, subject, &runIDs)
         }
         if subject != nil {
-            return decide(index, outcome.ending == .exited(0) || outcome.ending == .exited(2), world, &numbers)
+            return decide(index, outcome.ending == .exited(0) || outcome.ending == .exited(2), context, &runIDs)
         }
         guard outcome.ending == .exited(0) else {
             let reason = "the list action of \(tasks[index].device) failed: \(outcome.fencingFailure)"
             return giveUp(index, reason)
         }
-        let hosts = lists.store(outcome.output, of: tasks[index].device, at: world.now)
-        return decide(index, hosts.contains(NodeName(options.port(of: target))), world, &numbers)
+        let hosts = lists.store(outcome.output, of: tasks[index].device, at: context.now)
+        return decide(index, hosts.contains(NodeName(options.port(of: target))), context, &runIDs)
     }
 
     private mutating func conclude(
-        _ index: Int, _ outcome: AgentOutcome, _ world: FencerContext, _ numbers: inout RunIDSource
+        _ index: Int, _ outcome: AgentOutcome, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         if tasks[index].isAbandoned { return finish(index, .failed(reason: "the device was stopped"), outcome) }
         if tasks[index].isPreempted {
@@ -342,16 +342,16 @@ struct DeviceRunner: Sendable {
         }
         let task = tasks[index]
         if case .check(let check) = task.kind, outcome.ending == .exited(2) {
-            let isUp = world.incarnation(of: check.target) != nil
+            let isUp = context.incarnation(of: check.target) != nil
             let reason =
                 "the device reports that \(check.target) is off, but the node is running, so the device controls the wrong host"
             return finish(index, isUp ? .failed(reason: reason) : .succeeded, outcome)
         }
-        let spent = task.began.map { world.now - $0 } ?? .zero
-        let attempts = world.options(task.device)?.attempts(task.action) ?? 1
+        let spent = task.began.map { context.now - $0 } ?? .zero
+        let attempts = context.options(task.device)?.attempts(task.action) ?? 1
         // Retry only if a reasonable part of the timeout remains.
         if outcome.ending != .timedOut, task.attempts < attempts, spent < task.timeout * 7 / 10, !task.isSpared {
-            let pauses = task.isPatient && spent + Self.pause < task.timeout
+            let pauses = task.pausesBeforeRetry && spent + Self.pause < task.timeout
             tasks[index].phase = pauses ? .delayed : .queued
             return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []
         }
@@ -363,9 +363,9 @@ struct DeviceRunner: Sendable {
         let task = tasks.remove(at: index)
         switch task.kind {
         case .fence(_, _, _, let steps, _): return steps.map { .reportStep($0, result) }
-        case .monitor(let asker, let isStart):
+        case .monitor(let executorRun, let isStart):
             if result == .succeeded, isStart, !task.isAbandoned { startedDevices.insert(task.device) }
-            return [.deviceOperationFinished(asker, outcome)]
+            return [.deviceOperationFinished(executorRun, outcome)]
         case .check(let check): return [.reportCheck(check, complaint: check.complaint(result))]
         }
     }

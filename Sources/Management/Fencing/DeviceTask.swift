@@ -17,7 +17,7 @@ struct DeviceTask: Sendable {
             target: String, life: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
         /// Runs the device's `monitor` action, for a start or monitor of its `stonith` resource. `executorRun` is the
         /// executor's ID for that operation.
-        case monitor(asker: AgentRunID, isStart: Bool)
+        case monitor(executorRun: AgentRunID, isStart: Bool)
         /// Queries a node's power status for a user who is checking the device.
         case check(DeviceCheck)
     }
@@ -48,7 +48,7 @@ struct DeviceTask: Sendable {
     /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false
     /// Whether to pause before a retry. This is set for manual requests, where no resource recovery is waiting.
-    var isPatient = false
+    var pausesBeforeRetry = false
 
     init(id: ID, device: String, kind: Kind, timeout: Duration) {
         self.id = id

@@ -34,7 +34,7 @@ struct FenceAgentCall {
             lines.append((parameter.name, parameter.value))
         }
         var call = invocation(device.agent, options: lines, timeout: timeout, outputLimit: 64 << 10)
-        if device.parameters.contains(where: { $0.value == Secret.placeholder }) { call?.secretsOwner = device.id }
+        if device.parameters.contains(where: { $0.value == Secret.placeholder }) { call?.secretsResource = device.id }
         return call
     }
 

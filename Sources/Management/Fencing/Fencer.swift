@@ -82,7 +82,7 @@ package struct Fencer: Sendable {
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
     private var resets = WatchdogWaits()
-    private var numbers = RunIDSource()
+    private var runIDs = RunIDSource()
     /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
     /// The retry backoff for nodes that could not be fenced. It is the same on all members.
@@ -100,15 +100,15 @@ package struct Fencer: Sendable {
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
     /// sending a message.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
-        let world = world(now, wallTime)
+        let context = context(now, wallTime)
         switch event {
         case .configurationChanged(let new): return configure(new, now, wallTime)
         case .membersChanged(let new, let controller, let isQuorate):
             coordinator.isQuorate = isQuorate
             return change(to: new, controller: controller, now, wallTime)
         case .partitionChanged(let partition): return resets.partitionChanged(partition)
-        case .operationsSynced(let knowledge):
-            coordinator.told(knowledge, at: now)
+        case .operationsSynced(let syncState):
+            coordinator.restore(syncState, at: now)
             return []
         case .devicesStarted(let devices):
             startedDevices = devices
@@ -116,29 +116,29 @@ package struct Fencer: Sendable {
         case .pacemakerNodesChanged(let nodes):
             pacemakerNodes = nodes
             return []
-        case .fencingRequested(let request): return coordinator.request(request, world)
-        case .confirmedManually(let request): return coordinator.confirm(request, world)
-        case .stepFinished(let id, let result): return coordinator.stepFinished(id, result, world)
+        case .fencingRequested(let request): return coordinator.request(request, context)
+        case .confirmedManually(let request): return coordinator.confirm(request, context)
+        case .stepFinished(let id, let result): return coordinator.stepFinished(id, result, context)
         case .stepRequested(let step, let executor):
             coordinator.stepRequested(step, executor)
             guard executor == settings.nodeName else { return [] }
             guard step.device == FencingConfiguration.watchdog else {
                 let purpose = operations.first { $0.request.id == step.id.request }?.request.purpose
-                return runner.fence(step, isPatient: purpose == .order, world, &numbers)
+                return runner.fence(step, pausesBeforeRetry: purpose == .order, context, &runIDs)
             }
             return resets.begin(step)
-        case .outcomeAnnounced(let outcome): return learn(outcome, world)
-        case .deviceOperationRequested(let asker, let operation):
-            return runner.operate(asker, operation, world, &numbers)
+        case .outcomeAnnounced(let outcome): return outcomeDelivered(outcome, context)
+        case .deviceOperationRequested(let executorRun, let operation):
+            return runner.operate(executorRun, operation, context, &runIDs)
         case .checkRequested(let check):
-            return check.executor == settings.nodeName ? runner.check(check, world, &numbers) : []
+            return check.executor == settings.nodeName ? runner.check(check, context, &runIDs) : []
         case .agentFinished(let run, let outcome): return finish(run, outcome, now, wallTime)
         case .timerFired(.answer(let id)): return [.reportStep(id, .timedOut)]
-        case .timerFired(.reset(let id)): return resets.timerFired(id, world)
+        case .timerFired(.reset(let id)): return resets.timerFired(id, context)
         case .timerFired(.delay(let task)):
-            return runner.delayOver(DeviceTask.ID(rawValue: task), world, &numbers)
+            return runner.delayOver(DeviceTask.ID(rawValue: task), context, &runIDs)
         case .retryMaySucceed:
-            backoff.hope()
+            backoff.reset()
             return []
         }
     }
@@ -149,9 +149,9 @@ package struct Fencer: Sendable {
         _ new: FencingConfiguration, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
         if new == configuration { return [] }
-        if new.devices != configuration.devices || new.levels != configuration.levels { backoff.hope() }
+        if new.devices != configuration.devices || new.levels != configuration.levels { backoff.reset() }
         configuration = new
-        runner.configurationChanged(world(now, wallTime))
+        runner.configurationChanged(context(now, wallTime))
         return fetchMetadata()
     }
 
@@ -160,17 +160,17 @@ package struct Fencer: Sendable {
     ) -> [Effect] {
         let joined = new.filter { !members.contains($0) }
         members = new.sorted { $0.name < $1.name }
-        if !joined.isEmpty { backoff.hope() }
+        if !joined.isEmpty { backoff.reset() }
         for member in joined { backoff.forget(member.name) }
-        let world = world(now, wallTime)
-        return coordinator.membersChanged(controller: controller, world) + runner.membersChanged(world)
+        let context = context(now, wallTime)
+        return coordinator.membersChanged(controller: controller, context) + runner.membersChanged(context)
     }
 
-    private mutating func learn(_ outcome: FencingOutcome, _ world: FencerContext) -> [Effect] {
-        var (complete, effects) = coordinator.learn(outcome, world)
-        let present = world.incarnation(of: complete.target)
-        complete.wasTargetGone = present == nil || complete.life.isOver(at: present)
-        backoff.take(outcome, at: world.now)
+    private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
+        var (complete, effects) = coordinator.outcomeDelivered(outcome, context)
+        let present = context.incarnation(of: complete.target)
+        complete.wasTargetGone = present == nil || complete.life.hasRestarted(at: present)
+        backoff.record(outcome, at: context.now)
         remember(complete)
         return effects + [.concluded(complete)]
     }
@@ -179,9 +179,9 @@ package struct Fencer: Sendable {
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
         guard let agent = metadata.store(outcome, of: run) else {
-            return runner.agentFinished(run, outcome, world(now, wallTime), &numbers)
+            return runner.agentFinished(run, outcome, context(now, wallTime), &runIDs)
         }
-        return runner.metadataArrived(agent, world(now, wallTime), &numbers)
+        return runner.metadataArrived(agent, context(now, wallTime), &runIDs)
     }
 
     /// Clears the fencing history of one node, or of all nodes if `target` is `nil`.
@@ -203,14 +203,14 @@ package struct Fencer: Sendable {
                 metadata.giveUp(device.agent)
                 continue
             }
-            let run = numbers.next()
+            let run = runIDs.next()
             metadata.fetchBegan(device.agent, run)
             effects.append(.run(run, call))
         }
         return effects
     }
 
-    private func world(_ now: Instant, _ wallTime: WallTime) -> FencerContext {
+    private func context(_ now: Instant, _ wallTime: WallTime) -> FencerContext {
         var configuration = configuration
         if !resets.hasMajority { configuration.watchdogResetWait = nil }
         return FencerContext(
@@ -226,14 +226,14 @@ extension Fencer {
     /// Returns the IDs of the devices that may be able to fence a node, in configuration order. Only static host lists
     /// are checked; no agent is run.
     package func devices(thatCanFence target: String) -> [String] {
-        let world = world(.origin, WallTime(seconds: 0))
-        return configuration.devices.map(\.id).filter { world.mayFence($0, target) }
+        let context = context(.origin, WallTime(seconds: 0))
+        return configuration.devices.map(\.id).filter { context.mayFence($0, target) }
     }
 
     /// Returns the value for `FencingRequest.life` in a new request to fence the named node. It identifies the current
     /// run (incarnation) of that node's daemon, or the last known run if the node is not a member.
     package func life(of name: String) -> TargetIncarnation {
-        coordinator.life(of: name, world(.origin, WallTime(seconds: 0)))
+        coordinator.life(of: name, context(.origin, WallTime(seconds: 0)))
     }
 
     /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.

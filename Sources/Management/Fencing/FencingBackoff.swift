@@ -23,7 +23,7 @@ package struct FencingBackoff: Sendable, Equatable {
         var recentCount: Int
         /// Whether the cluster will retry after the backoff. This is false if all of the failed attempts were manual
         /// requests.
-        var isRepeated = true
+        var willBeRetried = true
     }
 
     /// How long successful fencing still counts toward the backoff.
@@ -43,7 +43,7 @@ package struct FencingBackoff: Sendable, Equatable {
 
     // MARK: - Events
 
-    mutating func take(_ outcome: FencingOutcome, at now: Instant) {
+    mutating func record(_ outcome: FencingOutcome, at now: Instant) {
         let earlier = attempts(on: outcome.target, outcome.action)
         attempts.removeAll { $0 == earlier || ($0.failures == 0 && now - $0.time > Self.memory) }
         if outcome.result == .spared || outcome.wasAlreadyDown { return }
@@ -56,7 +56,7 @@ package struct FencingBackoff: Sendable, Equatable {
             if earlier.map({ $0.failures > 0 }) ?? false { new.recentCount = 1 }
         } else {
             new.failures = (earlier?.failures ?? 0) + 1
-            new.isRepeated = !outcome.isSingleManualRequest || earlier.map { $0.failures > 0 && $0.isRepeated } ?? false
+            new.willBeRetried = !outcome.isSingleManualRequest || earlier.map { $0.failures > 0 && $0.willBeRetried } ?? false
         }
         attempts.append(new)
     }
@@ -65,7 +65,7 @@ package struct FencingBackoff: Sendable, Equatable {
     mutating func forget(_ target: String) { attempts.removeAll { $0.target == target } }
 
     /// Resets the backoff after a change that may let the next attempt succeed.
-    mutating func hope() { for index in attempts.indices { attempts[index].recentCount = 0 } }
+    mutating func reset() { for index in attempts.indices { attempts[index].recentCount = 0 } }
 
     // MARK: - Queries
 

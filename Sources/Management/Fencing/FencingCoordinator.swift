@@ -16,59 +16,59 @@ struct FencingCoordinator: Sendable {
     /// Whether the current members have quorum.
     var isQuorate = true
     /// The last known incarnation (daemon run) of each node, by node name.
-    private var lives: [String: UInt64] = [:]
+    private var incarnations: [String: UInt64] = [:]
     /// The nodes that were fenced or manually confirmed to be down, and have not rejoined since.
     private(set) var ended: Set<String> = []
 
     /// The fencing state that the members exchanged in the latest partition merge. It is kept until `membersChanged`
     /// has used it.
-    private var knowledge = FencingSyncState()
+    private var syncState = FencingSyncState()
 
     init(nodeName: String) {
         self.nodeName = nodeName
     }
 
     /// Returns the current run (incarnation) of a node's daemon, or the last known run if the node is not a member.
-    func life(of name: String, _ world: FencerContext) -> TargetIncarnation {
-        TargetIncarnation(incarnation: lives[name], isLost: world.incarnation(of: name) == nil)
+    func life(of name: String, _ context: FencerContext) -> TargetIncarnation {
+        TargetIncarnation(incarnation: incarnations[name], isLost: context.incarnation(of: name) == nil)
     }
 
     // MARK: - Events, applied by every member in agreed order
 
-    mutating func request(_ request: FencingRequest, _ world: FencerContext) -> [Effect] {
+    mutating func request(_ request: FencingRequest, _ context: FencerContext) -> [Effect] {
         if let index = operations.firstIndex(where: { $0.serves(request) }) {
             operations[index].join(request)
             return []
         }
-        return begin(request, endsAs: resultWithoutFencing(of: request, world), world)
+        return begin(request, endsAs: resultWithoutFencing(of: request, context), context)
     }
 
     /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
-    mutating func confirm(_ request: FencingRequest, _ world: FencerContext) -> [Effect] {
-        let isSpared = request.life.isSpared(at: world.incarnation(of: request.target))
-        if isSpared { return begin(request, endsAs: .spared, world) }
+    mutating func confirm(_ request: FencingRequest, _ context: FencerContext) -> [Effect] {
+        let isSpared = request.life.isSpared(at: context.incarnation(of: request.target))
+        if isSpared { return begin(request, endsAs: .spared, context) }
         let open = operations.filter { $0.request.target == request.target }
         operations.removeAll { $0.request.target == request.target }
         let timers = open.compactMap(\.openStep).map { Effect.cancel(.answer($0.id)) }
-        return timers + begin(request, serving: open.flatMap(\.requests), endsAs: .succeeded, world)
+        return timers + begin(request, serving: open.flatMap(\.requests), endsAs: .succeeded, context)
     }
 
     mutating func stepRequested(_ step: FencingStep, _ executor: String) {
         guard let index = operations.firstIndex(where: { $0.request.id == step.id.request }) else { return }
-        operations[index].ordered(step, executor)
+        operations[index].stepDelivered(step, executor)
     }
 
-    mutating func stepFinished(_ id: FencingStep.ID, _ result: FencingStep.Result, _ world: FencerContext) -> [Effect] {
+    mutating func stepFinished(_ id: FencingStep.ID, _ result: FencingStep.Result, _ context: FencerContext) -> [Effect] {
         guard let index = operations.firstIndex(where: { $0.openStep?.id == id }) else { return [] }
-        operations[index].take(result, world)
-        operations[index].quorumIs(isQuorate)
-        return [.cancel(.answer(id))] + orders(operations[index], world)
+        operations[index].record(result, context)
+        operations[index].failIfQuorumLost(isQuorate)
+        return [.cancel(.answer(id))] + nextEffects(operations[index], context)
     }
 
-    mutating func membersChanged(controller: String, _ world: FencerContext) -> [Effect] {
+    mutating func membersChanged(controller: String, _ context: FencerContext) -> [Effect] {
         self.controller = controller
-        for member in world.members {
-            lives[member.name] = member.life
+        for member in context.members {
+            incarnations[member.name] = member.life
             ended.remove(member.name)
         }
         var effects: [Effect] = []
@@ -76,45 +76,45 @@ struct FencingCoordinator: Sendable {
             let step = operations[index].openStep?.id
             let operation = operations[index]
             func isHere(_ name: String) -> Bool {
-                world.incarnation(of: name) != nil && !knowledge.hasForgotten(operation, name)
+                context.incarnation(of: name) != nil && !syncState.hasForgotten(operation, name)
             }
             let hasSuccessor = !isHere(operation.coordinator)
-            if hasSuccessor { operations[index].findSuccessor(controller: controller, world) }
-            operations[index].targetIs(world.incarnation(of: operations[index].request.target))
+            if hasSuccessor { operations[index].findSuccessor(controller: controller, context) }
+            operations[index].updateTarget(context.incarnation(of: operations[index].request.target))
             if operations[index].openStep?.device == FencingConfiguration.watchdog {
-                operations[index].restartWatchdogWait(world)
+                operations[index].restartWatchdogWait(context)
             } else if case .calling(_, let executor, _) = operations[index].stage, !isHere(executor) {
-                operations[index].take(.unable(reason: "\(executor) left the cluster"), world)
+                operations[index].record(.unable(reason: "\(executor) left the cluster"), context)
             }
-            operations[index].quorumIs(isQuorate)
+            operations[index].failIfQuorumLost(isQuorate)
             let hasMoved = operations[index].openStep?.id != step
             if hasMoved, let step { effects.append(.cancel(.answer(step))) }
-            if hasSuccessor || hasMoved { effects += orders(operations[index], world) }
+            if hasSuccessor || hasMoved { effects += nextEffects(operations[index], context) }
         }
-        knowledge = FencingSyncState()
+        syncState = FencingSyncState()
         return effects
     }
 
     /// Returns, sorted by name, a record for each node that is not in `names`: the last known run (incarnation) of its
     /// daemon, and whether it is known to be down.
     func absent(except names: Set<String>) -> [AbsentNode] {
-        ended.union(lives.keys).subtracting(names).sorted().map {
-            AbsentNode($0, life: lives[$0], hasEnded: ended.contains($0))
+        ended.union(incarnations.keys).subtracting(names).sorted().map {
+            AbsentNode($0, life: incarnations[$0], hasEnded: ended.contains($0))
         }
     }
 
     /// Adopts the fencing state that the members exchanged when partitions merged. It replaces this node's pending
     /// operations and its knowledge of which non-members are down. Every member adopts the same state.
-    mutating func told(_ knowledge: FencingSyncState, at now: Instant) {
-        self.knowledge = knowledge
+    mutating func restore(_ syncState: FencingSyncState, at now: Instant) {
+        self.syncState = syncState
         ended = []
-        for (name, known) in Dictionary(grouping: knowledge.absent, by: \.name) {
+        for (name, known) in Dictionary(grouping: syncState.absent, by: \.name) {
             // If members last saw different incarnations, it is impossible to know which one is the latest.
             guard Set(known.map(\.life)).count == 1 else { continue }
-            lives[name] = known[0].life
+            incarnations[name] = known[0].life
             if known.contains(where: \.hasEnded) { ended.insert(name) }
         }
-        operations = knowledge.operations.map { operation in
+        operations = syncState.operations.map { operation in
             var operation = operation
             operation.began = operations.first { $0.request.id == operation.request.id }?.began ?? now
             return operation
@@ -125,7 +125,7 @@ struct FencingCoordinator: Sendable {
     ///
     /// - Returns: The outcome, with the IDs of all requests that were merged into the operation, and the effects to
     ///   carry out.
-    mutating func learn(_ outcome: FencingOutcome, _ world: FencerContext) -> (
+    mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> (
         outcome: FencingOutcome, effects: [Effect]
     ) {
         // A member that has not tracked the operation cannot know which incarnation it applied to.
@@ -139,49 +139,49 @@ struct FencingCoordinator: Sendable {
         var complete = outcome
         complete.requests += operation.requests.filter { !outcome.requests.contains($0) }
         complete.lackedDevice = operation.lackedDevice
-        complete.isTrial = operation.request.purpose == .trial
+        complete.isFencingTest = operation.request.purpose == .trial
         return (complete, operation.openStep.map { [.cancel(.answer($0.id))] } ?? [])
     }
 
     // MARK: - Coordinating
 
     private mutating func begin(
-        _ request: FencingRequest, serving others: [FencingRequest.ID] = [], endsAs foregone: FencingOutcome.Result?,
-        _ world: FencerContext
+        _ request: FencingRequest, serving others: [FencingRequest.ID] = [], endsAs knownResult: FencingOutcome.Result?,
+        _ context: FencerContext
     ) -> [Effect] {
-        var operation = FencingOperation(request, controller: controller, endsAs: foregone, world)
+        var operation = FencingOperation(request, controller: controller, endsAs: knownResult, context)
         operation.beganQuorate = isQuorate
         operation.add(others)
         operations.append(operation)
-        return orders(operation, world)
+        return nextEffects(operation, context)
     }
 
     /// Returns the result of a request that can be answered without running a fence device, because the target has
     /// rejoined or is already known to be down. Returns `nil` if a device must be run.
-    private func resultWithoutFencing(of request: FencingRequest, _ world: FencerContext) -> FencingOutcome.Result? {
-        if request.life.isSpared(at: world.incarnation(of: request.target)) { return .spared }
+    private func resultWithoutFencing(of request: FencingRequest, _ context: FencerContext) -> FencingOutcome.Result? {
+        if request.life.isSpared(at: context.incarnation(of: request.target)) { return .spared }
         let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
         return isDown ? .succeeded : nil
     }
 
     /// Returns the effects that move a fencing operation forward: a request to run its current step, or the multicast
     /// of its outcome. The result is empty unless this node coordinates the operation.
-    private func orders(_ operation: FencingOperation, _ world: FencerContext) -> [Effect] {
+    private func nextEffects(_ operation: FencingOperation, _ context: FencerContext) -> [Effect] {
         guard operation.coordinator == nodeName else { return [] }
         switch operation.stage {
-        case .calling(let step, let executor, let isOrdered):
-            let request = isOrdered ? [] : [Effect.requestStep(step, executor: executor)]
+        case .calling(let step, let executor, let isDelivered):
+            let request = isDelivered ? [] : [Effect.requestStep(step, executor: executor)]
             // The coordinator times the watchdog wait itself, and restarts it on every new ring.
             if step.device == FencingConfiguration.watchdog { return request }
-            return request + [.arm(.answer(step.id), after: limit(of: step, world))]
-        case .ended(let result): return [.announce(operation.outcome(result, at: world.wallTime))]
+            return request + [.arm(.answer(step.id), after: limit(of: step, context))]
+        case .ended(let result): return [.announce(operation.outcome(result, at: context.wallTime))]
         }
     }
 
     /// Returns how long the coordinator waits for a step's result. As in Pacemaker, it adds 20% to the step's timeout
     /// for the round trip.
-    private func limit(of step: FencingStep, _ world: FencerContext) -> Duration {
-        let delay = step.delay.map { $0 + (world.options(step.device)?.longestDelay(step.target) ?? .zero) } ?? .zero
+    private func limit(of step: FencingStep, _ context: FencerContext) -> Duration {
+        let delay = step.delay.map { $0 + (context.options(step.device)?.longestDelay(step.target) ?? .zero) } ?? .zero
         return delay + step.timeout + step.timeout / 5 + .seconds(1)
     }
 }

@@ -9,7 +9,7 @@ package struct FencingOperation: Sendable, Equatable {
     enum Stage: Sendable, Equatable {
         /// The node `executor` must run one action on one fence device. `isDelivered` is true once the request to do so
         /// has been delivered to all members.
-        case calling(FencingStep, executor: String, isOrdered: Bool)
+        case calling(FencingStep, executor: String, isDelivered: Bool)
         /// The operation has finished, but its outcome has not been announced yet.
         case ended(FencingOutcome.Result)
     }
@@ -22,7 +22,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// When this member learned of the operation.
     package var began: Instant
     /// Whether the target has restarted since the request.
-    private(set) var isOver = false
+    private(set) var hasRestarted = false
     /// Whether the partition had quorum when the operation began.
     var beganQuorate = true
     /// Whether fencing is no longer needed, because the target has rejoined or restarted.
@@ -45,18 +45,18 @@ package struct FencingOperation: Sendable, Equatable {
     ///
     /// - Parameter foregone: The result if it is already known and no device needs to be run, and otherwise `nil`.
     init(
-        _ request: FencingRequest, controller: String, endsAs foregone: FencingOutcome.Result? = nil,
-        _ world: FencerContext
+        _ request: FencingRequest, controller: String, endsAs knownResult: FencingOutcome.Result? = nil,
+        _ context: FencerContext
     ) {
         self.request = request
         requests = [request.id]
-        coordinator = Self.coordinator(for: request.target, among: world.members, controller: controller)
-        began = world.now
-        let candidates = world.configuration.devices.map(\.id).filter { world.mayFence($0, request.target) }
+        coordinator = Self.coordinator(for: request.target, among: context.members, controller: controller)
+        began = context.now
+        let candidates = context.configuration.devices.map(\.id).filter { context.mayFence($0, request.target) }
         plan = FencingTopologyPlan(
-            world.configuration, target: request.target, action: request.action, candidates: candidates)
-        stage = .ended(foregone ?? .noDevice)
-        if foregone == nil { beginCall(world) }
+            context.configuration, target: request.target, action: request.action, candidates: candidates)
+        stage = .ended(knownResult ?? .noDevice)
+        if knownResult == nil { beginCall(context) }
     }
 
     /// Whether this operation also satisfies the request `other`, so that the two can be merged.
@@ -64,7 +64,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// Once the target has rejoined, the operation normally accepts no further requests. There is one exception: the
     /// target was lost again without having restarted, and the fence agent is still running.
     func serves(_ other: FencingRequest) -> Bool {
-        let isStillWanted = !isSpared || (openStep != nil && !isOver && other.life == request.life)
+        let isStillWanted = !isSpared || (openStep != nil && !hasRestarted && other.life == request.life)
         guard other.target == request.target, isStillWanted else { return false }
         if other.action == request.action { return true }
         return other.purpose == .safety && other.action != .on && request.action != .on
@@ -81,7 +81,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// Whether the success of this operation proves that the target is down. That requires that the target has not
     /// restarted since the request. It is always false for remote nodes, because the fencer does not learn when they
     /// return.
-    var isForKnownIncarnation: Bool { !isOver && request.life != TargetIncarnation() }
+    var isForKnownIncarnation: Bool { !hasRestarted && request.life != TargetIncarnation() }
 
     /// Whether the operation failed without running any fence device, because no member was able to run one for this
     /// target.
@@ -110,8 +110,8 @@ package struct FencingOperation: Sendable, Equatable {
     }
 
     /// Chooses a new coordinator after the current one has left or restarted.
-    mutating func findSuccessor(controller: String, _ world: FencerContext) {
-        coordinator = Self.coordinator(for: request.target, among: world.members, controller: controller)
+    mutating func findSuccessor(controller: String, _ context: FencerContext) {
+        coordinator = Self.coordinator(for: request.target, among: context.members, controller: controller)
         // If only the target remains, it does not fence itself on behalf of the nodes that left.
         if coordinator == request.target {
             stage = .ended(.failed(reason: "all nodes that could fence it have left the cluster"))
@@ -124,11 +124,11 @@ package struct FencingOperation: Sendable, Equatable {
     ///
     /// - Parameter present: The number of the current run (incarnation) of the target's daemon, or `nil` if the target
     ///   is not a member.
-    mutating func targetIs(_ present: UInt64?) {
-        if request.life.isOver(at: present) { isOver = true }
+    mutating func updateTarget(_ present: UInt64?) {
+        if request.life.hasRestarted(at: present) { hasRestarted = true }
         guard !isSpared, request.life.isSpared(at: present) else { return }
         isSpared = true
-        if case .calling(_, _, isOrdered: false) = stage, !hasDeviceSucceeded { stage = .ended(.spared) }
+        if case .calling(_, _, isDelivered: false) = stage, !hasDeviceSucceeded { stage = .ended(.spared) }
     }
 
     /// Fails the operation if this partition has lost quorum and no device has succeeded yet. Another partition may be
@@ -136,8 +136,8 @@ package struct FencingOperation: Sendable, Equatable {
     ///
     /// This also applies to manual requests, which the user can repeat. An operation that began without quorum
     /// continues.
-    mutating func quorumIs(_ isQuorate: Bool) {
-        guard !isQuorate, beganQuorate, !hasDeviceSucceeded, case .calling(_, _, isOrdered: false) = stage
+    mutating func failIfQuorumLost(_ isQuorate: Bool) {
+        guard !isQuorate, beganQuorate, !hasDeviceSucceeded, case .calling(_, _, isDelivered: false) = stage
         else { return }
         stage = .ended(.failed(reason: "quorum was lost before fencing completed"))
     }
@@ -145,29 +145,29 @@ package struct FencingOperation: Sendable, Equatable {
     /// Restarts the wait for the target's watchdog after a membership change, because the target may have pinged its
     /// watchdog in the meantime. The new wait is a new step, so a result of the old wait is ignored even if it is
     /// already in transit.
-    mutating func restartWatchdogWait(_ world: FencerContext) {
-        executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, world)
-        guard executors.isEmpty else { return tryNext(world) }
-        take(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), world)
+    mutating func restartWatchdogWait(_ context: FencerContext) {
+        executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, context)
+        guard executors.isEmpty else { return tryNext(context) }
+        record(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), context)
     }
 
     /// Records that the coordinator's request to run `step` on the node `executor` has been delivered to all members.
-    mutating func ordered(_ step: FencingStep, _ executor: String) {
+    mutating func stepDelivered(_ step: FencingStep, _ executor: String) {
         guard case .calling(let expected, _, _) = stage, step.id.number >= expected.id.number else { return }
         stepCount = step.id.number
         executors.removeAll { $0 == executor }
-        stage = .calling(step, executor: executor, isOrdered: true)
+        stage = .calling(step, executor: executor, isDelivered: true)
     }
 
     /// Records the result of the pending step, and moves on to the next node, device or topology level.
-    mutating func take(_ result: FencingStep.Result, _ world: FencerContext) {
+    mutating func record(_ result: FencingStep.Result, _ context: FencerContext) {
         guard case .calling(_, let executor, _) = stage else { return }
         lastExecutor = executor
         if case .unable = result {} else { wasTried = true }
         switch result {
         case .succeeded:
             hasDeviceSucceeded = true
-            advance(world)
+            advance(context)
             return
         case .failed(let reason): lastFailure = .failed(reason: reason)
         case .timedOut: lastFailure = .timedOut
@@ -175,18 +175,18 @@ package struct FencingOperation: Sendable, Equatable {
             // Do not overwrite an actual device failure, which is more informative.
             if lastFailure == .noDevice { lastFailure = .failed(reason: reason) }
         }
-        executors.removeAll { world.incarnation(of: $0) == nil }
+        executors.removeAll { context.incarnation(of: $0) == nil }
         // Once a device has powered the node off, the plan must continue so that it is powered on again.
         if isSpared, !hasDeviceSucceeded {
             stage = .ended(.spared)
         } else if !executors.isEmpty {
-            tryNext(world)
+            tryNext(context)
         } else if plan.ways[way][call].mayFail {
-            advance(world)
+            advance(context)
         } else {
             way += 1
             call = 0
-            beginCall(world)
+            beginCall(context)
         }
     }
 
@@ -194,15 +194,15 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Starts the current fence device action. If no node can run it, continues with the next topology level or device.
     /// Ends the operation if none is left.
-    private mutating func beginCall(_ world: FencerContext) {
+    private mutating func beginCall(_ context: FencerContext) {
         while way < plan.ways.count {
-            executors = candidates(for: plan.ways[way][call].device, world)
+            executors = candidates(for: plan.ways[way][call].device, context)
             if !executors.isEmpty {
-                tryNext(world)
+                tryNext(context)
                 return
             }
             if plan.ways[way][call].mayFail {
-                advance(world)
+                advance(context)
                 return
             }
             way += 1
@@ -211,17 +211,17 @@ package struct FencingOperation: Sendable, Equatable {
         stage = .ended(lastFailure)
     }
 
-    private mutating func advance(_ world: FencerContext) {
+    private mutating func advance(_ context: FencerContext) {
         call += 1
         if call < plan.ways[way].count {
-            beginCall(world)
+            beginCall(context)
         } else {
             stage = .ended(.succeeded)
         }
     }
 
     /// Asks the next candidate node to run the current fence device action, by creating a new step for it.
-    private mutating func tryNext(_ world: FencerContext) {
+    private mutating func tryNext(_ context: FencerContext) {
         let planned = plan.ways[way][call]
         let isFirst = stepCount == 0
         stepCount += 1
@@ -231,26 +231,26 @@ package struct FencingOperation: Sendable, Equatable {
             // already be off.
             life: hasDeviceSucceeded ? TargetIncarnation() : request.life, action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
-                ? world.configuration.watchdogResetWait ?? request.timeout
-                : world.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,
+                ? context.configuration.watchdogResetWait ?? request.timeout
+                : context.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,
             delay: isFirst ? request.delay : nil)
         if !usedDevices.contains(planned.device) { usedDevices.append(planned.device) }
-        stage = .calling(step, executor: executors.removeFirst(), isOrdered: false)
+        stage = .calling(step, executor: executors.removeFirst(), isDelivered: false)
     }
 
     /// Returns the nodes that may run a device, in order of preference: nodes where it is started, the coordinator,
     /// other members, and finally the target. Some actions can run only on the target (see
     /// `DeviceOptions.isForTargetOnly`).
-    private func candidates(for device: String, _ world: FencerContext) -> [String] {
+    private func candidates(for device: String, _ context: FencerContext) -> [String] {
         if device == FencingConfiguration.watchdog {
-            return !world.configuration.hasWatchdog(request.target) || coordinator == request.target
+            return !context.configuration.hasWatchdog(request.target) || coordinator == request.target
                 ? [] : [coordinator]
         }
-        guard let banned = world.configuration.device(device)?.bannedNodes else { return [] }
+        guard let banned = context.configuration.device(device)?.bannedNodes else { return [] }
         let rank = { (name: String) in
-            name == request.target ? 3 : world.isStarted(device, name) ? 0 : name == coordinator ? 1 : 2
+            name == request.target ? 3 : context.isStarted(device, name) ? 0 : name == coordinator ? 1 : 2
         }
-        return world.members.map(\.name).filter { !banned.contains($0) }.sorted { (rank($0), $0) < (rank($1), $1) }
+        return context.members.map(\.name).filter { !banned.contains($0) }.sorted { (rank($0), $0) < (rank($1), $1) }
     }
 }
 
@@ -262,16 +262,16 @@ extension FencingOperation {
         writer.writeList(requests) { writer, id in writer.write(id.rawValue) }
         writer.write(coordinator)
         switch stage {
-        case .calling(let step, let executor, let isOrdered):
+        case .calling(let step, let executor, let isDelivered):
             writer.write(true)
             step.write(to: &writer)
             writer.write(executor)
-            writer.write(isOrdered)
+            writer.write(isDelivered)
         case .ended(let result):
             writer.write(false)
             result.write(to: &writer)
         }
-        for flag in [isOver, beganQuorate, isSpared, hasDeviceSucceeded] { writer.write(flag) }
+        for flag in [hasRestarted, beganQuorate, isSpared, hasDeviceSucceeded] { writer.write(flag) }
         writer.writeList(plan.ways) { writer, calls in
             writer.writeList(calls) { writer, call in
                 writer.write(call.device)
@@ -301,11 +301,11 @@ extension FencingOperation {
         if try reader.readFlag() {
             let step = try FencingStep(from: &reader)
             let executor = try reader.readText()
-            stage = .calling(step, executor: executor, isOrdered: try reader.readFlag())
+            stage = .calling(step, executor: executor, isDelivered: try reader.readFlag())
         } else {
             stage = .ended(try FencingOutcome.Result(from: &reader))
         }
-        isOver = try reader.readFlag()
+        hasRestarted = try reader.readFlag()
         beganQuorate = try reader.readFlag()
         isSpared = try reader.readFlag()
         hasDeviceSucceeded = try reader.readFlag()

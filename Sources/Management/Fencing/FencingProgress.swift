@@ -50,7 +50,7 @@ extension Fencer {
         }
         for entry in backoff.failures where !result.contains(where: { $0.target == entry.target }) {
             let wait = backoff.wait(after: entry, limit: limit, at: now)
-            guard wait > .zero, entry.isRepeated else { continue }
+            guard wait > .zero, entry.willBeRetried else { continue }
             result.append(
                 FencingProgress(
                     target: entry.target, action: entry.action, state: .waiting(wait), time: now - entry.time,

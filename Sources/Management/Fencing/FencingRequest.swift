@@ -115,10 +115,10 @@ package struct FencingOutcome: Sendable, Equatable {
     /// Whether the operation failed without running any device, because none can fence the node.
     package var lackedDevice = false
     /// Whether the operation was a fencing test.
-    package var isTrial = false
+    package var isFencingTest = false
 
     /// Whether this was a successful test in which the intended node went down.
-    package var isSuccessfulTest: Bool { isTrial && result == .succeeded && wasTargetGone }
+    package var isSuccessfulTest: Bool { isFencingTest && result == .succeeded && wasTargetGone }
 
     package init(
         requests: [FencingRequest.ID], target: String, life: TargetIncarnation = TargetIncarnation(),

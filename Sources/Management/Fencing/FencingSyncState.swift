@@ -5,16 +5,16 @@ package struct FencingSyncState: Sendable, Equatable {
     package private(set) var absent: [AbsentNode] = []
     /// For each fencing operation, the names of the members that reported it. A coordinator or executing node that did
     /// not report its own operation must have restarted.
-    private var witnesses: [FencingRequest.ID: Set<String>] = [:]
+    private var reporters: [FencingRequest.ID: Set<String>] = [:]
 
     package init() {}
 
     /// Adds the state reported by one member.
-    package mutating func add(_ operations: [FencingOperation], absent: [AbsentNode], saidBy name: String) {
+    package mutating func add(_ operations: [FencingOperation], absent: [AbsentNode], reportedBy name: String) {
         for operation in operations {
             let id = operation.request.id
-            if witnesses[id] == nil { self.operations.append(operation) }
-            witnesses[id, default: []].insert(name)
+            if reporters[id] == nil { self.operations.append(operation) }
+            reporters[id, default: []].insert(name)
         }
         self.absent += absent
     }
@@ -22,6 +22,6 @@ package struct FencingSyncState: Sendable, Equatable {
     /// Whether the member `name` failed to report an operation that other members reported. For the node that was
     /// coordinating or running the operation, this means that it has restarted.
     func hasForgotten(_ operation: FencingOperation, _ name: String) -> Bool {
-        witnesses[operation.request.id].map { !$0.contains(name) } ?? false
+        reporters[operation.request.id].map { !$0.contains(name) } ?? false
     }
 }

@@ -22,18 +22,18 @@ struct FencingTopologyPlan: Sendable, Equatable {
     /// device in `candidates` is an alternative of its own.
     init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {
         let levels = Self.levels(configuration, target)
-        let gates = configuration.devices.filter(\.unfences).map(\.id)
+        let unfencingDevices = configuration.devices.filter(\.unfences).map(\.id)
         // Each unfencing device guards a different resource, so all of them must unfence the node.
-        let needed = action == .on ? candidates.filter(gates.contains) : []
+        let needed = action == .on ? candidates.filter(unfencingDevices.contains) : []
         if levels.isEmpty, !needed.isEmpty {
-            ways = [Self.calls(needed, action, gates)]
+            ways = [Self.calls(needed, action, unfencingDevices)]
         } else if levels.isEmpty {
             // Watchdog fencing comes last because it takes longest.
             let reset = configuration.hasWatchdog(target) && action != .on ? [FencingConfiguration.watchdog] : []
             ways = (candidates + reset).map { [Call(device: $0, action: action, mayFail: false)] }
         } else {
             ways = levels.map { level in
-                Self.calls(level.devices + needed.filter { !level.devices.contains($0) }, action, gates)
+                Self.calls(level.devices + needed.filter { !level.devices.contains($0) }, action, unfencingDevices)
             }
         }
     }
@@ -43,12 +43,12 @@ struct FencingTopologyPlan: Sendable, Equatable {
     ///
     /// - Parameter unfencingDevices: The devices with `provides=unfencing`. They get no `on` here, because the node
     ///   might still be writing to shared storage. They are turned on after it has rejoined.
-    private static func calls(_ devices: [String], _ action: FencingAction, _ gates: [String]) -> [Call] {
+    private static func calls(_ devices: [String], _ action: FencingAction, _ unfencingDevices: [String]) -> [Call] {
         guard action == .reboot, devices.count > 1 else {
             return devices.map { Call(device: $0, action: action, mayFail: false) }
         }
         return devices.map { Call(device: $0, action: .off, mayFail: false) }
-            + devices.filter { !gates.contains($0) }.map { Call(device: $0, action: .on, mayFail: true) }
+            + devices.filter { !unfencingDevices.contains($0) }.map { Call(device: $0, action: .on, mayFail: true) }
     }
 
     /// Returns a node's topology levels in ascending order. Levels that name the node take precedence over levels with

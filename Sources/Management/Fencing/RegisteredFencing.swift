@@ -36,7 +36,7 @@ package struct RegisteredFencing: Sendable, Equatable {
     ///   it.
     ///
     /// - Returns: `false`, leaving everything unchanged, if the element is invalid or would exceed the limits.
-    @discardableResult package mutating func take(_ element: XMLElement) -> Bool {
+    @discardableResult package mutating func register(_ element: XMLElement) -> Bool {
         guard Self.accepts(element) else { return false }
         var element = element
         let former = elements.firstIndex { Self.isSame($0, element) }
@@ -60,7 +60,7 @@ package struct RegisteredFencing: Sendable, Equatable {
     /// Whether the element is valid and can be registered without exceeding the limits.
     package func hasRoom(for element: XMLElement) -> Bool {
         var copy = self
-        return copy.take(element)
+        return copy.register(element)
     }
 
     /// Returns the configuration with the registrations added. Devices and levels that are in the CIB take precedence.

@@ -45,10 +45,10 @@ package struct TargetIncarnation: Sendable, Equatable {
     /// Whether the node has restarted since the request.
     ///
     /// - Parameter present: The node's current incarnation, or `nil` if it is not a member.
-    func isOver(at present: UInt64?) -> Bool {
+    func hasRestarted(at present: UInt64?) -> Bool {
         present != nil && present != incarnation && (isLost || incarnation != nil)
     }
 
     /// Whether fencing is no longer needed, because the node has rejoined or restarted.
-    func isSpared(at present: UInt64?) -> Bool { present != nil && (isLost || isOver(at: present)) }
+    func isSpared(at present: UInt64?) -> Bool { present != nil && (isLost || hasRestarted(at: present)) }
 }

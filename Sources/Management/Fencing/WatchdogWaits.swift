@@ -61,13 +61,13 @@ struct WatchdogWaits: Sendable {
         return new.ring == partition?.ring ? [] : steps.map { .arm(.reset($0.id), after: $0.timeout) }
     }
 
-    mutating func timerFired(_ id: FencingStep.ID, _ world: FencerContext) -> [Fencer.Effect] {
+    mutating func timerFired(_ id: FencingStep.ID, _ context: FencerContext) -> [Fencer.Effect] {
         guard let index = steps.firstIndex(where: { $0.id == id }) else { return [] }
-        return [.reportStep(id, result(of: steps.remove(at: index), world))]
+        return [.reportStep(id, result(of: steps.remove(at: index), context))]
     }
 
-    private func result(of step: FencingStep, _ world: FencerContext) -> FencingStep.Result {
-        let present = world.incarnation(of: step.target)
+    private func result(of step: FencingStep, _ context: FencerContext) -> FencingStep.Result {
+        let present = context.incarnation(of: step.target)
         if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) has rejoined the cluster") }
         guard present == nil, partition?.nodes.contains(step.target) == false else {
             return .failed(reason: "\(step.target) is still running; its watchdog has not reset it")

@@ -59,13 +59,13 @@ package final class LocalServer: Sendable {
     /// - Throws: `LocalServerFailure` with the socket path and the reason.
     package func start() throws {
         do {
-            let station = try LoopWorker<Message>()
-            let mailbox = station.mailbox
-            let table = try ConnectionTable(settings, loop: station.loop, submit: submit)
-            station.settle { table.receive($0) }
+            let loopWorker = try LoopWorker<Message>()
+            let mailbox = loopWorker.mailbox
+            let table = try ConnectionTable(settings, loop: loopWorker.loop, submit: submit)
+            loopWorker.setReceiver { table.receive($0) }
             // Set this before the thread starts, because a request may need a response before this call returns.
             service.withLock { $0 = Service(mailbox: mailbox) }
-            let thread = try LoopWorker.start(station, name: "local API")
+            let thread = try LoopWorker.start(loopWorker, name: "local API")
             service.withLock { $0?.thread = thread }
         } catch {
             service.withLock { $0 = nil }

@@ -6,7 +6,7 @@ struct UnreadableMessage: Error, Equatable, CustomStringConvertible {
     var description: String
     /// The message number to use in an error response. It is `nil` if the header was invalid or the client expects no
     /// response.
-    var question: Int32?
+    var requestNumber: Int32?
 }
 
 /// Parses and reassembles the messages of one client.
@@ -51,7 +51,7 @@ struct IPCMessageReader {
         }
         while text.last == 0 { text.removeLast() }
         do { return (header, try XMLElement(parsingUntrusted: text)) } catch {
-            throw UnreadableMessage(description: "a message is not valid XML: \(error)", question: header.question)
+            throw UnreadableMessage(description: "a message is not valid XML: \(error)", requestNumber: header.requestNumber)
         }
     }
 

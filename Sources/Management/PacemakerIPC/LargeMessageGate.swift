@@ -21,7 +21,7 @@ struct LargeMessageGate {
     /// Decides whether a message may be parsed now, and queues it if not.
     ///
     /// - Parameter textSize: The size of its XML, including any earlier parts; see `IPCMessageReader.textSize(with:)`.
-    mutating func take(_ message: ArraySlice<UInt8>, textSize: Int) -> Verdict {
+    mutating func handle(_ message: ArraySlice<UInt8>, textSize: Int) -> Verdict {
         if held.isEmpty, textSize <= permitted { return .open }
         held.append(Array(message))
         heldBytes += message.count

@@ -31,7 +31,7 @@ struct MessageHeader: Equatable {
     var flags: UInt32
 
     /// The message number if the client is waiting for a response, and otherwise `nil`.
-    var question: Int32? { flags & Flags.wantsResponse != 0 ? number : nil }
+    var requestNumber: Int32? { flags & Flags.wantsResponse != 0 ? number : nil }
 
     init(_ form: Form, number: Int32, textSize: Int, flags: UInt32) {
         self.form = form

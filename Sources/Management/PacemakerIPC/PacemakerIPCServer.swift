@@ -25,7 +25,7 @@ package final class PacemakerIPCServer {
         /// The connection to a remote node has ended.
         case remoteLeft(String)
         /// A job that was started with `Callbacks.work` has finished.
-        case worked(ClientJob.Outcome)
+        case jobFinished(ClientJob.Outcome)
         /// The daemon is exiting, so all connections must be closed.
         case ended
     }
@@ -34,17 +34,17 @@ package final class PacemakerIPCServer {
     package struct Callbacks {
         package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
         /// Sends a message to a client on the remote node with the given name.
-        package var tellRemote: @Sendable (XMLElement, String) -> Void
+        package var sendToRemote: @Sendable (XMLElement, String) -> Void
         /// Starts a job for a client, such as an agent run. Its outcome always arrives later as `.jobFinished`, never
         /// during the call.
         package var work: (ClientJob) -> Void
 
         package init(
             submit: @escaping @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void,
-            tellRemote: @escaping @Sendable (XMLElement, String) -> Void, work: @escaping (ClientJob) -> Void
+            sendToRemote: @escaping @Sendable (XMLElement, String) -> Void, work: @escaping (ClientJob) -> Void
         ) {
             self.submit = submit
-            self.tellRemote = tellRemote
+            self.sendToRemote = sendToRemote
             self.work = work
         }
     }
@@ -97,7 +97,7 @@ package final class PacemakerIPCServer {
         let host = ServiceHost(
             loop: loop, limits: Self.limits, clusterUser: rights.clusterUser,
             access: { [unowned self] user, group in rights.check(PeerCredentials(user: user, group: group)).isAllowed },
-            handler: { [unowned self] event in take(event) })
+            handler: { [unowned self] event in handle(event) })
         do throws(SystemCallFailure) {
             for service in PacemakerService.allCases {
                 try host.open(IPCService(number: service.rawValue, name: service.name), at: .abstract(service.name)) {
@@ -130,7 +130,7 @@ package final class PacemakerIPCServer {
             process(.responded(id, response))
         case .remoteClientSent(let message, let remote): process(.remoteClientSent(message, of: remote))
         case .remoteLeft(let remote): process(.remoteLeft(remote))
-        case .worked(let outcome): process(.worked(outcome))
+        case .jobFinished(let outcome): process(.jobFinished(outcome))
         case .ended:
             host?.close()
             host = nil
@@ -138,7 +138,7 @@ package final class PacemakerIPCServer {
         host?.flush()
     }
 
-    private func take(_ event: ServiceHost.Event) {
+    private func handle(_ event: ServiceHost.Event) {
         switch event {
         case .connected(let client): admit(client)
         case .requested(let messages, let client): for message in messages { hear(message, of: client.id) }
@@ -169,9 +169,9 @@ package final class PacemakerIPCServer {
     private func hear(_ message: ArraySlice<UInt8>, of id: UInt64) {
         // An earlier message in the same batch may have closed the connection.
         guard let size = readings[id]?.textSize(with: message) else { return }
-        switch gates[id]?.take(message, textSize: size) ?? .open {
+        switch gates[id]?.handle(message, textSize: size) ?? .open {
         case .open: return read(message, of: id)
-        case .ask(let bytes): process(.announced(bytes: bytes, by: id))
+        case .ask(let bytes): process(.largeMessageArrived(bytes: bytes, by: id))
         case .held: break
         }
         guard gates.values.reduce(0, { $0 + $1.heldBytes }) > Self.limits.message else { return }
@@ -181,9 +181,9 @@ package final class PacemakerIPCServer {
     private func read(_ message: ArraySlice<UInt8>, of id: UInt64) {
         do {
             guard let (header, content) = try readings[id]?.read(message) else { return }
-            process(.said(content, by: id, number: header.question))
+            process(.clientSent(content, by: id, number: header.requestNumber))
         } catch {
-            guard let number = error.question else {
+            guard let number = error.requestNumber else {
                 host?.disconnect(id, reason: error.description)
                 return
             }
@@ -202,9 +202,9 @@ package final class PacemakerIPCServer {
             case .tell(let saying, let id): say(saying, to: id, answering: nil)
             case .ask(let id, let request, let identity): ask(id, request, identity)
             case .disconnect(let id, let reason): host?.disconnect(id, reason: reason)
-            case .tellRemote(let message, let remote): outlets.tellRemote(message, remote)
+            case .sendToRemote(let message, let remote): outlets.sendToRemote(message, remote)
             case .work(let work): outlets.work(work)
-            case .readOn(let id): for message in gates[id]?.permit() ?? [] { hear(message[...], of: id) }
+            case .resumeReading(let id): for message in gates[id]?.permit() ?? [] { hear(message[...], of: id) }
             }
         }
     }

@@ -43,7 +43,7 @@ package struct PacemakerClient: Sendable, Equatable {
 
 /// A client's message with the context needed to answer it.
 struct ClientCall: Sendable {
-    var program: PacemakerClient
+    var ipcClient: PacemakerClient
     var content: XMLElement
     /// The node that the client runs on.
     var node: String
@@ -96,7 +96,7 @@ enum Step: Sendable {
     /// Records the name that the client registered.
     indirect case introduce(name: String, then: Step = .end)
     /// Lets the server parse the client's large message, because the user's ACLs allow a message of that size.
-    case readOn
+    case resumeReading
     case disconnect(reason: String)
     case end
 

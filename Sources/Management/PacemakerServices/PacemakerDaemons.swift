@@ -18,10 +18,10 @@ package struct PacemakerDaemons: Sendable {
         case connected(PacemakerClient)
         /// The client with the connection ID `by` sent a message. `number` is the message number if the client is
         /// waiting for a response, and otherwise `nil`.
-        case said(XMLElement, by: UInt64, number: Int32?)
+        case clientSent(XMLElement, by: UInt64, number: Int32?)
         /// The client with the connection ID `by` sent a message so large that the user's ACLs must be checked before
         /// it is parsed. A `.resumeReading` or `.disconnect` effect follows.
-        case announced(bytes: Int, by: UInt64)
+        case largeMessageArrived(bytes: Int, by: UInt64)
         case disconnected(UInt64)
         /// Sets the identity of the client with this connection ID. It is used for clients on remote nodes, whose name
         /// arrives with each message.
@@ -34,7 +34,7 @@ package struct PacemakerDaemons: Sendable {
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
         /// A job that a `.work` effect started for a client, such as an agent run, has finished.
-        case worked(ClientJob.Outcome)
+        case jobFinished(ClientJob.Outcome)
     }
 
     package enum Effect: Sendable {
@@ -44,11 +44,11 @@ package struct PacemakerDaemons: Sendable {
         case ask(RequestID, ClientRequest, by: ClientIdentity)
         case disconnect(UInt64, reason: String)
         /// A message for a client on a remote node.
-        case tellRemote(XMLElement, of: String)
+        case sendToRemote(XMLElement, of: String)
         case work(ClientJob)
         /// The ACL check for a large message (see `.largeMessageArrived`) has succeeded, so the message may now be
         /// parsed. The value is the client's connection ID.
-        case readOn(UInt64)
+        case resumeReading(UInt64)
     }
 
     /// A client message that is waiting for the resource manager.
@@ -77,7 +77,7 @@ package struct PacemakerDaemons: Sendable {
     private static let topicLimit = 64
 
     private let node: String
-    private var programs: [UInt64: PacemakerClient] = [:]
+    private var ipcClients: [UInt64: PacemakerClient] = [:]
     private var remotes = RemoteClients()
     private var conversations: [RequestID: Conversation] = [:]
     private var watches = CIBChangeWatches()
@@ -106,42 +106,42 @@ package struct PacemakerDaemons: Sendable {
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime, into effects: inout [Effect]) {
         time = wallTime
         (executor.now, executor.wallTime) = (now, wallTime)
-        take(event)
+        handle(event)
         forwardExecutorEffects()
         for effect in self.effects { effects.append(remotes.translate(effect)) }
         self.effects.removeAll(keepingCapacity: true)
     }
 
-    private mutating func take(_ event: Event) {
+    private mutating func handle(_ event: Event) {
         switch event {
-        case .connected(let program): programs[program.id] = program
-        case .said(let content, let id, let number):
-            guard let program = programs[id] else { break }
-            let call = ClientCall(program: program, content: content, node: program.remote ?? node, time: time)
+        case .connected(let ipcClient): ipcClients[ipcClient.id] = ipcClient
+        case .clientSent(let content, let id, let number):
+            guard let ipcClient = ipcClients[id] else { break }
+            let call = ClientCall(ipcClient: ipcClient, content: content, node: ipcClient.remote ?? node, time: time)
             // A remote node's message is parsed before its sender is known, so its size can only be checked now.
-            let bytes = program.remote == nil ? 0 : content.compact().utf8.count
+            let bytes = ipcClient.remote == nil ? 0 : content.compact().utf8.count
             let step =
                 bytes > RequestLimits.smallRequest ? Self.checkSize(bytes) { Self.serve(call) } : Self.serve(call)
             proceed(step, call, number)
-        case .announced(let bytes, let id):
-            guard let program = programs[id] else { break }
-            let call = ClientCall(program: program, content: XMLElement("announcement"), node: node, time: time)
-            proceed(Self.checkSize(bytes) { .readOn }, call, nil)
+        case .largeMessageArrived(let bytes, let id):
+            guard let ipcClient = ipcClients[id] else { break }
+            let call = ClientCall(ipcClient: ipcClient, content: XMLElement("announcement"), node: node, time: time)
+            proceed(Self.checkSize(bytes) { .resumeReading }, call, nil)
         case .disconnected(let id):
-            if programs.removeValue(forKey: id)?.service == .executor { executor.pacemakerClientLeft(id) }
-            computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.program.id != id }
-        case .identified(let identity, let id): programs[id]?.identity = identity
+            if ipcClients.removeValue(forKey: id)?.service == .executor { executor.pacemakerClientLeft(id) }
+            computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.ipcClient.id != id }
+        case .identified(let identity, let id): ipcClients[id]?.identity = identity
         case .remoteClientSent(let message, let remote):
-            switch remotes.take(message, of: remote) {
-            case .events(let events): for event in events { take(event) }
-            case .refused(let farewell): effects.append(.tellRemote(farewell, of: remote))
+            switch remotes.handle(message, of: remote) {
+            case .events(let events): for event in events { handle(event) }
+            case .refused(let farewell): effects.append(.sendToRemote(farewell, of: remote))
             }
-        case .remoteLeft(let remote): for id in remotes.forget(remote) { programs[id] = nil }
-        case .responded(let id, let response): take(response, to: id)
+        case .remoteLeft(let remote): for id in remotes.forget(remote) { ipcClients[id] = nil }
+        case .responded(let id, let response): handle(response, to: id)
         case .published(let event): notifyOfFencing(event)
-        case .worked(.agentFinished(let run, let outcome)): executor.agentFinished(run, outcome)
-        case .worked(.timerFired(let timer)): executor.timerFired(timer)
-        case .worked(.scheduleComputed(let outcome)): conclude(outcome)
+        case .jobFinished(.agentFinished(let run, let outcome)): executor.agentFinished(run, outcome)
+        case .jobFinished(.timerFired(let timer)): executor.timerFired(timer)
+        case .jobFinished(.scheduleComputed(let outcome)): conclude(outcome)
         }
     }
 
@@ -152,7 +152,7 @@ package struct PacemakerDaemons: Sendable {
     }
 
     private static func serve(_ call: ClientCall) -> Step {
-        switch call.program.service {
+        switch call.ipcClient.service {
         case .launcher: PacemakerdCalls.serve(call)
         case .configuration, .configurationToRead: CIBManagerCalls.serve(call)
         case .attributes: AttributeCalls.serve(call)
@@ -169,49 +169,49 @@ package struct PacemakerDaemons: Sendable {
         return lastRequest
     }
 
-    private mutating func take(_ response: ClientResponse, to id: RequestID) {
+    private mutating func handle(_ response: ClientResponse, to id: RequestID) {
         if let identity = watches.close(id) { return documentChanged(response, for: identity) }
         guard let conversation = conversations.removeValue(forKey: id) else { return }
-        let program = conversation.call.program
-        guard programs[program.id] != nil else { return }
-        programs[program.id]?.pendingRequestCount -= 1
+        let ipcClient = conversation.call.ipcClient
+        guard ipcClients[ipcClient.id] != nil else { return }
+        ipcClients[ipcClient.id]?.pendingRequestCount -= 1
         // A query made on behalf of another user does not update this client's view of the CIB.
-        if program.service.returnsWholeCIB, conversation.call["cib_user"] == nil,
+        if ipcClient.service.returnsWholeCIB, conversation.call["cib_user"] == nil,
             case .queryCIB(xpath: nil) = conversation.request, case .elements(let found) = response,
             let root = found.first
         {
             // Notify subscribers first, so that they see every change before any client can query its result.
-            showDocument(root, to: program.identity)
-            programs[program.id]?.known = root
+            sendCIBChanges(root, to: ipcClient.identity)
+            ipcClients[ipcClient.id]?.known = root
         }
         proceed(conversation.then(response), conversation.call, conversation.number)
     }
 
     private mutating func proceed(_ first: Step, _ call: ClientCall, _ waiting: Int32?) {
         var (step, number) = (first, waiting)
-        let id = call.program.id
+        let id = call.ipcClient.id
         while true {
             switch step {
             case .ask(let request, let then):
-                guard let program = programs[id] else { return }
-                guard program.pendingRequestCount < Self.pendingRequestLimit else {
+                guard let ipcClient = ipcClients[id] else { return }
+                guard ipcClient.pendingRequestCount < Self.pendingRequestLimit else {
                     step = .disconnect(reason: "the client has too many outstanding requests")
                     continue
                 }
-                programs[id]?.pendingRequestCount += 1
-                let identity = program.identity
+                ipcClients[id]?.pendingRequestCount += 1
+                let identity = ipcClient.identity
                 let asker = CIBManagerCalls.identity(of: call, identity)
                 conversations[ask(request, by: asker)] = Conversation(
                     call: call, number: number, request: request, then: then)
                 return
             case .select(let expression, let root, let then):
-                step = then(select(expression, in: root, isRestricted: call.program.identity.subject != nil))
-            case .readOn: return effects.append(.readOn(id))
+                step = then(select(expression, in: root, isRestricted: call.ipcClient.identity.subject != nil))
+            case .resumeReading: return effects.append(.resumeReading(id))
             case .disconnect(let reason):
                 // No disconnect event will arrive for a client on a remote node.
-                if call.program.remote != nil { programs[id] = nil }
+                if call.ipcClient.remote != nil { ipcClients[id] = nil }
                 return effects.append(.disconnect(id, reason: reason))
-            case .execute(let command): step = .answer(executor.take(command, by: id))
+            case .execute(let command): step = .answer(executor.handle(command, by: id))
             case .schedule(let document, let then):
                 return enqueue(Computation(call: call, document: document, then: then))
             case .answer(let saying, let next):
@@ -224,16 +224,16 @@ package struct PacemakerDaemons: Sendable {
                 effects.append(.tell(.element(element), to: id))
                 step = next
             case .follow(let topic, let isWanted, let next):
-                let fits = max(topic.utf8.count, call.program.topics.count) < Self.topicLimit
+                let fits = max(topic.utf8.count, call.ipcClient.topics.count) < Self.topicLimit
                 if isWanted, fits {
-                    programs[id]?.topics.insert(topic)
+                    ipcClients[id]?.topics.insert(topic)
                 } else if !isWanted {
-                    programs[id]?.topics.remove(topic)
+                    ipcClients[id]?.topics.remove(topic)
                 }
-                if isWanted, call.program.service.returnsWholeCIB { watch(for: call.program.identity) }
+                if isWanted, call.ipcClient.service.returnsWholeCIB { watch(for: call.ipcClient.identity) }
                 step = next
             case .introduce(let name, let next):
-                programs[id]?.identity.client = name
+                ipcClients[id]?.identity.client = name
                 step = next
             case .end:
                 // Do not leave a client waiting forever.
@@ -260,7 +260,7 @@ extension PacemakerDaemons {
 extension PacemakerDaemons {
     private mutating func forwardExecutorEffects() {
         if executor.effects.isEmpty { return }
-        let listeners = programs.values.filter { $0.service == .executor && $0.topics.contains(ExecutorCalls.topic) }
+        let listeners = ipcClients.values.filter { $0.service == .executor && $0.topics.contains(ExecutorCalls.topic) }
             .map(\.id).sorted()
         for effect in executor.effects {
             switch effect {
@@ -276,7 +276,7 @@ extension PacemakerDaemons {
     }
 
     private mutating func enqueue(_ computation: Computation) {
-        let id = computation.call.program.id
+        let id = computation.call.ipcClient.id
         guard computations.count < Self.computationLimit else {
             return effects.append(
                 .disconnect(id, reason: "\(computations.count) scheduler requests are already pending"))
@@ -295,15 +295,15 @@ extension PacemakerDaemons {
         guard !computations.isEmpty else { return }
         let done = computations.removeFirst()
         computeFirst()
-        if programs[done.call.program.id] != nil { proceed(done.then(outcome), done.call, nil) }
+        if ipcClients[done.call.ipcClient.id] != nil { proceed(done.then(outcome), done.call, nil) }
     }
 }
 
 // MARK: - CIB changes
 
 extension PacemakerDaemons {
-    private func follows(_ program: PacemakerClient, _ identity: ClientIdentity) -> Bool {
-        program.identity.subject == identity.subject && !program.topics.isDisjoint(with: CIBManagerCalls.topics)
+    private func follows(_ ipcClient: PacemakerClient, _ identity: ClientIdentity) -> Bool {
+        ipcClient.identity.subject == identity.subject && !ipcClient.topics.isDisjoint(with: CIBManagerCalls.topics)
     }
 
     /// Asks the resource manager to report the next CIB change. One request serves all clients with the same user and
@@ -315,20 +315,20 @@ extension PacemakerDaemons {
     }
 
     private mutating func documentChanged(_ response: ClientResponse, for identity: ClientIdentity) {
-        guard programs.values.contains(where: { follows($0, identity) }) else { return watches.forget(identity) }
+        guard ipcClients.values.contains(where: { follows($0, identity) }) else { return watches.forget(identity) }
         guard case .document(let root, let version) = response else { return watches.forget(identity) }
         watches.note(version, for: identity)
-        showDocument(root, to: identity)
+        sendCIBChanges(root, to: identity)
         watch(for: identity)
     }
 
     /// Sends each subscribed client the CIB changes since its last notification.
-    private mutating func showDocument(_ root: XMLElement, to identity: ClientIdentity) {
+    private mutating func sendCIBChanges(_ root: XMLElement, to identity: ClientIdentity) {
         var patches = PatchCache(root)
-        for id in programs.keys.sorted() {
-            guard let program = programs[id], follows(program, identity) else { continue }
-            programs[id]?.known = root
-            guard let known = program.known, let notice = patches.notice(since: known) else { continue }
+        for id in ipcClients.keys.sorted() {
+            guard let ipcClient = ipcClients[id], follows(ipcClient, identity) else { continue }
+            ipcClients[id]?.known = root
+            guard let known = ipcClient.known, let notice = patches.notice(since: known) else { continue }
             effects.append(.tell(.element(notice), to: id))
         }
     }
@@ -343,9 +343,9 @@ extension PacemakerDaemons {
         case .fencingSucceeded, .fencingFailed, .fencingRequested: break
         default: return
         }
-        for id in programs.keys.sorted() {
-            guard let program = programs[id], program.service == .fencing, !program.topics.isEmpty else { continue }
-            let call = ClientCall(program: program, content: XMLElement("notify"), node: node, time: time)
+        for id in ipcClients.keys.sorted() {
+            guard let ipcClient = ipcClients[id], ipcClient.service == .fencing, !ipcClient.topics.isEmpty else { continue }
+            let call = ClientCall(ipcClient: ipcClient, content: XMLElement("notify"), node: node, time: time)
             proceed(FencingCalls.notices(of: event, for: call), call, nil)
         }
     }

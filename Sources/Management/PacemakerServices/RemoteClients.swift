@@ -32,7 +32,7 @@ struct RemoteClients: Sendable {
     private var sessions: [UInt64: Session] = [:]
     private var last = Self.first
 
-    mutating func take(_ message: XMLElement, of remote: String) -> Arrival {
+    mutating func handle(_ message: XMLElement, of remote: String) -> Arrival {
         guard let name = message["lrmd_ipc_session"], name.utf8.count <= Self.nameLimit else { return .events([]) }
         let session = Session(remote: remote, name: name)
         switch message["lrmd_ipc_op"] {
@@ -45,10 +45,10 @@ struct RemoteClients: Sendable {
             last += 1
             numbers[session] = last
             sessions[last] = session
-            var program = PacemakerClient(
+            var ipcClient = PacemakerClient(
                 id: last, service: service, processID: 0, identity: identity(of: remote, "program on \(remote)"))
-            program.remote = remote
-            return .events(replaced + [.connected(program)])
+            ipcClient.remote = remote
+            return .events(replaced + [.connected(ipcClient)])
         case "request":
             guard let id = numbers[session], let content = message.child("lrmd_ipc_msg")?.children.first else {
                 return .refused(farewell(to: session))
@@ -58,7 +58,7 @@ struct RemoteClients: Sendable {
             let client = content["src"] ?? content["cib_clientname"] ?? "program on \(remote)"
             return .events([
                 .identified(identity(of: remote, client), id),
-                .said(content, by: id, number: flags & 0x200 != 0 ? number : nil),
+                .clientSent(content, by: id, number: flags & 0x200 != 0 ? number : nil),
             ])
         case "destroy": return .events(close(session).map { [.disconnected($0)] } ?? [])
         default: return .events([])
@@ -91,15 +91,15 @@ struct RemoteClients: Sendable {
         switch effect {
         case .respond(let saying, let id, let number):
             guard let session = sessions[id] else { return effect }
-            return .tellRemote(message("response", saying.element, session, number), of: session.remote)
+            return .sendToRemote(message("response", saying.element, session, number), of: session.remote)
         case .tell(let saying, let id):
             guard let session = sessions[id] else { return effect }
-            return .tellRemote(message("event", saying.element, session, nil), of: session.remote)
+            return .sendToRemote(message("event", saying.element, session, nil), of: session.remote)
         case .disconnect(let id, _):
             guard let session = sessions[id] else { return effect }
             _ = close(session)
-            return .tellRemote(farewell(to: session), of: session.remote)
-        case .ask, .tellRemote, .work, .readOn: return effect
+            return .sendToRemote(farewell(to: session), of: session.remote)
+        case .ask, .sendToRemote, .work, .resumeReading: return effect
         }
     }
 

@@ -25,7 +25,7 @@ package struct RemoteConnection: Sendable {
     }
 
     package enum Effect: Sendable, Equatable {
-        case line(RemoteSocketRequest)
+        case socket(RemoteSocketRequest)
         case arm(Timer, after: Duration)
         case cancel(Timer)
         case operated(AgentRunID, DelegatedOutcome)
@@ -55,11 +55,11 @@ package struct RemoteConnection: Sendable {
 
     /// The timeout of one connection attempt. It is short, so that a host that comes back is not delayed by TCP
     /// retransmission backoff.
-    private static let attemptLimit = Duration.seconds(5)
+    private static let attemptTimeout = Duration.seconds(5)
     private static let pause = Duration.seconds(1)
     /// A start operation gives up connecting this long before its timeout, because a later attempt would have no time
     /// to succeed. It always tries for at least half of its timeout.
-    private static let lastAttempt = Duration.seconds(3)
+    private static let lastAttemptMargin = Duration.seconds(3)
     /// The extra time to wait for a result beyond an operation's timeout, which the remote daemon enforces itself.
     private static let answerGrace = Duration.seconds(20)
 
@@ -118,18 +118,18 @@ package struct RemoteConnection: Sendable {
         case .operationRequested(let run, let request): return operate(run, request)
         case .executionRequested(let run, let request): return execute(run, request)
         case .socketChanged(let change):
-            guard change.line == line else { return [] }
+            guard change.socket == socket else { return [] }
             switch change {
             case .opened: return socketOpened()
             case .received(_, let element): return take(RemoteMessage(element))
             case .closed(_, let reason): return socketClosed(reason)
             }
         case .timerFired(let timer): return elapse(timer)
-        case .answered(let element): return isOpen ? [.line(.send(line, numbered(element)))] : []
+        case .answered(let element): return isOpen ? [.socket(.send(socket, numbered(element)))] : []
         }
     }
 
-    private var line: RemoteSocketID { RemoteSocketID(node: node, number: lastSocketNumber) }
+    private var socket: RemoteSocketID { RemoteSocketID(node: node, number: lastSocketNumber) }
 
     // MARK: - Operations on the connection resource
 
@@ -145,17 +145,17 @@ package struct RemoteConnection: Sendable {
                 ]
             }
             // Drop the operations of a previous connection first, so that closing it is not reported as their failure.
-            let effects = (isOpen ? [.left(isHandedOver: true)] : []) + hangUp()
+            let effects = (isOpen ? [.left(isHandedOver: true)] : []) + disconnect()
             (awaitsSuccessor, hasSuccessor) = (false, false)
             let opening = Opening(run: run, address: address, isTakeover: request.operation == "migrate_from")
             // An attempt that begins just before the timeout has no time to succeed.
-            let limit = max(request.timeout - Self.lastAttempt, request.timeout / 2)
+            let limit = max(request.timeout - Self.lastAttemptMargin, request.timeout / 2)
             return effects + [.arm(.operation(run), after: limit)] + dial(opening)
         case "stop":
             let isHandedOver = awaitsSuccessor && hasSuccessor
             (awaitsSuccessor, hasSuccessor) = (false, false)
             let wasLost = !isOpen
-            return [.left(isHandedOver: isHandedOver)] + hangUp() + [.operated(run, DelegatedOutcome(.done, .ok))]
+            return [.left(isHandedOver: isHandedOver)] + disconnect() + [.operated(run, DelegatedOutcome(.done, .ok))]
                 + (wasLost ? [.settled(isConnected: false)] : [])
         case "monitor" where request.interval == .zero:
             return [.operated(run, DelegatedOutcome(.done, isOpen ? .ok : .notRunning))]
@@ -179,7 +179,7 @@ package struct RemoteConnection: Sendable {
     private mutating func dial(_ opening: Opening) -> [Effect] {
         lastSocketNumber += 1
         phase = .opening(opening, hasSocket: true)
-        return [.line(.open(line, opening.address)), .arm(.attempt, after: Self.attemptLimit)]
+        return [.socket(.open(socket, opening.address)), .arm(.attempt, after: Self.attemptTimeout)]
     }
 
     private mutating func socketOpened() -> [Effect] {
@@ -203,7 +203,7 @@ package struct RemoteConnection: Sendable {
         guard code == 0, let client else {
             phase = .closed
             return [
-                .line(.close(line)), .cancel(.attempt), .cancel(.operation(opening.run)),
+                .socket(.close(socket)), .cancel(.attempt), .cancel(.operation(opening.run)),
                 .operated(
                     opening.run,
                     DelegatedOutcome(
@@ -225,14 +225,14 @@ package struct RemoteConnection: Sendable {
         case (.attempt, .opening(var opening, let hasSocket)):
             var effects: [Effect] = []
             if hasSocket {
-                effects.append(.line(.close(line)))
+                effects.append(.socket(.close(socket)))
                 opening.reason = "no response"
             }
             return effects + dial(opening)
         case (.attempt, _): return []
         case (.operation(let run), .opening(let opening, let hasSocket)) where opening.run == run:
             phase = .closed
-            return (hasSocket ? [.line(.close(line))] : []) + [
+            return (hasSocket ? [.socket(.close(socket))] : []) + [
                 .cancel(.attempt),
                 .operated(
                     run,
@@ -255,9 +255,9 @@ package struct RemoteConnection: Sendable {
     }
 
     /// Closes the connection or abandons the connection attempt.
-    private mutating func hangUp() -> [Effect] {
+    private mutating func disconnect() -> [Effect] {
         if case .closed = phase { return [] }
-        return [.line(.close(line)), .cancel(.attempt)] + close()
+        return [.socket(.close(socket)), .cancel(.attempt)] + close()
     }
 
     /// Resets the connection state and fails all pending operations, whose results can no longer arrive.
@@ -320,10 +320,10 @@ package struct RemoteConnection: Sendable {
             hasSuccessor = true
             return []
         case .shutdownWanted:
-            guard shutdownSocket != line else { return [] }
-            shutdownSocket = line
+            guard shutdownSocket != socket else { return [] }
+            shutdownSocket = socket
             return [.shutdownWanted]
-        case .program(let element): return [.remoteClientRequested(element)]
+        case .ipcMessage(let element): return [.remoteClientRequested(element)]
         case .unknown: return []
         }
     }
@@ -333,7 +333,7 @@ package struct RemoteConnection: Sendable {
         asked[lastCommand] = purpose
         var command = RemoteCommand(number: lastCommand)
         if case .open(let client) = phase { command.client = client }
-        return .line(.send(line, make(command)))
+        return .socket(.send(socket, make(command)))
     }
 
     /// Gives an outgoing message a request ID. The daemon's reply to it is ignored.

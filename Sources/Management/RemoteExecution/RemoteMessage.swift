@@ -16,7 +16,7 @@ enum RemoteMessage: Equatable {
     /// The daemon is shutting down, and its resources should be moved away first.
     case shutdownWanted
     /// A forwarded IPC message from a client on the remote node.
-    case program(XMLElement)
+    case ipcMessage(XMLElement)
     case unknown
 
     /// The maximum number of bytes kept of an agent's output, enough for any metadata.
@@ -46,7 +46,7 @@ enum RemoteMessage: Equatable {
             self = .otherClientConnected
             return
         case ("lrmd_ipc_proxy", _):
-            self = element["lrmd_ipc_op"] == "shutdown_req" ? .shutdownWanted : .program(element)
+            self = element["lrmd_ipc_op"] == "shutdown_req" ? .shutdownWanted : .ipcMessage(element)
             return
         default: break
         }

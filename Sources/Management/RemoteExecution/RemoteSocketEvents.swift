@@ -45,9 +45,9 @@ package enum RemoteSocketEvent: Sendable, Equatable {
     /// The connection could not be opened or was lost.
     case closed(RemoteSocketID, reason: String)
 
-    package var line: RemoteSocketID {
+    package var socket: RemoteSocketID {
         switch self {
-        case .opened(let line), .received(let line, _), .closed(let line, _): line
+        case .opened(let socket), .received(let socket, _), .closed(let socket, _): socket
         }
     }
 }

@@ -11,14 +11,14 @@ package final class RemoteSockets {
     /// The state of a connection.
     private enum Stage {
         /// The host name is being resolved.
-        case looking
+        case resolving
         /// A TCP connection is being opened. `rest` holds the addresses to try if it fails.
         case connecting(rest: [HostAddress])
         case handshaking(TLSSession)
         case open(TLSSession)
     }
 
-    private struct Line {
+    private struct Connection {
         var stage: Stage
         var descriptor: Int32 = -1
         var traffic = RemoteSocketBuffers()
@@ -28,12 +28,12 @@ package final class RemoteSockets {
 
     /// A name resolution request. It runs on a separate thread, because it may block.
     package struct Lookup: Sendable {
-        var line: RemoteSocketID
+        var socket: RemoteSocketID
         var address: RemoteAddress
     }
 
     package struct Found: Sendable {
-        var line: RemoteSocketID
+        var socket: RemoteSocketID
         var addresses: Result<[HostAddress], RemoteSocketError>
     }
 
@@ -44,7 +44,7 @@ package final class RemoteSockets {
     private let readKey: () throws -> [UInt8]
     private let lookUp: (Lookup) -> Void
     private let deliver: (RemoteSocketEvent) -> Void
-    private var lines: [RemoteSocketID: Line] = [:]
+    private var connections: [RemoteSocketID: Connection] = [:]
     private var buffer = [UInt8](repeating: 0, count: 64 << 10)
 
     /// Creates the I/O layer, with no connections.
@@ -66,21 +66,21 @@ package final class RemoteSockets {
 
     package func receive(_ request: RemoteSocketRequest) {
         switch request {
-        case .open(let line, let address):
+        case .open(let socket, let address):
             if let addresses = try? HostAddress.all(of: address, isNumber: true) {
-                connect(line, addresses, reason: "")
+                connect(socket, addresses, reason: "")
             } else {
-                lines[line] = Line(stage: .looking)
-                lookUp(Lookup(line: line, address: address))
+                connections[socket] = Connection(stage: .resolving)
+                lookUp(Lookup(socket: socket, address: address))
             }
         case .send(let id, let message):
-            guard lines[id] != nil else { return }
+            guard connections[id] != nil else { return }
             do throws(RemoteSocketError) {
-                try lines[id]?.traffic.add(message)
+                try connections[id]?.traffic.add(message)
             } catch { return end(id, error.description) }
-            if case .open(let session) = lines[id]?.stage { flush(id, session) }
+            if case .open(let session) = connections[id]?.stage { flush(id, session) }
         case .close(let id):
-            if case .open(let session) = lines[id]?.stage { session.sendCloseNotify() }
+            if case .open(let session) = connections[id]?.stage { session.sendCloseNotify() }
             forget(id)
         }
     }
@@ -88,23 +88,23 @@ package final class RemoteSockets {
     /// Resumes reading after a message was processed. This keeps a remote node from sending faster than this node can
     /// work.
     package func handled(_ id: RemoteSocketID) {
-        guard case .open(let session) = lines[id]?.stage else { return }
-        lines[id]?.isPaused = false
+        guard case .open(let session) = connections[id]?.stage else { return }
+        connections[id]?.isPaused = false
         read(id, session)
         flush(id, session)
     }
 
     package static func answer(_ lookup: Lookup) -> Found {
         Found(
-            line: lookup.line,
+            socket: lookup.socket,
             addresses: Result { () throws(RemoteSocketError) in try HostAddress.all(of: lookup.address) })
     }
 
     package func receive(_ found: Found) {
-        guard case .looking = lines[found.line]?.stage else { return }
+        guard case .resolving = connections[found.socket]?.stage else { return }
         switch found.addresses {
-        case .success(let addresses): connect(found.line, addresses, reason: "")
-        case .failure(let failure): end(found.line, failure.description)
+        case .success(let addresses): connect(found.socket, addresses, reason: "")
+        case .failure(let failure): end(found.socket, failure.description)
         }
     }
 
@@ -117,7 +117,7 @@ package final class RemoteSockets {
             let address = rest.removeFirst()
             do throws(RemoteSocketError) {
                 let descriptor = try address.open()
-                lines[id] = Line(stage: .connecting(rest: rest), descriptor: descriptor)
+                connections[id] = Connection(stage: .connecting(rest: rest), descriptor: descriptor)
                 watch(id, for: .writable)
                 return
             } catch { reason = error.description }
@@ -133,7 +133,7 @@ package final class RemoteSockets {
         }
         do {
             let session = try TLSSession(descriptor: descriptor, key: try readKey(), security: security)
-            lines[id]?.stage = .handshaking(session)
+            connections[id]?.stage = .handshaking(session)
             performHandshake(id, session)
         } catch { end(id, "\(error)") }
     }
@@ -141,7 +141,7 @@ package final class RemoteSockets {
     private func performHandshake(_ id: RemoteSocketID, _ session: TLSSession) {
         switch session.performHandshake() {
         case .done:
-            lines[id]?.stage = .open(session)
+            connections[id]?.stage = .open(session)
             watch(id, for: .readable)
             deliver(.opened(id))
         case .waits(let readiness): watch(id, for: readiness)
@@ -153,10 +153,10 @@ package final class RemoteSockets {
     // MARK: Traffic
 
     private func ready(_ id: RemoteSocketID) {
-        guard let line = lines[id] else { return }
-        switch line.stage {
-        case .looking: break
-        case .connecting(let rest): connected(id, line.descriptor, rest: rest)
+        guard let socket = connections[id] else { return }
+        switch socket.stage {
+        case .resolving: break
+        case .connecting(let rest): connected(id, socket.descriptor, rest: rest)
         case .handshaking(let session): performHandshake(id, session)
         case .open(let session):
             read(id, session)
@@ -165,26 +165,26 @@ package final class RemoteSockets {
     }
 
     private func read(_ id: RemoteSocketID, _ session: TLSSession) {
-        while lines[id]?.isPaused == false {
+        while connections[id]?.isPaused == false {
             do throws(RemoteSocketError) {
-                if let message = try lines[id]?.traffic.nextReceived() {
-                    lines[id]?.isPaused = true
+                if let message = try connections[id]?.traffic.nextReceived() {
+                    connections[id]?.isPaused = true
                     return deliver(.received(id, message))
                 }
             } catch { return end(id, error.description) }
             switch session.receive(into: &buffer) {
             case .nothing: return
             case .ended(let reason): return end(id, reason)
-            case .bytes(let count): lines[id]?.traffic.append(received: buffer[..<count])
+            case .bytes(let count): connections[id]?.traffic.append(received: buffer[..<count])
             }
         }
     }
 
     private func flush(_ id: RemoteSocketID, _ session: TLSSession) {
-        guard let isPaused = lines[id]?.isPaused else { return }
+        guard let isPaused = connections[id]?.isPaused else { return }
         let reading: Readiness = isPaused ? [] : .readable
         do throws(RemoteSocketError) {
-            if case .waits(let readiness) = try lines[id]?.traffic.flush(session) {
+            if case .waits(let readiness) = try connections[id]?.traffic.flush(session) {
                 watch(id, for: reading.union(readiness))
             } else {
                 watch(id, for: reading)
@@ -193,7 +193,7 @@ package final class RemoteSockets {
     }
 
     private func watch(_ id: RemoteSocketID, for readiness: Readiness) {
-        guard let descriptor = lines[id]?.descriptor else { return }
+        guard let descriptor = connections[id]?.descriptor else { return }
         do throws(SystemCallFailure) {
             try loop.watch(descriptor, for: readiness) { [unowned self] _ in ready(id) }
         } catch { end(id, error.description) }
@@ -207,8 +207,8 @@ package final class RemoteSockets {
     }
 
     private func forget(_ id: RemoteSocketID) {
-        guard let line = lines.removeValue(forKey: id), line.descriptor >= 0 else { return }
-        loop.unwatch(line.descriptor)
-        close(line.descriptor)
+        guard let socket = connections.removeValue(forKey: id), socket.descriptor >= 0 else { return }
+        loop.unwatch(socket.descriptor)
+        close(socket.descriptor)
     }
 }

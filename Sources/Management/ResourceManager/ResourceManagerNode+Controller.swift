@@ -8,7 +8,7 @@ import XMLTree
 // Routes events to the controller, and its effects to the other components.
 extension ResourceManagerNode {
     mutating func control(_ event: Controller.Event) {
-        let surroundings = Controller.Surroundings(
+        let context = Controller.Context(
             settings: settings, document: document, options: configuration.options,
             dependencies: configuration.dependencies, inFlight: transitions.inFlight,
             pace: fencing.fencer.backoff, now: now, wallTime: wallTime, isSettled: isSettledDC,
@@ -16,7 +16,7 @@ extension ResourceManagerNode {
             memberCount: membership.members.count, hasPacemakerNodes: !pacemaker.nodes.isEmpty,
             fencingTargets: fencing.fencer.targets)
         var effects: [Controller.Effect] = []
-        controller.receive(event, in: surroundings, into: &effects)
+        controller.receive(event, in: context, into: &effects)
         for effect in effects { perform(effect) }
     }
 

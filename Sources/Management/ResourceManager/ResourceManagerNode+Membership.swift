@@ -15,14 +15,14 @@ extension ResourceManagerNode {
             if membership.needsHistories(in: cluster) { operations.addHistory(to: &hello, in: cluster) }
             send(.hello(hello))
         }
-        tellReplica(.viewChanged(view, othersAreOff: membership.othersAreOff(in: cluster)))
+        tellReplica(.viewChanged(view, othersAreDown: membership.othersAreDown(in: cluster)))
         updateQuorum()
     }
 
     mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) {
         perform(configuration.learnName(hello.name, of: sender.node))
         health.setProcessors(Int(hello.processors), of: cluster.name(of: sender.node))
-        attributes.learn(hello, from: sender.node)
+        attributes.merge(hello, from: sender.node)
         if fencing.register(hello.registered) { evaluateRules() }
         guard let change = membership.helloDelivered(hello, from: sender) else { return }
         attributes.membershipEstablished()
@@ -105,9 +105,9 @@ extension ResourceManagerNode {
             fencing.fencer.nodesKnownToBeDown.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
         if let fenced {
             membership.nodeWasFenced(fenced)
-            let othersAreOff = membership.othersAreOff(in: cluster)
-            tellReplica(.othersAreOff(othersAreOff))
-            if othersAreOff {
+            let othersAreDown = membership.othersAreDown(in: cluster)
+            tellReplica(.othersAreDown(othersAreDown))
+            if othersAreDown {
                 quorum.endInitialWait()
                 updateQuorum()
             }

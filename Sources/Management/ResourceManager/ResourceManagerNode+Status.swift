@@ -15,14 +15,14 @@ extension ResourceManagerNode {
             node: cluster.named(settings.node), phase: statusPhase,
             members: cluster.members.map { cluster.named($0.node) },
             isQuorate: quorum.isQuorate, isWaitingForAll: quorum.view?.isWaitingForAll ?? false,
-            unreadableNodes: health.unreadableNodes(in: cluster),
+            nodesWithOtherKey: health.nodesWithOtherKey(in: cluster),
             controller: membership.isEstablished ? membership.controller.map { cluster.name(of: $0) } : nil,
             activity: activity,
             pendingActions: transitions.inFlight.entries.map {
                 NodeStatus.PendingAction(operation: $0.key.description, node: cluster.name(of: $0.place))
             },
             fencing: fencing.fencer.progress(limit: cluster.options.fencingMaxAttempts, at: now),
-            documentVersion: document.version)
+            cibVersion: document.version)
         status.protocolVersion = channel.version.map { Int($0) }
         status.pacemakerNodes = pacemaker.nodes.map { cluster.name(of: $0) }
         for (node, exclusion) in channel.exclusions {

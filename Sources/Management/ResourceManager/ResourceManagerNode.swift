@@ -115,7 +115,7 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))
-        case .remoteLineChanged(let change): tellConnection(to: change.line.node, .socketChanged(change))
+        case .remoteLineChanged(let change): tellConnection(to: change.socket.node, .socketChanged(change))
         case .remoteClientReply(let message, let name): tellConnection(to: name, .answered(message))
         case .secretsRead(let secrets):
             if channel.view != nil { for secret in secrets { send(.secret(secret, number: 0)) } }

@@ -5,19 +5,19 @@ import TransitionGraph
 /// This is a pure function: the same CIB and time give the same graph on every node. It returns a result for any CIB,
 /// and reports the parts that it cannot use in `notices`.
 package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
-    var notes = SharedPhaseState(input)
-    let cluster: ClusterState = readCluster(input, &notes)
-    let constraints: ConstraintSet = readConstraints(cluster, &notes)
-    let requiredPlan: ActionPlan = planRequiredActions(cluster, constraints, &notes)
-    let placement: Placement = place(cluster, constraints, &notes)
-    let plan: ActionPlan = planActions(cluster, placement, requiredPlan, &notes)
-    let graph: TransitionGraph = buildGraph(cluster, plan, &notes)
+    var shared = SharedPhaseState(input)
+    let cluster: ClusterState = readCluster(input, &shared)
+    let constraints: ConstraintSet = readConstraints(cluster, &shared)
+    let requiredPlan: ActionPlan = planRequiredActions(cluster, constraints, &shared)
+    let placement: Placement = place(cluster, constraints, &shared)
+    let plan: ActionPlan = planActions(cluster, placement, requiredPlan, &shared)
+    let graph: TransitionGraph = buildGraph(cluster, plan, &shared)
     let ordered: TransitionGraph = orderAfterProbes(graph, input.options)
-    return report(cluster, plan, ordered, notes)
+    return report(cluster, plan, ordered, shared)
 }
 
 /// Reads only the current state of a cluster, as the status commands show it.
 package func readClusterStatus(_ input: SchedulerInput) -> ClusterStatus {
-    var notes = SharedPhaseState(input)
-    return clusterStatus(of: readCluster(input, &notes), notes)
+    var shared = SharedPhaseState(input)
+    return clusterStatus(of: readCluster(input, &shared), shared)
 }

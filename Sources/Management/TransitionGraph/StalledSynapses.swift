@@ -5,7 +5,7 @@ extension TransitionGraph {
     /// A reason why some actions of a transition graph can never be executed.
     package enum Obstacle: Sendable, Equatable {
         /// A dependency cycle. Each action waits for the next, and the last waits for the first.
-        case circle([ActionID])
+        case cycle([ActionID])
         /// The action `neededBy` waits for another action (the first value) that is missing from the graph.
         case absent(ActionID, neededBy: ActionID)
         /// An action whose node cannot be reached.
@@ -16,9 +16,9 @@ extension TransitionGraph {
     /// the cluster nodes in `nodes` (the action's `router_node`).
     package func synapses(routedThrough nodes: Set<String>) -> Set<Int> {
         if nodes.isEmpty { return [] }
-        let holders = holders()
+        let synapseIndices = synapseIndices()
         let actions = actions.filter { $0.routerNode.map(nodes.contains) ?? false }
-        return Set(actions.compactMap { holders[$0.id] })
+        return Set(actions.compactMap { synapseIndices[$0.id] })
     }
 
     /// Returns the indices of the synapses whose actions can never be executed, in ascending order. The running time is
@@ -26,14 +26,14 @@ extension TransitionGraph {
     ///
     /// - Parameter unreachable: The indices of the synapses whose actions cannot be delivered to their node.
     package func stalledSynapses(unreachable: Set<Int> = []) -> [Int] {
-        let holders = holders()
+        let synapseIndices = synapseIndices()
         var open = synapses.map { $0.inputs.count }
         // The synapses that wait for each synapse form a linked list, newest first. All lists share one array.
         var waits: [(waiter: Int, next: Int?)] = []
         var newestWait = [Int?](repeating: nil, count: synapses.count)
         for (position, synapse) in synapses.enumerated() {
             for input in synapse.inputs {
-                guard let holder = holders[input] else { continue }
+                guard let holder = synapseIndices[input] else { continue }
                 waits.append((position, newestWait[holder]))
                 newestWait[holder] = waits.count - 1
             }
@@ -59,7 +59,7 @@ extension TransitionGraph {
     ///   - stalled: The result of `stalledSynapses(unreachable:)`.
     ///   - unreachable: The same set that was passed to `stalledSynapses(unreachable:)`.
     package func obstacles(of stalled: [Int], unreachable: Set<Int> = []) -> [Obstacle] {
-        let holders = holders()
+        let synapseIndices = synapseIndices()
         let isStalled = Set(stalled)
         var walked: [Int: Int] = [:]  // The number of the walk that visited each synapse.
         var result: [Obstacle] = []
@@ -73,15 +73,15 @@ extension TransitionGraph {
                 if unreachable.contains(position) {
                     if let action = synapse.actions.first { result.append(.unreachable(action)) }
                     next = nil
-                } else if let input = synapse.inputs.first(where: { holders[$0] == nil }) {
+                } else if let input = synapse.inputs.first(where: { synapseIndices[$0] == nil }) {
                     if let action = synapse.actions.first { result.append(.absent(input, neededBy: action)) }
                     next = nil
                 } else {
-                    next = synapse.inputs.lazy.compactMap { holders[$0] }.first(where: isStalled.contains)
+                    next = synapse.inputs.lazy.compactMap { synapseIndices[$0] }.first(where: isStalled.contains)
                 }
             }
             if let next, walked[next] == walk, let first = path.firstIndex(of: next) {
-                result.append(.circle(path[first...].compactMap { synapses[$0].actions.first }))
+                result.append(.cycle(path[first...].compactMap { synapses[$0].actions.first }))
             }
         }
         return result
@@ -101,7 +101,7 @@ extension TransitionGraph {
     }
 
     /// Returns a map from each action's ID to the index of the synapse that contains the action.
-    private func holders() -> ActionPositions {
+    private func synapseIndices() -> ActionPositions {
         var result = ActionPositions(count: actions.count)
         for (position, synapse) in synapses.enumerated() {
             for action in synapse.actions { result[action] = position }

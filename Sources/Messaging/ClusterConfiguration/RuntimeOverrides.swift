@@ -24,7 +24,7 @@ package struct RuntimeOverrides: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// Returns whether this cmap key is a setting that a client can change on a running node, with immediate effect.
-    package static func follows(_ key: String) -> Bool {
+    package static func isRuntimeSetting(_ key: String) -> Bool {
         let parts = key.split(separator: ".", omittingEmptySubsequences: false)
         switch (parts.first, parts.count) {
         case ("totem", 2): return totem.contains(String(parts[1]))

@@ -27,7 +27,7 @@ package final class CPGClient {
     package func members() throws(ServiceError) -> [Member] { try iterate(3) }
 
     private func iterate(_ kind: UInt32) throws(ServiceError) -> [Member] {
-        let begun = try connection.demand(
+        let begun = try connection.askOrThrow(
             ServiceRequest(5) {
                 $0.zeros(136)
                 $0.padded(kind)

@@ -36,11 +36,11 @@ package final class CfgClient {
     }
 
     package func localNode() throws(ServiceError) -> UInt32 {
-        try connection.demand(ServiceRequest(6)).read { try $0.uint32() }
+        try connection.askOrThrow(ServiceRequest(6)).read { try $0.uint32() }
     }
 
     package func status(of node: UInt32) throws(ServiceError) -> NodeStatus {
-        let answer = try connection.demand(
+        let answer = try connection.askOrThrow(
             ServiceRequest(9) {
                 $0.padded(node)
                 $0.padded(1)
@@ -71,7 +71,7 @@ package final class CfgClient {
 
     /// Returns a node's addresses, 4 or 16 bytes each. Node 0 means the local node.
     package func addresses(of node: UInt32) throws(ServiceError) -> [[UInt8]] {
-        let answer = try connection.demand(ServiceRequest(5) { $0.padded(node) })
+        let answer = try connection.askOrThrow(ServiceRequest(5) { $0.padded(node) })
         return try answer.read { reader in
             let length = try reader.uint32() == 2 ? 4 : 16
             let count = try reader.uint32()
@@ -82,7 +82,7 @@ package final class CfgClient {
     }
 
     package func killNode(_ node: UInt32, reason: String) throws(ServiceError) {
-        _ = try connection.demand(
+        _ = try connection.askOrThrow(
             ServiceRequest(2) {
                 $0.padded(node)
                 // `cs_name_t`, not padded.
@@ -97,9 +97,9 @@ package final class CfgClient {
     /// Asks the local daemon to shut down. If `isForced` is true, the daemon's other clients are notified but cannot
     /// veto the shutdown.
     package func shutDown(isForced: Bool) throws(ServiceError) {
-        _ = try connection.demand(ServiceRequest(3) { $0.padded(isForced ? 1 : 0) })
+        _ = try connection.askOrThrow(ServiceRequest(3) { $0.padded(isForced ? 1 : 0) })
     }
 
-    package func reload() throws(ServiceError) { _ = try connection.demand(ServiceRequest(7)) }
-    package func reopenLogs() throws(ServiceError) { _ = try connection.demand(ServiceRequest(8)) }
+    package func reload() throws(ServiceError) { _ = try connection.askOrThrow(ServiceRequest(7)) }
+    package func reopenLogs() throws(ServiceError) { _ = try connection.askOrThrow(ServiceRequest(8)) }
 }

@@ -35,12 +35,12 @@ package final class CmapClient {
 
     package init(_ map: Map = .configuration, over channel: any ServiceChannel) throws(ServiceError) {
         connection = channel
-        if map != .configuration { _ = try connection.demand(ServiceRequest(9) { $0.uint32(map.rawValue) }) }
+        if map != .configuration { _ = try connection.askOrThrow(ServiceRequest(9) { $0.uint32(map.rawValue) }) }
     }
 
     package func set(_ key: String, _ value: MapValue) throws(ServiceError) {
         try check(key)
-        _ = try connection.demand(
+        _ = try connection.askOrThrow(
             ServiceRequest(0) {
                 $0.mapName(Array(key.utf8))
                 $0.uint64(UInt64(value.bytes.count))
@@ -51,7 +51,7 @@ package final class CmapClient {
 
     package func delete(_ key: String) throws(ServiceError) {
         try check(key)
-        _ = try connection.demand(ServiceRequest(1) { $0.mapName(Array(key.utf8)) })
+        _ = try connection.askOrThrow(ServiceRequest(1) { $0.mapName(Array(key.utf8)) })
     }
 
     /// Returns the value of a cmap key.
@@ -59,7 +59,7 @@ package final class CmapClient {
     /// - Throws: `notExist` if there is no such key.
     package func get(_ key: String) throws(ServiceError) -> MapValue {
         try check(key)
-        let answer = try connection.demand(
+        let answer = try connection.askOrThrow(
             ServiceRequest(2) {
                 $0.mapName(Array(key.utf8))
                 $0.uint64(UInt64(MapValue.lengthLimit))
@@ -79,11 +79,11 @@ package final class CmapClient {
     ///
     /// - Throws: if the iterator cannot be created. If a later step fails, the keys read so far are returned.
     package func entries(withPrefix prefix: String) throws(ServiceError) -> [Entry] {
-        let begun = try connection.demand(ServiceRequest(4) { $0.mapName(Array(prefix.utf8)) })
+        let begun = try connection.askOrThrow(ServiceRequest(4) { $0.mapName(Array(prefix.utf8)) })
         let iterator = try begun.read { try $0.uint64() }
         var entries: [Entry] = []
         let step = ServiceRequest(5) { $0.uint64(iterator) }
-        while entries.count < ResponseLimit.steps, let answer = try? connection.demand(step) {
+        while entries.count < ResponseLimit.steps, let answer = try? connection.askOrThrow(step) {
             let entry = try answer.read { reader in
                 let key = String(decoding: try reader.mapName().prefix { $0 != 0 }, as: UTF8.self)
                 let length = Int(exactly: try reader.uint64())
@@ -93,14 +93,14 @@ package final class CmapClient {
             }
             entries.append(entry)
         }
-        _ = try? connection.demand(ServiceRequest(6) { $0.uint64(iterator) })
+        _ = try? connection.askOrThrow(ServiceRequest(6) { $0.uint64(iterator) })
         return entries
     }
 
     /// Subscribes to additions, deletions and modifications of a key, or of all keys with a prefix.
     package func track(_ key: String, isPrefix: Bool) throws(ServiceError) {
         if !isPrefix { try check(key) }
-        _ = try connection.demand(
+        _ = try connection.askOrThrow(
             ServiceRequest(7) {
                 $0.mapName(Array(key.utf8))
                 $0.padded(isPrefix ? 4 | 1 | 2 | 8 : 4 | 1 | 2)

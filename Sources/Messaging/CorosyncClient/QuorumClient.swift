@@ -24,20 +24,20 @@ package final class QuorumClient {
 
     package init(over channel: any ServiceChannel) throws(ServiceError) {
         connection = channel
-        hasProvider = try connection.demand(ServiceRequest(3)).read { try $0.uint32() != 0 }
+        hasProvider = try connection.askOrThrow(ServiceRequest(3)).read { try $0.uint32() != 0 }
     }
 
     package func isQuorate() throws(ServiceError) -> Bool {
-        try connection.demand(ServiceRequest(0)).read { try $0.uint32() != 0 }
+        try connection.askOrThrow(ServiceRequest(0)).read { try $0.uint32() != 0 }
     }
 
     /// Asks the daemon to send the current quorum state as a notification. If `follows` is true, the daemon also sends
     /// one for every later change.
     package func startTracking(follows: Bool) throws(ServiceError) {
-        _ = try connection.demand(ServiceRequest(1) { $0.padded(follows ? 2 : 1) })
+        _ = try connection.askOrThrow(ServiceRequest(1) { $0.padded(follows ? 2 : 1) })
     }
 
-    package func stopTracking() throws(ServiceError) { _ = try connection.demand(ServiceRequest(2)) }
+    package func stopTracking() throws(ServiceError) { _ = try connection.askOrThrow(ServiceRequest(2)) }
 
     /// Returns the next notification, or `nil` on timeout. A timeout of -1 waits indefinitely.
     package func nextNotice(milliseconds: Int32) throws(ServiceError) -> Notice? {

@@ -14,7 +14,7 @@ package protocol ServiceChannel: AnyObject {
 
 extension ServiceChannel {
     /// Sends a request and waits for the response, throwing any error code that it contains.
-    package func demand(_ request: ServiceRequest) throws(ServiceError) -> ServiceResponse {
+    package func askOrThrow(_ request: ServiceRequest) throws(ServiceError) -> ServiceResponse {
         let answer = try ask(request)
         if answer.error != .ok { throw answer.error }
         return answer

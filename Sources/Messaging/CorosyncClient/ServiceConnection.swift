@@ -20,7 +20,7 @@ package final class ServiceConnection: ServiceChannel {
     private static let messageLimit: UInt32 = 64 << 10
     /// How long to wait for a response, in milliseconds. While waiting, the client checks that the daemon is still
     /// connected.
-    private static let patience: Int32 = 60_000
+    private static let responseTimeout: Int32 = 60_000
 
     /// Connects to a service with this process's credentials.
     ///
@@ -75,7 +75,7 @@ package final class ServiceConnection: ServiceChannel {
         var bytes: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: count)
         while bytes.count < count {
-            guard wait(descriptor, milliseconds: patience) == .readable else { throw .library }
+            guard wait(descriptor, milliseconds: responseTimeout) == .readable else { throw .library }
             let received = recv(descriptor, &buffer, count - bytes.count, 0)
             if received < 0, errno == EINTR { continue }
             guard received > 0 else { throw .library }
@@ -111,7 +111,7 @@ package final class ServiceConnection: ServiceChannel {
         try write(request.bytes)
         try Self.send([0], on: descriptor)
         let step: Int32 = 1000
-        for _ in 0..<Self.patience / step {
+        for _ in 0..<Self.responseTimeout / step {
             let bytes: [UInt8]?
             do { bytes = try rings.response.read(limit: chunkLimit, waitingAtMost: step) } catch { throw .library }
             if let bytes {

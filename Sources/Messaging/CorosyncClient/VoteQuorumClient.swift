@@ -33,7 +33,7 @@ package final class VoteQuorumClient {
     ///
     /// - Throws: `notExist` if the daemon has never seen that node.
     package func information(of node: UInt32) throws(ServiceError) -> Information {
-        try connection.demand(ServiceRequest(0) { $0.padded(node) }).read { reader in
+        try connection.askOrThrow(ServiceRequest(0) { $0.padded(node) }).read { reader in
             var numbers: [UInt32] = []
             for _ in 0..<9 { numbers.append(try reader.uint32()) }
             let name = try reader.take(255).prefix { $0 != 0 }
@@ -46,11 +46,11 @@ package final class VoteQuorumClient {
     }
 
     package func setExpectedVotes(_ votes: UInt32) throws(ServiceError) {
-        _ = try connection.demand(ServiceRequest(1) { $0.padded(votes) })
+        _ = try connection.askOrThrow(ServiceRequest(1) { $0.padded(votes) })
     }
 
     package func setVotes(_ votes: UInt32, of node: UInt32) throws(ServiceError) {
-        _ = try connection.demand(
+        _ = try connection.askOrThrow(
             ServiceRequest(2) {
                 $0.uint32(votes)
                 $0.uint32(node)
@@ -59,7 +59,7 @@ package final class VoteQuorumClient {
 
     package func unregisterDevice(_ name: String) throws(ServiceError) {
         let bytes = Array(name.utf8.prefix(254))
-        _ = try connection.demand(
+        _ = try connection.askOrThrow(
             ServiceRequest(6) {
                 $0.append(bytes)
                 $0.zeros(256 - bytes.count)
@@ -69,7 +69,7 @@ package final class VoteQuorumClient {
     /// Asks the daemon to send the current membership and quorum state as events. If `follows` is true, the daemon also
     /// sends events for every later change.
     package func startTracking(follows: Bool) throws(ServiceError) {
-        _ = try connection.demand(
+        _ = try connection.askOrThrow(
             ServiceRequest(3) {
                 $0.uint64(0)
                 $0.padded(follows ? 2 : 1)

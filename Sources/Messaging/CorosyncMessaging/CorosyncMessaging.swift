@@ -97,7 +97,7 @@ package final class CorosyncMessaging {
             sendRequests()
         } catch {
             // Retrying cannot fix a node ID mismatch or a missing library.
-            if connection != nil || isFinal || .now() >= deadline { return fail(error) }
+            if connection != nil || areLibrariesMissing || .now() >= deadline { return fail(error) }
             loop.schedule(after: Self.connectInterval) { [unowned self] in connect(until: deadline) }
         }
     }
@@ -119,7 +119,7 @@ package final class CorosyncMessaging {
     }
 
     /// Whether libcpg or libquorum could not be loaded, in which case it is pointless to retry connecting.
-    private var isFinal: Bool { CorosyncConnection.loadFailure != nil }
+    private var areLibrariesMissing: Bool { CorosyncConnection.loadFailure != nil }
 
     private func dispatch() {
         guard let connection else { return }

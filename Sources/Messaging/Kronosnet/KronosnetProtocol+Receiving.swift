@@ -27,16 +27,16 @@ extension KronosnetProtocol {
                 pingToRefreshLap(LinkIndex(peer: peer, link: link), now: now, into: &effects)
                 return nil
             }
-            heard(LinkIndex(peer: peer, link: link), now: now, into: &effects)
-            take(header, UnsafeRawBufferPointer(rebasing: bytes[WireFormat.dataHeaderLength...]), peer, into: &effects)
+            packetArrived(LinkIndex(peer: peer, link: link), now: now, into: &effects)
+            accept(header, UnsafeRawBufferPointer(rebasing: bytes[WireFormat.dataHeaderLength...]), peer, into: &effects)
             return nil
         case .ping(let ping):
             guard let index = index(ping.node, ping.link, source, place) else { return nil }
             sender = index.peer
             peers[index.peer].links[index.link].counters.ping.received.add(length)
-            heard(index, now: now, into: &effects)
+            packetArrived(index, now: now, into: &effects)
             if peers[index.peer].replays.lap == nil {
-                noteSequence(of: ping, index.peer)
+                detectRestart(of: ping, index.peer)
             } else if ping.sequence == 0, !peers[index.peer].arrived.isEmpty {
                 // The node has restarted, unless this ping is a replay.
                 pingToRefreshLap(index, now: now, into: &effects)
@@ -48,7 +48,7 @@ extension KronosnetProtocol {
             guard let index = index(ping.node, ping.link, source, place) else { return nil }
             sender = index.peer
             peers[index.peer].links[index.link].counters.pong.received.add(length)
-            take(pong: ping, lap: lap, index, now: now, into: &effects)
+            accept(pong: ping, lap: lap, index, now: now, into: &effects)
         case .pathProbe(let node, let link, let size):
             guard let index = index(node, link, source, place) else { return nil }
             sender = index.peer
@@ -73,8 +73,8 @@ extension KronosnetProtocol {
 
     /// Records that a packet arrived over the link `index`. If the peer had been marked unreachable for being silent,
     /// it becomes reachable again, provided that one of its links is still up.
-    private mutating func heard(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
-        peers[index.peer].heard(over: index.link, now: now)
+    private mutating func packetArrived(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
+        peers[index.peer].packetArrived(over: index.link, now: now)
         if !peers[index.peer].isReachable { updateRoutes(index.peer, now: now, into: &effects) }
     }
 
@@ -92,7 +92,7 @@ extension KronosnetProtocol {
         return link.map { LinkIndex(peer: peer, link: $0) }
     }
 
-    private mutating func take(
+    private mutating func accept(
         _ header: DataHeader, _ content: UnsafeRawBufferPointer, _ place: Int, into effects: inout [Effect]
     ) {
         // Like libknet, ignore data from a node that is unreachable.
@@ -108,7 +108,7 @@ extension KronosnetProtocol {
         if header.fragment <= 1, peers[place].fingerprints.replace(header.sequence, with: content) {
             peers[place].arrived.remove(header.sequence)
             peers[place].reassembly.restart(header.sequence)
-            if !peers[place].reassembly.isUnderWay(header.sequence) { peers[place].begun.remove(header.sequence) }
+            if !peers[place].reassembly.isInProgress(header.sequence) { peers[place].begun.remove(header.sequence) }
         }
         guard !peers[place].arrived.contains(header.sequence) else { return }
         if header.fragmentCount <= 1 {
@@ -126,16 +126,16 @@ extension KronosnetProtocol {
         _ header: DataHeader, _ content: UnsafeRawBufferPointer, _ place: Int
     ) -> [UInt8]? {
         // Do not restart the reassembly of a packet that was evicted or already completed.
-        if !peers[place].reassembly.isUnderWay(header.sequence) {
+        if !peers[place].reassembly.isInProgress(header.sequence) {
             guard !peers[place].begun.contains(header.sequence) else { return nil }
             peers[place].begun.insert(header.sequence)
         }
-        return peers[place].reassembly.take(header, content)
+        return peers[place].reassembly.accept(header, content)
     }
 
     /// Checks the sequence number in a ping to see whether the peer has restarted. If so, clears the record of packets
     /// received from the peer, because its sequence numbers start again. `place` is the peer's index in `peers`.
-    private mutating func noteSequence(of ping: Packet.Ping, _ place: Int) {
+    private mutating func detectRestart(of ping: Packet.Ping, _ place: Int) {
         if ping.isTimed {
             if ping.sequence == 0, !peers[place].arrived.isEmpty || !peers[place].begun.isEmpty {
                 peers[place].forgetPackets()
@@ -151,7 +151,7 @@ extension KronosnetProtocol {
         _ = peers[place].arrived.contains(ping.sequence)
     }
 
-    private mutating func take(
+    private mutating func accept(
         pong: Packet.Ping, lap: UInt16?, _ index: LinkIndex, now: Instant, into effects: inout [Effect]
     ) {
         guard let roundTrip = Self.age(pong, now: now) else { return }
@@ -164,7 +164,7 @@ extension KronosnetProtocol {
         let latency = peers[index.peer].links[index.link].health.latency
         peers[index.peer].links[index.link].counters.noteLatency(latency)
         if let change { apply(change, index, now: now, into: &effects) }
-        heard(index, now: now, into: &effects)
+        packetArrived(index, now: now, into: &effects)
     }
 
     /// Returns the time since a ping was sent, or `nil` if its timestamp is impossible.

@@ -8,7 +8,7 @@ extension KronosnetProtocol {
     package mutating func reconfigure(_ changed: Settings, now: Instant, into effects: inout [Effect]) {
         let old = peers
         let hasOtherPaths =
-            changed.envelope != settings.envelope || changed.fixedMTU != settings.fixedMTU
+            changed.cryptoOverhead != settings.cryptoOverhead || changed.fixedMTU != settings.fixedMTU
         for peer in old where !changed.peers.contains(where: { $0.node == peer.node }) {
             if peer.isReachable {
                 effects.append(.reachabilityChanged(NodeID(UInt32(peer.node)), isReachable: false))
@@ -40,24 +40,24 @@ extension KronosnetProtocol {
                 && link.parameters.remote == parameters.remote
         }
         guard var link = same else {
-            patience.forget(NodeID(UInt32(peer.node)))
+            lossDetector.forget(NodeID(UInt32(peer.node)))
             return LinkState(parameters, now: now)
         }
         var known = link.parameters
-        known.isPatient = parameters.isPatient
+        known.isLossy = parameters.isLossy
         if known != parameters {
-            patience.forget(NodeID(UInt32(peer.node)))
-            link.unconfiguredSince = parameters.isFormer ? link.unconfiguredSince ?? now : nil
+            lossDetector.forget(NodeID(UInt32(peer.node)))
+            link.unconfiguredSince = parameters.isUnconfigured ? link.unconfiguredSince ?? now : nil
             link.parameters = parameters
         }
         return link
     }
 
     /// Updates the encryption overhead after the crypto settings have changed.
-    package mutating func changeCryptoOverhead(_ envelope: CryptoOverhead, now: Instant, into effects: inout [Effect]) {
-        guard envelope != settings.envelope else { return }
+    package mutating func changeCryptoOverhead(_ cryptoOverhead: CryptoOverhead, now: Instant, into effects: inout [Effect]) {
+        guard cryptoOverhead != settings.cryptoOverhead else { return }
         var changed = settings
-        changed.envelope = envelope
+        changed.cryptoOverhead = cryptoOverhead
         reconfigure(changed, now: now, into: &effects)
     }
 }

@@ -28,8 +28,8 @@ extension KronosnetProtocol {
     /// Process all packets that arrived by `now` first, or their senders may be considered silent.
     package mutating func advance(now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
-            let late = peers[place].links.map { $0.health.oversleep(now: now) }.max() ?? .zero
-            peers[place].overslept(by: late, now: now)
+            let late = peers[place].links.map { $0.health.localPause(now: now) }.max() ?? .zero
+            peers[place].localNodePaused(by: late, now: now)
             for link in peers[place].links.indices {
                 let index = LinkIndex(peer: place, link: link)
                 let parameters = peers[place].links[link].parameters
@@ -126,14 +126,14 @@ extension KronosnetProtocol {
     func path(of index: LinkIndex) -> PathMTUDiscovery.Path {
         let link = peers[index.peer].links[index.link]
         return PathMTUDiscovery.Path(
-            envelope: settings.envelope, overhead: link.parameters.networkOverhead, latency: link.health.latency,
+            cryptoOverhead: settings.cryptoOverhead, overhead: link.parameters.networkOverhead, latency: link.health.latency,
             interval: settings.pathInterval, fixedMTU: settings.fixedMTU)
     }
 
     mutating func restartPath(_ index: LinkIndex, now: Instant) {
         let path = path(of: index)
         peers[index.peer].links[index.link].path.restart(
-            assuming: Self.smallestFragment(settings.envelope), path, now: now)
+            assuming: Self.smallestFragment(settings.cryptoOverhead), path, now: now)
     }
 
     /// Advances path MTU discovery on a link, and sends a probe if one is due.
@@ -193,10 +193,10 @@ extension KronosnetProtocol {
                 sent: link.counters.ping.sent.packets, answered: link.counters.pong.received.packets,
                 downs: UInt64(link.counters.downCount), isConnected: link.health.isConnected)
             let node = NodeID(UInt32(peers[place].node))
-            guard let isPatient = patience.look(at: node, count, now: now) else { continue }
-            peers[place].links[0].parameters.isPatient = isPatient
-            let limit = isPatient ? timeout : link.parameters.pingTimeout
-            effects.append(.report(LinkLossDetector.report(isPatient, Int(link.parameters.number), node, limit)))
+            guard let isLossy = lossDetector.checkForLoss(at: node, count, now: now) else { continue }
+            peers[place].links[0].parameters.isLossy = isLossy
+            let limit = isLossy ? timeout : link.parameters.pingTimeout
+            effects.append(.report(LinkLossDetector.report(isLossy, Int(link.parameters.number), node, limit)))
         }
     }
 }

@@ -14,7 +14,7 @@ package struct KronosnetProtocol {
         package var node: UInt16
         package var peers: [Peer] = []
         package var linkMode = TotemSettings.LinkMode.passive
-        package var envelope = CryptoOverhead.plain
+        package var cryptoOverhead = CryptoOverhead.plain
         /// How long a peer may be silent before it is considered unreachable. This is set to the token timeout.
         package var silenceLimit: Duration = .seconds(1)
         /// The time between path MTU discoveries.
@@ -82,7 +82,7 @@ package struct KronosnetProtocol {
     /// The payload size of a fragment, in bytes. It is a safe minimum until a link's MTU is known.
     package internal(set) var fragmentLength: Int
     var nextLossCheck: Instant
-    var patience = LinkLossDetector()
+    var lossDetector = LinkLossDetector()
 
     /// Creates the protocol state with all links down.
     ///
@@ -93,7 +93,7 @@ package struct KronosnetProtocol {
         self.settings = settings
         peers = settings.peers.map { PeerState($0, now: now) }
         places = Self.places(settings.peers)
-        fragmentLength = Self.smallestFragment(settings.envelope)
+        fragmentLength = Self.smallestFragment(settings.cryptoOverhead)
         nextLossCheck = now + Self.lossCheckInterval
     }
 
@@ -103,7 +103,7 @@ package struct KronosnetProtocol {
 
     /// Returns a fragment payload size that works on any IP network: 576 bytes minus the longest headers and the
     /// encryption overhead.
-    static func smallestFragment(_ envelope: CryptoOverhead) -> Int { envelope.contentLength(inDatagram: 576 - 60) }
+    static func smallestFragment(_ cryptoOverhead: CryptoOverhead) -> Int { cryptoOverhead.contentLength(inDatagram: 576 - 60) }
 
     // MARK: Sending
 
@@ -165,7 +165,7 @@ package struct KronosnetProtocol {
     ) {
         let bytes = packet.bytes(length: length)
         peers[index.peer].links[index.link].counters[keyPath: kind.counters].sent.add(
-            settings.envelope.encryptedLength(bytes.count))
+            settings.cryptoOverhead.encryptedLength(bytes.count))
         effects.append(.transmit(bytes, kind, over: index))
     }
 

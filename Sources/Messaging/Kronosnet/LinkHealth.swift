@@ -15,14 +15,14 @@ struct LinkHealth: Equatable {
     static let initialTimeoutFactor = 10
     /// The threshold for detecting that the local node was paused. If the ping timer fires later than scheduled by more
     /// than this, the delay counts as a local pause rather than as the peer's silence.
-    static let oversleep: Duration = .milliseconds(100)
+    static let localPause: Duration = .milliseconds(100)
 
     private(set) var isConnected = false
     /// When the link last came up; `nil` while it is down.
     private(set) var connectedSince: Instant?
     /// Whether another link to the same node is working. If so, this link's timeout is not extended, so that the other
     /// link can take over quickly.
-    var isBackedUp = false
+    var hasBackupLink = false
     /// The average round-trip time of recent pings.
     private(set) var latency: Duration = .zero
     private(set) var samples: UInt32 = 0
@@ -30,12 +30,12 @@ struct LinkHealth: Equatable {
     private var initialTimeoutSince: Instant
     private var lastPong: Instant?
     /// When a packet other than a pong last arrived on this link.
-    private var lastHeard: Instant?
+    private var lastPacket: Instant?
     /// The number of consecutive pongs since the link failed.
     private var answers = 0
     /// The deadline for a pong after an ICMP error. Such errors can be forged, so the link goes down only if a ping is
     /// not answered by this time. It is `nil` if no error is being verified.
-    private var doubt: Instant?
+    private var pongDeadline: Instant?
     /// The number of extra pings that may still be sent ahead of schedule. They speed up cluster startup, which would
     /// otherwise take three ping intervals. Until the link first comes up, an extra ping is sent as soon as a packet
     /// arrives from the peer, and after each pong.
@@ -52,40 +52,40 @@ struct LinkHealth: Equatable {
     /// Returns how long the link may be silent before it is considered down.
     func timeout(_ parameters: LinkParameters, now: Instant) -> Duration {
         let seconds = (now - initialTimeoutSince).milliseconds / 1000
-        let factor = isBackedUp ? 1 : max(1, Int64(Self.initialTimeoutFactor) - seconds)
+        let factor = hasBackupLink ? 1 : max(1, Int64(Self.initialTimeoutFactor) - seconds)
         return parameters.effectiveTimeout * Double(factor) + latency * 2
     }
 
     /// Returns how long the local node was paused (not running), based on how overdue the next ping is. A delay of up
     /// to 100 ms counts as zero.
-    func oversleep(now: Instant) -> Duration {
+    func localPause(now: Instant) -> Duration {
         let late = now - pingDue
-        return late > Self.oversleep ? late : .zero
+        return late > Self.localPause ? late : .zero
     }
 
     /// Returns the time of the next ping or timeout.
     func deadline(_ parameters: LinkParameters, now: Instant) -> Instant {
         var deadline = isEager ? now : pingDue
         if let end = silenceEnd(parameters, now: now) { deadline = min(deadline, end) }
-        if let doubt { deadline = min(deadline, doubt) }
+        if let pongDeadline { deadline = min(deadline, pongDeadline) }
         return deadline
     }
 
     /// Handles the timers that are due at `now`. In the result, `pings` is true if a ping must be sent, and `change` is
     /// `.wentDown` if the link has just timed out.
     mutating func advance(_ parameters: LinkParameters, now: Instant) -> (pings: Bool, change: Change?) {
-        let late = oversleep(now: now)
+        let late = localPause(now: now)
         if late > .zero {
             lastPong = lastPong.map { min(now, $0 + late) }
-            lastHeard = lastHeard.map { min(now, $0 + late) }
-            doubt = doubt.map { $0 + late }
+            lastPacket = lastPacket.map { min(now, $0 + late) }
+            pongDeadline = pongDeadline.map { $0 + late }
         }
         let isDue = pingDue <= now
         if isDue { pingDue = now + parameters.pingInterval }
         let pings = isDue || isEager
         isEager = false
         let isSilent = silenceEnd(parameters, now: now).map { $0 <= now } ?? false
-        let isDead = doubt.map { $0 <= now } ?? false
+        let isDead = pongDeadline.map { $0 <= now } ?? false
         return (pings, isSilent || isDead ? fail(now: now) : nil)
     }
 
@@ -98,13 +98,13 @@ struct LinkHealth: Equatable {
         guard let lastPong else { return nil }
         let timeout = timeout(parameters, now: now)
         let end = lastPong + timeout
-        guard isConnected, let patient = parameters.lossyPingTimeout, let lastHeard else { return end }
-        return max(end, min(lastHeard + timeout, lastPong + patient))
+        guard isConnected, let patient = parameters.lossyPingTimeout, let lastPacket else { return end }
+        return max(end, min(lastPacket + timeout, lastPong + patient))
     }
 
     /// Records that a packet other than a pong arrived on this link.
-    mutating func heard(now: Instant) {
-        lastHeard = now
+    mutating func packetArrived(now: Instant) {
+        lastPacket = now
         if answers == 0 { scheduleEagerPing() }
     }
 
@@ -115,7 +115,7 @@ struct LinkHealth: Equatable {
     }
 
     mutating func fail(now: Instant) -> Change? {
-        (lastPong, lastHeard, answers, doubt, initialTimeoutSince) = (nil, nil, 0, nil, now)
+        (lastPong, lastPacket, answers, pongDeadline, initialTimeoutSince) = (nil, nil, 0, nil, now)
         guard isConnected else { return nil }
         isConnected = false
         connectedSince = nil
@@ -126,7 +126,7 @@ struct LinkHealth: Equatable {
     /// `nil`.
     mutating func answered(after roundTrip: Duration, _ parameters: LinkParameters, now: Instant) -> Change? {
         lastPong = now
-        doubt = nil
+        pongDeadline = nil
         guard roundTrip <= parameters.effectiveTimeout else { return nil }
         samples = min(samples + 1, max(1, parameters.pingPrecision))
         latency = (latency * Double(samples - 1) + roundTrip) / Double(samples)
@@ -147,8 +147,8 @@ struct LinkHealth: Equatable {
     ///
     /// - Returns: whether to send a ping immediately.
     mutating func refused(now: Instant) -> Bool {
-        guard isConnected, doubt == nil else { return false }
-        doubt = now + max(.milliseconds(50), latency * 4)
+        guard isConnected, pongDeadline == nil else { return false }
+        pongDeadline = now + max(.milliseconds(50), latency * 4)
         return true
     }
 

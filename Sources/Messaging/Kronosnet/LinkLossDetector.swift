@@ -55,7 +55,7 @@ package struct LinkLossDetector {
     /// ping timeout.
     ///
     /// - Returns: true to switch to the longer ping timeout, false to switch back, or `nil` if nothing changes.
-    package mutating func look(at node: NodeID, _ count: Count, now: Instant) -> Bool? {
+    package mutating func checkForLoss(at node: NodeID, _ count: Count, now: Instant) -> Bool? {
         let index = entries.firstIndex { $0.node == node } ?? entries.count
         if index == entries.count { entries.append(Entry(node: node, downs: count.downs)) }
         var entry = entries[index]
@@ -68,12 +68,12 @@ package struct LinkLossDetector {
         entry.recent.append(Int64(clamping: count.sent) - Int64(clamping: count.answered))
         if entry.recent.count > Self.recentCheckCount { entry.recent.removeFirst() }
         guard entry.recent.count == Self.recentCheckCount, let unanswered = entry.recent.min() else { return nil }
-        let wasPatient = entry.longTimeoutUntil != nil
+        let wasLossy = entry.longTimeoutUntil != nil
         if let lost = entry.lost, lost < unanswered { entry.longTimeoutUntil = now + Self.memory }
         entry.lost = unanswered
         if let end = entry.longTimeoutUntil, end <= now { entry.longTimeoutUntil = nil }
-        let isPatient = entry.longTimeoutUntil != nil
-        return isPatient == wasPatient ? nil : isPatient
+        let isLossy = entry.longTimeoutUntil != nil
+        return isLossy == wasLossy ? nil : isLossy
     }
 
     /// Discards the packet loss history of the link to `node`, so that the link uses the normal ping timeout. Call this

@@ -17,11 +17,11 @@ package struct LinkParameters: Sendable, Equatable {
     package var pongCount: UInt8 = 2
     /// Whether the link has been removed from the configuration. Such a link carries data only while no configured link
     /// to the node works.
-    package var isFormer = false
+    package var isUnconfigured = false
 
     /// Whether the link is currently losing packets, so that the longer `lossyPingTimeout` applies.
-    var isPatient = false
-    var effectiveTimeout: Duration { isPatient ? lossyPingTimeout ?? pingTimeout : pingTimeout }
+    var isLossy = false
+    var effectiveTimeout: Duration { isLossy ? lossyPingTimeout ?? pingTimeout : pingTimeout }
 
     package init(
         number: UInt8, local: Endpoint? = nil, remote: Endpoint, pingInterval: Duration, pingTimeout: Duration

@@ -47,12 +47,12 @@ struct PathMTUDiscovery: Equatable {
     mutating func start(_ path: Path, now: Instant) {
         nextStart = nil
         if let fixed = path.fixedMTU {
-            mtu = path.envelope.contentLength(inDatagram: fixed - path.overhead)
+            mtu = path.cryptoOverhead.contentLength(inDatagram: fixed - path.overhead)
             probe = nil
             return
         }
         probe = Probe(
-            size: 0, good: path.envelope.encryptedLength(WireFormat.pingLength) + path.overhead, bad: nil,
+            size: 0, good: path.cryptoOverhead.encryptedLength(WireFormat.pingLength) + path.overhead, bad: nil,
             triesLeft: Self.tries, stepsLeft: Self.stepLimit, deadline: now)
         choose(Self.largestPacket, path)
     }
@@ -71,7 +71,7 @@ struct PathMTUDiscovery: Equatable {
         if probe == nil, let start = nextStart, start <= now { self.start(path, now: now) }
         guard var current = probe, current.deadline <= now else { return nil }
         if current.triesLeft == 0 {
-            give(current.size, path, now: now)
+            probeFailed(current.size, path, now: now)
             return advance(path, now: now)
         }
         current.triesLeft -= 1
@@ -95,16 +95,16 @@ struct PathMTUDiscovery: Equatable {
             probe?.bad = limit + 1
             step(to: limit, path, now: now)
         } else {
-            give(current.size, path, now: now)
+            probeFailed(current.size, path, now: now)
         }
     }
 
     /// Handles the peer's reply to a probe.
     mutating func answered(size: Int, _ path: Path, now: Instant) {
         guard let current = probe, current.size == size else { return }
-        let step = max(1, path.envelope.blockSize)
+        let step = max(1, path.cryptoOverhead.blockSize)
         let isLargest =
-            path.envelope.blockSize > 0 ? size + step >= Self.largestPacket : size >= Self.largestPacket
+            path.cryptoOverhead.blockSize > 0 ? size + step >= Self.largestPacket : size >= Self.largestPacket
         if isLargest || current.bad.map({ $0 <= size + step }) ?? false {
             finish(size, path, now: now)
             return
@@ -115,10 +115,10 @@ struct PathMTUDiscovery: Equatable {
     }
 
     /// Records that a probe of `size` bytes did not get through, and continues the search below that size.
-    private mutating func give(_ size: Int, _ path: Path, now: Instant) {
+    private mutating func probeFailed(_ size: Int, _ path: Path, now: Instant) {
         guard let current = probe else { return }
         probe?.bad = size
-        guard size > current.good + max(1, path.envelope.blockSize) else {
+        guard size > current.good + max(1, path.cryptoOverhead.blockSize) else {
             // If no probe was answered, even a ping-sized packet may not get through unfragmented.
             finish(current.isAnswered ? current.good : nil, path, now: now)
             return
@@ -140,15 +140,15 @@ struct PathMTUDiscovery: Equatable {
     /// Sets the size of the next probe to `size`, rounded down to a length that is possible after the cipher's block
     /// padding.
     private mutating func choose(_ size: Int, _ path: Path) {
-        let content = path.envelope.contentLength(inDatagram: size - path.overhead)
-        probe?.size = path.envelope.encryptedLength(content + WireFormat.longestHeader) + path.overhead
+        let content = path.cryptoOverhead.contentLength(inDatagram: size - path.overhead)
+        probe?.size = path.cryptoOverhead.encryptedLength(content + WireFormat.longestHeader) + path.overhead
     }
 
     /// Ends the search and schedules the next one.
     ///
     /// - Parameter size: the largest working size; `nil` if none was found, which keeps the previous MTU.
     private mutating func finish(_ size: Int?, _ path: Path, now: Instant) {
-        if let size { mtu = path.envelope.contentLength(inDatagram: size - path.overhead) }
+        if let size { mtu = path.cryptoOverhead.contentLength(inDatagram: size - path.overhead) }
         hasFailed = mtu == nil
         probe = nil
         nextStart = now + (mtu == nil ? Self.pause : path.interval)
@@ -156,7 +156,7 @@ struct PathMTUDiscovery: Equatable {
 
     /// The properties of a link that path MTU discovery needs.
     struct Path {
-        var envelope: CryptoOverhead
+        var cryptoOverhead: CryptoOverhead
         /// The size of the IP and UDP headers.
         var overhead: Int
         var latency: Duration
@@ -165,7 +165,7 @@ struct PathMTUDiscovery: Equatable {
 
         /// Returns the plaintext length of a packet that is `size` bytes on the wire.
         func plainLength(_ size: Int) -> Int {
-            envelope.contentLength(inDatagram: size - overhead) + WireFormat.longestHeader
+            cryptoOverhead.contentLength(inDatagram: size - overhead) + WireFormat.longestHeader
         }
     }
 }

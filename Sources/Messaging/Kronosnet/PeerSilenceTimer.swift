@@ -12,22 +12,22 @@ struct PeerSilenceTimer: Equatable {
     /// for a completely silent peer.
     static let unansweredFactor = 3
 
-    private var heardAt: Instant
+    private var lastPacketAt: Instant
     private var answeredAt: Instant
 
     init(now: Instant) {
-        heardAt = now
+        lastPacketAt = now
         answeredAt = now
     }
 
-    mutating func heard(now: Instant) { heardAt = now }
+    mutating func packetArrived(now: Instant) { lastPacketAt = now }
 
     mutating func answered(now: Instant) { answeredAt = now }
 
     /// Extends the peer's timeouts by `duration`, the time for which the local node was paused. That time must not
     /// count as the peer's silence.
-    mutating func overslept(by duration: Duration, now: Instant) {
-        heardAt = min(now, heardAt + duration)
+    mutating func localNodePaused(by duration: Duration, now: Instant) {
+        lastPacketAt = min(now, lastPacketAt + duration)
         answeredAt = min(now, answeredAt + duration)
     }
 
@@ -37,7 +37,7 @@ struct PeerSilenceTimer: Equatable {
     ///   - limit: how long the node may be silent.
     ///   - isLinked: whether any link to it is working.
     func end(_ limit: Duration, isLinked: Bool) -> Instant {
-        let silent = heardAt + limit
+        let silent = lastPacketAt + limit
         return isLinked ? silent : min(silent, answeredAt + limit * Self.unansweredFactor)
     }
 }

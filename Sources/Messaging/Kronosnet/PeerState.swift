@@ -38,36 +38,36 @@ struct PeerState {
     }
 
     /// Records that a packet arrived from the node.
-    mutating func heard(over link: Int, now: Instant) {
-        links[link].health.heard(now: now)
-        silence.heard(now: now)
+    mutating func packetArrived(over link: Int, now: Instant) {
+        links[link].health.packetArrived(now: now)
+        silence.packetArrived(now: now)
     }
 
     /// Records that the node answered a ping.
     mutating func answered(now: Instant) { silence.answered(now: now) }
 
     /// Records that the local node was paused for `duration`.
-    mutating func overslept(by duration: Duration, now: Instant) { silence.overslept(by: duration, now: now) }
+    mutating func localNodePaused(by duration: Duration, now: Instant) { silence.localNodePaused(by: duration, now: now) }
 
     /// Returns the time at which the peer becomes unreachable unless a packet arrives, or `nil` if it is already
     /// unreachable. `limit` is how long it may be silent.
     func silenceEnd(_ limit: Duration) -> Instant? {
-        isReachable ? silence.end(patience(limit), isLinked: links.contains(where: \.isUsable)) : nil
+        isReachable ? silence.end(silenceTimeout(limit), isLinked: links.contains(where: \.isUsable)) : nil
     }
 
     /// Returns how long the peer may be silent: `limit`, but at least two ping intervals, because an idle node sends
     /// only pings and pongs.
-    private func patience(_ limit: Duration) -> Duration {
+    private func silenceTimeout(_ limit: Duration) -> Duration {
         max(limit, (links.map(\.parameters.pingInterval).min() ?? .zero) * 2)
     }
 
     /// Recomputes which links carry data and whether the peer is reachable. `limit` is how long the peer may be silent.
     mutating func update(_ mode: TotemSettings.LinkMode, _ limit: Duration, now: Instant) {
         let usable = links.indices.filter { links[$0].isUsable }
-        for link in links.indices { links[link].health.isBackedUp = usable.contains { $0 != link } }
+        for link in links.indices { links[link].health.hasBackupLink = usable.contains { $0 != link } }
         fragmentLimit = usable.compactMap { links[$0].path.mtu }.min()
         let isLinked = !usable.isEmpty
-        isReachable = (isLinked || isReachable) && now < silence.end(patience(limit), isLinked: isLinked)
+        isReachable = (isLinked || isReachable) && now < silence.end(silenceTimeout(limit), isLinked: isLinked)
         if isReachable, !isLinked {
             active = links.indices.filter { links[$0].path.mtu != nil }
         } else {
@@ -96,10 +96,10 @@ struct PeerState {
     /// Returns whether the links that were removed from the configuration can be closed. They must have been
     /// unconfigured for at least `time`, and a configured link must have been up for at least as long.
     func canRemoveOldLinks(after time: Duration, now: Instant) -> Bool {
-        guard links.contains(where: \.parameters.isFormer) else { return false }
+        guard links.contains(where: \.parameters.isUnconfigured) else { return false }
         return links.allSatisfy { link in link.unconfiguredSince.map { now - $0 >= time } ?? true }
             && links.contains { link in
-                !link.parameters.isFormer && link.isUsable && now - (link.health.connectedSince ?? now) >= time
+                !link.parameters.isUnconfigured && link.isUsable && now - (link.health.connectedSince ?? now) >= time
             }
     }
 
@@ -107,7 +107,7 @@ struct PeerState {
     /// the other modes use all links. Links that were removed from the configuration are used only if no configured
     /// link works.
     private func chosen(of working: [Int], _ mode: TotemSettings.LinkMode) -> [Int] {
-        let configured = working.filter { !links[$0].parameters.isFormer }
+        let configured = working.filter { !links[$0].parameters.isUnconfigured }
         let usable = configured.isEmpty ? working : configured
         switch mode {
         case .active, .roundRobin: return usable

@@ -27,7 +27,7 @@ struct Reassembly {
     /// Adds one fragment. Returns the reassembled packet if this fragment completes it, and otherwise `nil`.
     ///
     /// A fragment is dropped if it is a duplicate, contradicts earlier fragments, or would make the packet too large.
-    mutating func take(_ header: DataHeader, _ content: UnsafeRawBufferPointer) -> [UInt8]? {
+    mutating func accept(_ header: DataHeader, _ content: UnsafeRawBufferPointer) -> [UInt8]? {
         guard header.fragment >= 1, header.fragment <= header.fragmentCount, !content.isEmpty else { return nil }
         let index = place(of: header, expecting: content.count)
         guard partials[index].count == header.fragmentCount else { return nil }
@@ -50,7 +50,7 @@ struct Reassembly {
     }
 
     /// Returns whether the packet with this sequence number is partly reassembled.
-    func isUnderWay(_ sequence: UInt16) -> Bool { partials.contains { $0.sequence == sequence } }
+    func isInProgress(_ sequence: UInt16) -> Bool { partials.contains { $0.sequence == sequence } }
 
     /// Discards a partial packet because a different first fragment has arrived with the same sequence number.
     mutating func restart(_ sequence: UInt16) { partials.removeAll { $0.sequence == sequence && $0.next > 1 } }

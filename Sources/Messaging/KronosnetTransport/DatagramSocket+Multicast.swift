@@ -13,7 +13,7 @@ extension DatagramSocket {
 
     /// Enables sending to multicast and broadcast addresses through the interface that has this socket's address.
     /// `hops` is the multicast TTL.
-    func sendToGroups(hops: Int) throws(TransportFailure) {
+    func enableMulticast(hops: Int) throws(TransportFailure) {
         var interface = in_addr(s_addr: number)
         let isSet =
             set(SOL_SOCKET, SO_BROADCAST, 1) && set(Int32(IPPROTO_IP), IP_MULTICAST_TTL, Int32(clamping: hops))

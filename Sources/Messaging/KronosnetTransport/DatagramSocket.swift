@@ -21,7 +21,7 @@ final class DatagramSocket {
     let endpoint: Endpoint
     let descriptor: Int32
     /// Whether to use UDP segmentation offload. Some network paths do not support it.
-    var cuts = true
+    var canSegment = true
     private var queue: [Waiting] = []
     private var queuedBytes = 0
 
@@ -115,7 +115,7 @@ final class DatagramSocket {
         let perCall = min(Self.segmentLimit, max(1, Self.callLimit / segment)) * segment
         var attempts = 8
         while true {
-            let usesSegmentation = cuts && bytes.count > segment
+            let usesSegmentation = canSegment && bytes.count > segment
             let length = usesSegmentation ? min(bytes.count, perCall) : bytes.count
             let count = destination.withAddress {
                 lockstep_send_datagrams(descriptor, start, length, segment, usesSegmentation ? 1 : 0, $0, $1)
@@ -127,7 +127,7 @@ final class DatagramSocket {
             case EINVAL where usesSegmentation, EIO where usesSegmentation, ENOPROTOOPT where usesSegmentation:
                 // Either segmentation is unsupported or the datagrams are too large. Sending without it shows which.
                 let result = sendPlain(bytes, segment, destination)
-                if case .success = result { cuts = false }
+                if case .success = result { canSegment = false }
                 return result
             case EINTR where attempts > 0: continue
             case ECONNREFUSED where attempts > 0, EHOSTUNREACH where attempts > 0, ENETUNREACH where attempts > 0,

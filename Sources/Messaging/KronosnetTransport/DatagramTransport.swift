@@ -52,7 +52,7 @@ package final class DatagramTransport: PacketTransport {
         own.allowFragments()
         if let group = settings.datagrams?.shared {
             shared = try DatagramSocket(group)
-            try own.sendToGroups(hops: settings.datagrams?.hops ?? 1)
+            try own.enableMulticast(hops: settings.datagrams?.hops ?? 1)
             try shared?.join(group, at: address)
         } else {
             shared = nil
@@ -103,13 +103,13 @@ package final class DatagramTransport: PacketTransport {
 
     private func readPackets(from socket: DatagramSocket) {
         for _ in 0..<Self.batchLimit {
-            let isMore = arrivals.receive(from: socket) { [unowned self] group in take(group) }
+            let isMore = arrivals.receive(from: socket) { [unowned self] group in process(group) }
             if !isMore { break }
         }
         receiver.pass(.packetsPaused)
     }
 
-    private func take(_ group: ReceiveBuffers.Group) {
+    private func process(_ group: ReceiveBuffers.Group) {
         let source = SocketAddress(group.source).addressBytes
         if source == own.local.addressBytes { return }  // This node's own multicast.
         let peer = settings.peers.first { $0.links.first?.remote.addressBytes == source }

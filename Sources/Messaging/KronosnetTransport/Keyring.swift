@@ -26,7 +26,7 @@ struct Keyring {
         }
     }
 
-    var envelope: CryptoOverhead {
+    var cryptoOverhead: CryptoOverhead {
         guard let active else { return .plain }
         return CryptoOverhead(blockSize: active.blockSize, saltSize: active.saltSize, digestSize: active.digestSize)
     }

@@ -14,7 +14,7 @@ extension KronosnetTransport {
         for error in socket.takeErrors() {
             switch error.code {
             case EMSGSIZE where error.isLocal: limit = error.limit
-            case EMSGSIZE: narrowed(error, now)
+            case EMSGSIZE: pathMTUExceeded(error, now)
             case ECONNREFUSED:
                 engine.refused(error.destination.endpoint, now: now, into: &effects)
                 // Trust only errors from the node itself: a firewall on the path cannot know whether the daemon is
@@ -35,7 +35,7 @@ extension KronosnetTransport {
     }
 
     /// Handles a router's report that the path MTU is smaller than the packet.
-    private func narrowed(_ error: DatagramSocket.NetworkError, _ now: Instant) {
+    private func pathMTUExceeded(_ error: DatagramSocket.NetworkError, _ now: Instant) {
         let destination = error.destination.endpoint
         for (peer, links) in routes.enumerated() {
             for (link, route) in links.enumerated() where route.remote.endpoint == destination {

@@ -26,14 +26,14 @@ extension KronosnetTransport {
             do { try keyring.stage(changed.protection) } catch { failures.append(error) }
         }
         do {
-            let next = try changed.protocolSettings(keyring.envelope)
+            let next = try changed.protocolSettings(keyring.cryptoOverhead)
             engine.reconfigure(next, now: .now(), into: &effects)
             settings = changed
         } catch { failures.append(error) }
         refusedLinks = PortUnreachableDetector(settings.peers)
         updateRoutes()
         closeUnused()
-        for socket in sockets.values { socket.mark(settings.serviceClass) }
+        for socket in sockets.values { socket.mark(settings.dscp) }
         perform()
         scheduleWakeUp()
         return failures
@@ -44,8 +44,8 @@ extension KronosnetTransport {
     func removeOldLinks(to node: NodeID) {
         guard let place = settings.peers.firstIndex(where: { $0.node == node }) else { return }
         var changed = settings
-        changed.peers[place].links.removeAll(where: \.isFormer)
-        guard changed != settings, let next = try? changed.protocolSettings(keyring.envelope) else { return }
+        changed.peers[place].links.removeAll(where: \.isUnconfigured)
+        guard changed != settings, let next = try? changed.protocolSettings(keyring.cryptoOverhead) else { return }
         engine.reconfigure(next, now: .now(), into: &effects)
         settings = changed
         refusedLinks = PortUnreachableDetector(settings.peers)
@@ -63,7 +63,7 @@ extension KronosnetTransport {
 
     package func changeKeys(phase: UInt32) throws(TransportFailure) {
         keyring.change(phase: phase)
-        engine.changeCryptoOverhead(keyring.envelope, now: .now(), into: &effects)
+        engine.changeCryptoOverhead(keyring.cryptoOverhead, now: .now(), into: &effects)
         perform()
         scheduleWakeUp()
     }
@@ -77,7 +77,7 @@ extension TransportSettings {
         for index in result.peers.indices {
             guard let known = running.peers.first(where: { $0.node == result.peers[index].node }) else { continue }
             for var link in known.links where !result.peers[index].links.contains(where: link.hasSameEndpoints) {
-                link.isFormer = true
+                link.isUnconfigured = true
                 result.peers[index].links.append(link)
             }
         }
@@ -85,14 +85,14 @@ extension TransportSettings {
     }
 
     /// Converts these settings to the form that `KronosnetProtocol` takes, adding the given encryption overhead.
-    func protocolSettings(_ envelope: CryptoOverhead) throws(TransportFailure) -> KronosnetProtocol.Settings {
+    func protocolSettings(_ cryptoOverhead: CryptoOverhead) throws(TransportFailure) -> KronosnetProtocol.Settings {
         var result = KronosnetProtocol.Settings(node: try Self.knetHostID(node))
         for peer in peers {
             result.peers.append(.init(node: try Self.knetHostID(peer.node), links: peer.links.map(\.parameters)))
         }
         result.linkMode = linkMode
         result.silenceLimit = silenceLimit
-        result.envelope = envelope
+        result.cryptoOverhead = cryptoOverhead
         result.pathInterval = max(.seconds(1), pathMTUInterval)
         result.fixedMTU = mtu > 0 ? mtu : nil
         return result
@@ -108,7 +108,7 @@ extension TransportSettings.Link {
         parameters.lossyPingTimeout = lossyPingTimeout
         parameters.pingPrecision = max(1, pingPrecision)
         parameters.pongCount = max(1, pongCount)
-        parameters.isFormer = isFormer
+        parameters.isUnconfigured = isUnconfigured
         return parameters
     }
 }

@@ -7,7 +7,7 @@ extension KronosnetTransport {
     package func observeLinks() -> [LinkObservation] {
         var observations: [LinkObservation] = []
         for (peer, settings) in settings.peers.enumerated() {
-            for (place, link) in settings.links.enumerated() where !link.isFormer {
+            for (place, link) in settings.links.enumerated() where !link.isUnconfigured {
                 guard let view = engine.view(of: .init(peer: peer, link: place)) else { continue }
                 observations.append(
                     LinkObservation(

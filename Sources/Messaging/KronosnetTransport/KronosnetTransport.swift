@@ -57,7 +57,7 @@ package final class KronosnetTransport: PacketTransport {
         refusedLinks = PortUnreachableDetector(settings.peers)
         keyring = try Keyring(settings.protection)
         engine = KronosnetProtocol(
-            try settings.protocolSettings(keyring.envelope), lap: .random(in: .min ... .max), now: .now())
+            try settings.protocolSettings(keyring.cryptoOverhead), lap: .random(in: .min ... .max), now: .now())
         if !settings.peers.isEmpty { try settings.requireAnAddress() }
         for link in settings.peers.flatMap(\.links) { _ = try socket(at: link.local) }
         updateRoutes()
@@ -78,7 +78,7 @@ package final class KronosnetTransport: PacketTransport {
         if let known = sockets[local.bytes] { return known }
         let socket = try DatagramSocket(local, waitsForAddress: true)
         do { try watch(socket, for: .readable) } catch { throw TransportFailure(error.description) }
-        socket.mark(settings.serviceClass)
+        socket.mark(settings.dscp)
         sockets[local.bytes] = socket
         return socket
     }
@@ -179,7 +179,7 @@ package final class KronosnetTransport: PacketTransport {
         let now = Instant.now()
         var deadline: Instant?
         let isMore = arrivals.receive(from: socket) { group in
-            if let due = take(group, at: socket, now) { deadline = min(deadline ?? due, due) }
+            if let due = process(group, at: socket, now) { deadline = min(deadline ?? due, due) }
         }
         if let deadline { scheduleWakeUp(at: deadline) }
         return isMore
@@ -188,7 +188,7 @@ package final class KronosnetTransport: PacketTransport {
     /// Decrypts and processes a batch of datagrams from one sender.
     ///
     /// - Returns: the time at which the next timer for that sender's links is due, or `nil` if that time is unchanged.
-    private func take(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Instant? {
+    private func process(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Instant? {
         let source = Endpoint(group.source)
         if settings.blocksUnlistedAddresses {
             guard listedAddresses.contains(source.host) else {

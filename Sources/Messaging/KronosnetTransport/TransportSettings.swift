@@ -26,7 +26,7 @@ package struct TransportSettings: Sendable, Equatable {
         package var protocolName: LinkSettings.TransportProtocol
         /// Whether this link has been removed from the local node's configuration. It is kept for now, because the peer
         /// may not have reloaded its own configuration yet.
-        package var isFormer = false
+        package var isUnconfigured = false
 
         /// Returns whether both links have the same number and addresses, ignoring their timers.
         func hasSameEndpoints(_ other: Link) -> Bool {
@@ -75,7 +75,7 @@ package struct TransportSettings: Sendable, Equatable {
     package var blocksUnlistedAddresses = true
     /// The DSCP value of outgoing packets (`ip_dscp`), from 0 to 63. The value 0 selects IPTOS_LOWDELAY, which is what
     /// libknet uses. The libknet transport ignores this setting.
-    package var serviceClass = 0
+    package var dscp = 0
     package var pathMTUInterval: Duration = .seconds(30)
     /// A fixed MTU in bytes; 0 enables path MTU discovery.
     package var mtu = 0
@@ -102,7 +102,7 @@ extension TransportSettings {
         blocksUnlistedAddresses = settings.totem.blocksUnlistedAddresses
         pathMTUInterval = settings.totem.pathMTUInterval
         mtu = settings.totem.knetMTU
-        serviceClass = settings.totem.dscp
+        dscp = settings.totem.dscp
         isVerbose = settings.logging.isVerbose
         if settings.totem.transport == .knet {
             protection = try Self.protection(settings, key: key)

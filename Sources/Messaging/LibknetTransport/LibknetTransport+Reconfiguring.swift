@@ -12,7 +12,7 @@ extension LibknetTransport {
     ///
     /// - Returns: the changes that failed. All others have been applied.
     package func reconfigure(_ changed: TransportSettings) -> [TransportFailure] {
-        let changed = changed.patient
+        let changed = changed.withLossyPingTimeouts
         var failures: [TransportFailure] = []
         func attempt(_ body: () throws(TransportFailure) -> Void) {
             do { try body() } catch { failures.append(error) }

@@ -31,7 +31,7 @@ package final class LibknetTransport: PacketTransport {
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
-        let settings = settings.patient
+        let settings = settings.withLossyPingTimeouts
         self.settings = settings
         self.loop = loop
         refusedLinks = PortUnreachableDetector(settings.peers)
@@ -131,7 +131,7 @@ package final class LibknetTransport: PacketTransport {
     /// Flushes queued packets and closes the transport, which takes about two seconds. No events are delivered
     /// afterwards.
     package func close() {
-        quieten()
+        stopEvents()
         handle.close()
     }
 
@@ -140,11 +140,11 @@ package final class LibknetTransport: PacketTransport {
     /// This skips libknet's flush, which takes a second and a half. Packets that were already sent still reach the
     /// network a moment later.
     package func abandon() {
-        quieten()
+        stopEvents()
         handle.abandon()
     }
 
-    private func quieten() {
+    private func stopEvents() {
         receiver.isOpen = false
         loop.unwatch(handle.dataDescriptor)
         loop.unwatch(log.readEnd)
@@ -158,7 +158,7 @@ extension TransportSettings {
     /// Once a node's links are down, libknet drops all its traffic until it has answered several pings. With the normal
     /// ping timeout, even a pause shorter than the token timeout would thus exclude the node from the ring. With
     /// multiple links, the timeout stays short so that the next link takes over in time.
-    var patient: TransportSettings {
+    var withLossyPingTimeouts: TransportSettings {
         var result = self
         for peer in peers.indices {
             for (link, each) in peers[peer].links.enumerated() {

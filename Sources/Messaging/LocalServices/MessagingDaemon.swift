@@ -75,7 +75,7 @@ package struct MessagingDaemon: Sendable {
     package private(set) var configurationMap: CmapService
     private var configuration: CfgService
     private var resources: SelfMonitoringServices
-    private var figures = ClientStatistics()
+    private var clientStatistics = ClientStatistics()
     /// A buffer for the messaging layer's effects, reused between events to avoid allocations.
     private var nodeEffects: [MessagingNode.Effect] = []
     private var asked: [ServiceEffect] = []
@@ -112,7 +112,7 @@ package struct MessagingDaemon: Sendable {
         drive(at: now, into: &effects) { node, nodeEffects in
             isProceeding = node.proceed(at: now, into: &nodeEffects)
         }
-        settle(at: now, into: &effects)
+        processPending(at: now, into: &effects)
         return isProceeding
     }
 
@@ -135,22 +135,22 @@ package struct MessagingDaemon: Sendable {
             // A lone node has no circulating token to renew the lease.
             renewLease(at: now)
             if !resources.timerFired(timer, &configurationMap, at: now, into: &asked) {
-                tell(.timerFired(timer), at: now)
+                notify(.timerFired(timer), at: now)
             }
         case .systemRead(let resource, let reading):
             resources.read(resource, reading, &configurationMap, at: now, into: &asked)
         case .watchdog(let outcome): resources.received(outcome, &configurationMap, at: now, into: &asked)
         case .linkChanged: configurationMap.linkChanged(into: &asked)
-        case .transportObserved(let transport): tell(.statisticsGathered(transport, figures), at: now)
+        case .transportObserved(let transport): notify(.statisticsGathered(transport, clientStatistics), at: now)
         case .reloaded(let reloaded, let requester, let complaint):
-            configurationMap.noteReload(complaint: complaint, into: &asked)
+            configurationMap.storeReloadError(complaint: complaint, into: &asked)
             take(reloaded, requester)
         case .tuned(let tuned):
             configurationMap.tuned(tuned?.map, into: &asked)
             if let tuned { adopt(tuned) }
-        case .bufferRead(let outcome, let client): tell(.bufferRead(outcome, client), at: now)
+        case .bufferRead(let outcome, let client): notify(.bufferRead(outcome, client), at: now)
         }
-        settle(at: now, into: &effects)
+        processPending(at: now, into: &effects)
     }
 
     private mutating func take(_ reloaded: Reloaded?, _ requester: UInt64) {
@@ -176,7 +176,7 @@ package struct MessagingDaemon: Sendable {
 
     /// Processes the effects that the local services have queued, until none are left. Processing one effect can queue
     /// more.
-    private mutating func settle(at now: Instant, into effects: inout [Effect]) {
+    private mutating func processPending(at now: Instant, into effects: inout [Effect]) {
         var next = 0
         resources.follow(&configurationMap, at: now, into: &asked)
         while next < asked.count {
@@ -186,16 +186,16 @@ package struct MessagingDaemon: Sendable {
             case .messaging(let event): process(event, at: now, into: &effects)
             case .daemon(.resetStatistics(let part)):
                 if part == .ring || part == .all { node.resetRingStatistics() }
-                if part == .clients || part == .all { figures.reset() }
+                if part == .clients || part == .all { clientStatistics.reset() }
                 if part == .transport || part == .all { effects.append(.service(effect)) }
             case .respond(_, let client):
-                figures.answered(client)
+                clientStatistics.answered(client)
                 effects.append(.service(effect))
             case .sendEvent(_, let client):
-                figures.told(client)
+                clientStatistics.eventsSent(client)
                 effects.append(.service(effect))
             case .sendEvents(let run, let clients):
-                for client in clients { figures.told(client, run.payloads.count) }
+                for client in clients { clientStatistics.eventsSent(client, run.payloads.count) }
                 effects.append(.service(effect))
             case .disconnect, .holdRequests, .shareBuffer, .unshareBuffer, .readBuffer, .arm, .cancel, .report, .daemon:
                 effects.append(.service(effect))
@@ -222,22 +222,22 @@ package struct MessagingDaemon: Sendable {
         for effect in nodeEffects {
             switch effect {
             case .deliver(let event, let processID) where !node.isClient(processID):
-                tell(.groupEvent(event, processID: processID), at: now)
+                notify(.groupEvent(event, processID: processID), at: now)
             case .deliverMessages(let messages, let processIDs):
-                tell(.groupMessages(messages, processIDs: processIDs), at: now)
-            case .deliverFragment(let piece, let processID): tell(.groupFragment(piece, processID: processID), at: now)
+                notify(.groupMessages(messages, processIDs: processIDs), at: now)
+            case .deliverFragment(let piece, let processID): notify(.groupFragment(piece, processID: processID), at: now)
             case .synchronised(let membership):
-                tell(.synchronised(membership), at: now)
+                notify(.synchronised(membership), at: now)
                 effects.append(.messaging(effect))
             case .votingBegan(let ring, let members):
-                tell(.votingBegan(ring, members: members), at: now)
+                notify(.votingBegan(ring, members: members), at: now)
                 effects.append(.messaging(effect))
             case .quorumChanged(let view):
                 resources.quorumChanged(view.isQuorate, &configurationMap, at: now, into: &asked)
-                tell(.quorumChanged(view), at: now)
-            case .flowControlChanged(let isBlocked): tell(.flowControlChanged(isBlocked: isBlocked), at: now)
-            case .administration(let message, let sender): tell(.administration(message, from: sender), at: now)
-            case .configurationVersion(let version, let node): tell(.configurationVersion(version, of: node), at: now)
+                notify(.quorumChanged(view), at: now)
+            case .flowControlChanged(let isBlocked): notify(.flowControlChanged(isBlocked: isBlocked), at: now)
+            case .administration(let message, let sender): notify(.administration(message, from: sender), at: now)
+            case .configurationVersion(let version, let node): notify(.configurationVersion(version, of: node), at: now)
             case .send, .broadcast, .arm, .cancel, .deliver, .storeRingSequence, .storeExpectedVotes,
                 .configurationOutdated, .report:
                 effects.append(.messaging(effect))
@@ -253,7 +253,7 @@ package struct MessagingDaemon: Sendable {
     }
 
     /// Notifies the services in the order of their IDs, as Corosync does.
-    private mutating func tell(_ notice: ServiceNotice, at now: Instant) {
+    private mutating func notify(_ notice: ServiceNotice, at now: Instant) {
         switch notice {
         case .groupEvent, .groupMessages, .groupFragment, .bufferRead:
             processGroups.received(notice, node: node, at: now, into: &asked)
@@ -279,7 +279,7 @@ package struct MessagingDaemon: Sendable {
 // Dispatch to each service. The services are values of different types, so each needs its own case.
 extension MessagingDaemon {
     private mutating func connect(_ client: LocalClient) {
-        configurationMap.opened(figures.connected(client), into: &asked)
+        configurationMap.opened(clientStatistics.connected(client), into: &asked)
         switch client.service {
         case .configurationMap: configurationMap.connected(client, node: node, into: &asked)
         case .configuration: configuration.connected(client, node: node, into: &asked)
@@ -290,7 +290,7 @@ extension MessagingDaemon {
     }
 
     private mutating func answer(_ requests: ByteStrings, _ client: LocalClient) {
-        figures.requested(requests.count, by: client.id)
+        clientStatistics.requested(requests.count, by: client.id)
         var next = 0
         while next < requests.count {
             if client.service == .processGroups {
@@ -324,7 +324,7 @@ extension MessagingDaemon {
     }
 
     private mutating func disconnect(_ client: LocalClient) {
-        figures.disconnected(client)
+        clientStatistics.disconnected(client)
         configurationMap.closed(client, into: &asked)
         switch client.service {
         case .configurationMap: configurationMap.disconnected(client, into: &asked)

@@ -153,7 +153,7 @@ package struct MessagingNode: Sendable {
         case .groupRequested(let request):
             perform(groups.answer(request), lane: .application, at: now, into: &effects)
         }
-        settle(at: now, into: &effects)
+        processPending(at: now, into: &effects)
     }
 
     /// Tells the ring that nodes are reloading their configuration and may change addresses.
@@ -163,7 +163,7 @@ package struct MessagingNode: Sendable {
     /// membership change. Returns false if there was nothing left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         guard ring.proceed(at: now, into: &pending) else { return false }
-        settle(at: now, into: &effects)
+        processPending(at: now, into: &effects)
         return true
     }
 }
@@ -210,7 +210,7 @@ extension MessagingNode {
 // Dispatch between the ring and the services.
 extension MessagingNode {
     /// Processes the effects that the ring has queued, until none are left. Processing one effect can queue more.
-    private mutating func settle(at now: Instant, into effects: inout [Effect]) {
+    private mutating func processPending(at now: Instant, into effects: inout [Effect]) {
         var next = 0
         while next < pending.count {
             let effect = pending[next]

@@ -81,7 +81,7 @@ package enum Daemon {
     ///
     /// - Parameter isInJournal: whether standard error is connected to the systemd journal.
     static func logSettings(
-        _ settings: NodeSettings, isInJournal: Bool = JournalStream.takesStandardError
+        _ settings: NodeSettings, isInJournal: Bool = JournalStream.isStandardError
     ) -> Log.Settings {
         let logging = settings.cluster.logging
         var log = Log.Settings(node: settings.local.name)

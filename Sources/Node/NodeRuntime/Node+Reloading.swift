@@ -106,7 +106,7 @@ extension Node {
 
     private func adopt(_ changed: NodeSettings) {
         for warning in changed.warnings where !settings.warnings.contains(warning) { log.warning(warning) }
-        for refusal in changed.refusals { log.warning(refusal.description) }
+        for refusal in changed.changesNeedingRestart { log.warning(refusal.description) }
         settings = changed
         log.change(Daemon.logSettings(changed))
     }
@@ -116,7 +116,7 @@ extension Node {
         settings.transport.map {
             .init(
                 cluster: settings.cluster, transport: $0, map: map(settings, isInitial: false),
-                keptKeys: Set(settings.refusals.map(\.key)))
+                keptKeys: Set(settings.changesNeedingRestart.map(\.key)))
         }
     }
 

@@ -8,22 +8,22 @@ extension Node {
 
     func beginReporting(to own: Mailbox<Message>) {
         _ = loop.schedule(after: Self.readinessTimeout) { [unowned self] in
-            if !serviceManager.hasJoinedRing { serviceManager.isReady("Waiting for the first cluster membership") }
+            if !serviceManager.hasJoinedRing { serviceManager.reportReady("Waiting for the first cluster membership") }
         }
         checkThreadLiveness(own)
     }
 
     func report(ring: String) {
         serviceManager.hasJoinedRing = true
-        if !isShutdownRequested { serviceManager.isReady(ring) }
+        if !isShutdownRequested { serviceManager.reportReady(ring) }
     }
 
     /// Pings the messaging thread, the resource manager thread and the agent thread, and sends the systemd watchdog
     /// keep-alive once all have replied. Otherwise a hung thread could leave resources running unmanaged.
     private func checkThreadLiveness(_ own: Mailbox<Message>) {
-        guard let patience = serviceManager.patience else { return }
+        guard let watchdogTimeout = serviceManager.watchdogTimeout else { return }
         if serviceManager.awaitedAnswers == 0 {
-            serviceManager.isAlive()
+            serviceManager.sendKeepAlive()
             let answer: @Sendable () -> Void = { own.post(.threadAnswered) }
             if let messaging {
                 serviceManager.awaitedAnswers += 1
@@ -31,9 +31,9 @@ extension Node {
             }
             if let manager {
                 serviceManager.awaitedAnswers += 1
-                manager.post(.called(answer))
+                manager.post(.livenessCheck(answer))
             }
         }
-        _ = loop.schedule(after: patience / 4) { [unowned self] in checkThreadLiveness(own) }
+        _ = loop.schedule(after: watchdogTimeout / 4) { [unowned self] in checkThreadLiveness(own) }
     }
 }

@@ -43,7 +43,7 @@ final class Node {
         case messagingFailed(String)
         case managerExited(ExitReason)
         case messagingStopped
-        case asked(NodeRequest)
+        case nodeRequest(NodeRequest)
         case ringFormed(String)
         case threadAnswered
         case changeFiles(ClusterFileRequest)
@@ -125,8 +125,8 @@ final class Node {
             messaging.start()
             return beginReporting(to: own)
         }
-        let station = try LoopWorker<ManagerDriver.Message>()
-        let manager = station.mailbox
+        let loopWorker = try LoopWorker<ManagerDriver.Message>()
+        let manager = loopWorker.mailbox
         let messaging =
             if let transport = settings.transport {
                 try starter.startBuiltIn(
@@ -139,7 +139,7 @@ final class Node {
                 try starter.startOnCorosync(manager, own)
             }
         self.messaging = messaging
-        try startManagement(station, messaging, own)
+        try startManagement(loopWorker, messaging, own)
         hangDetector = HangDetector(
             loop: loop, timeout: settings.cluster.lockstep.memberTimeout, probe: { manager.post(.probed($0)) },
             hung: { own.post(.managerExited(.failed("the resource manager has not responded for \($0.timeText)"))) })
@@ -148,9 +148,9 @@ final class Node {
 
     /// Starts the resource manager, the CIB store and the local API.
     private func startManagement(
-        _ station: sending LoopWorker<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>
+        _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>
     ) throws {
-        let manager = station.mailbox
+        let manager = loopWorker.mailbox
         let server = makeServer(manager)
         let store = CIBFileStore(directory: settings.directory.cib)
         let loaded = store.load()
@@ -176,7 +176,7 @@ final class Node {
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond))
         try startManager(
-            station, managerSettings,
+            loopWorker, managerSettings,
             ManagerDriver.Callbacks(
                 send: { messaging.send($0) },
                 store: { disk.post(CIBWriteRequest(id: $0, document: $1, lineage: $2)) },
@@ -208,21 +208,21 @@ final class Node {
     private func startCIBWriter(
         _ store: CIBFileStore, _ manager: Mailbox<ManagerDriver.Message>
     ) throws -> Mailbox<CIBWriteRequest> {
-        let station = try LoopWorker<CIBWriteRequest>()
-        let mailbox = station.mailbox
-        CIBWriteRequest.serve(station, in: store, answering: manager)
-        threads.append(try LoopWorker.start(station, name: "CIB disk"))
+        let loopWorker = try LoopWorker<CIBWriteRequest>()
+        let mailbox = loopWorker.mailbox
+        CIBWriteRequest.serve(loopWorker, in: store, answering: manager)
+        threads.append(try LoopWorker.start(loopWorker, name: "CIB disk"))
         return mailbox
     }
 
     private func startManager(
-        _ station: sending LoopWorker<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
+        _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
         _ outlets: ManagerDriver.Callbacks
     ) throws {
         let worker = SchedulerWorker.Settings(inputDirectory: settings.directory.schedulerInputs)
-        let driver = ManagerDriver(managerSettings, worker: worker, loop: station.loop, log: log, outlets: outlets)
-        station.settle { driver.receive($0) }
-        threads.append(try LoopWorker.start(station, name: "manager"))
+        let driver = ManagerDriver(managerSettings, worker: worker, loop: loopWorker.loop, log: log, outlets: outlets)
+        loopWorker.setReceiver { driver.receive($0) }
+        threads.append(try LoopWorker.start(loopWorker, name: "manager"))
     }
 
     /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
@@ -230,16 +230,16 @@ final class Node {
     private func startAgents(
         _ outlets: AgentDriver.Callbacks
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
-        let station = try LoopWorker<AgentDriver.Message>()
-        let mailbox = station.mailbox
+        let loopWorker = try LoopWorker<AgentDriver.Message>()
+        let mailbox = loopWorker.mailbox
         let secrets = SecretDirectory(path: settings.directory.secrets)
-        let driver = try AgentDriver(secrets: secrets, loop: station.loop, log: log, outlets: outlets)
+        let driver = try AgentDriver(secrets: secrets, loop: loopWorker.loop, log: log, outlets: outlets)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()
             mailbox.post(.killAll)
         }
-        station.settle { driver.receive($0) }
-        threads.append(try LoopWorker.start(station, name: "agents"))
+        loopWorker.setReceiver { driver.receive($0) }
+        threads.append(try LoopWorker.start(loopWorker, name: "agents"))
         return (mailbox, stop)
     }
 
@@ -278,11 +278,11 @@ final class Node {
 
     private func receive(_ message: Message) {
         switch message {
-        case .asked(.reload(let requester)): reload(requester: requester)
-        case .asked(.tune(let changes)): tune(changes)
+        case .nodeRequest(.reload(let requester)): reload(requester: requester)
+        case .nodeRequest(.tune(let changes)): tune(changes)
         case .changeFiles(let order): changeFiles(order)
-        case .asked(.reopenLogs): log.reopen()
-        case .asked(.leave): if !isShutdownRequested { leave() }
+        case .nodeRequest(.reopenLogs): log.reopen()
+        case .nodeRequest(.leave): if !isShutdownRequested { leave() }
         case .messagingFailed(let reason):
             failure = DaemonFailure(.unavailable, reason)
             end()
@@ -299,7 +299,7 @@ final class Node {
             }
             failure = DaemonFailure(.fenced, "this node was fenced by \(peer)")
             end()
-        case .asked(.end(let reason)), .managerExited(.failed(let reason)):
+        case .nodeRequest(.end(let reason)), .managerExited(.failed(let reason)):
             failure = DaemonFailure(.failure, reason)
             end()
         case .managerExited(.incompatible(let reason)):

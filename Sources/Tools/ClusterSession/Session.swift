@@ -28,7 +28,7 @@ package final class Session {
     package var isShell = false
     /// Whether commands tell the user which resources a change will stop or move. Callers that calculate this
     /// themselves, such as the web UI, turn it off.
-    package var foretells = true
+    package var reportsImpact = true
     /// Whether a change was made that `--confirm-within` can roll back.
     package var hasUnconfirmedChange = false
     /// The messages that the current command has printed, so that retrying after a version conflict does not repeat
@@ -94,7 +94,7 @@ package struct SessionServices {
     /// Queries the messaging layer of the node with this root directory (`nil` for the system paths).
     package var observeMessaging: (_ root: String?) throws(CommandFailure) -> MessagingSnapshot
     /// Cancels `wait_for_all`, so that the node can gain quorum without having seen all other nodes.
-    package var endWaiting: (_ root: String?) throws(CommandFailure) -> Void
+    package var cancelWait: (_ root: String?) throws(CommandFailure) -> Void
     /// Supervises a command until it finishes, and returns its exit status.
     package var supervise: (SupervisionRequest) -> Int32
     package var interruptions: Interruptions
@@ -109,7 +109,7 @@ package struct SessionServices {
             _ throws(CommandFailure) in
             throw CommandFailure(.disconnected, "the messaging layer is not available")
         },
-        endWaiting: @escaping (String?) throws(CommandFailure) -> Void = { _ in },
+        cancelWait: @escaping (String?) throws(CommandFailure) -> Void = { _ in },
         supervise: @escaping (SupervisionRequest) -> Int32 = { _ in ExitCode.unavailable.rawValue },
         interruptions: Interruptions = Interruptions(),
         fencingHardware: @escaping () -> FencingHardware = { FencingHardware() }
@@ -121,7 +121,7 @@ package struct SessionServices {
         self.pause = pause
         self.hostName = hostName
         self.observeMessaging = observeMessaging
-        self.endWaiting = endWaiting
+        self.cancelWait = cancelWait
         self.supervise = supervise
         self.interruptions = interruptions
     }
@@ -182,20 +182,20 @@ extension Session {
         // Even without a change, `--wait` must wait for actions that were requested earlier.
         guard draft.isChanged else {
             try connection().warnOfFailingDisks()
-            return try settle()
+            return try waitIfAsked()
         }
         if checks { try check(draft) }
-        try announce(draft, consequences)
+        try reportImpact(draft, consequences)
         let plan = draft.plan
         invalidateCachedCIB()
         try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
         if !checks {
             // Report only the problems that this change introduces.
-            let vain = { CIBProblem.withoutEffect(in: $0) + CIBProblem.withoutFencing(in: $0) }
+            let vain = { CIBProblem.ineffectiveSettings(in: $0) + CIBProblem.fencingProblems(in: $0) }
             let known = Set(vain(draft.base.configuration).map(\.message))
             warn(of: vain(draft.configuration).filter { !known.contains($0.message) })
         }
-        try settle()
+        try waitIfAsked()
     }
 
     /// Sends a raw CIB operation to the cluster.
@@ -203,17 +203,17 @@ extension Session {
     /// - Parameter warnsAboutIneffectiveSettings: Whether to warn if the operation stores a setting that has no effect.
     ///   Such a setting is stored either way.
     package func store(
-        _ operation: CIBOperation, consequences: ImpactNotice = .asked, warnsAboutIneffectiveSettings: Bool = true
+        _ operation: CIBOperation, consequences: ImpactNotice = .confirm, warnsAboutIneffectiveSettings: Bool = true
     ) throws(CommandFailure) {
         // A user who can read only part of the CIB cannot predict the effects.
         if commandLine.isEmpty, let present = try? connection().document() {
-            try announce([operation], insteadOf: present, consequences)
+            try reportImpact([operation], insteadOf: present, consequences)
         }
         try changeWithRollback([operation], expecting: nil)
         if warnsAboutIneffectiveSettings, let document = try? connection().document() {
-            warn(of: CIBProblem.withoutEffect(of: operation, in: document))
+            warn(of: CIBProblem.ineffectiveSettings(of: operation, in: document))
         }
-        try settle()
+        try waitIfAsked()
     }
 
     /// Prints a message unless the current command has already printed it.

@@ -18,7 +18,7 @@ extension Session {
     /// The cluster counts as idle when two consecutive polls find no pending actions. Progress is shown on a terminal.
     ///
     /// - Throws: `.timeout`, with the actions that were still in progress.
-    package func settle() throws(CommandFailure) {
+    package func waitIfAsked() throws(CommandFailure) {
         guard options.waits, try connection().isLive else { return }
         var quiet = 0
         let interval = Duration.milliseconds(100)

@@ -65,9 +65,9 @@ func help(for words: [String], in level: CommandLevel, _ session: Session) -> St
     let summary = console.isTerminal ? wrapped(level.summary, to: console.width, hanging: 0) : level.summary
     var text = console.styled(summary, .bold) + "\n\n"
     for command in level.commands { text += session.console.entry(command.name, 18, command.summary) }
-    if !level.elsewhere.isEmpty {
+    if !level.unsupported.isEmpty {
         text += "\nUnsupported crmsh commands (run one to see the alternative):\n"
-        text += session.console.entry("", 0, level.elsewhere.keys.sorted().joined(separator: " "))
+        text += session.console.entry("", 0, level.unsupported.keys.sorted().joined(separator: " "))
     }
     return text + "\nFor details, run: \(session.programName) help \(level.name) COMMAND\n"
 }

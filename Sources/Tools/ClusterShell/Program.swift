@@ -60,7 +60,7 @@ private func standardConsole(
         messageWidth: terminalWidth(of: STDERR_FILENO),
         source: { isatty(STDIN_FILENO) == 1 ? readTerminalLine() : readLine(strippingNewline: true) },
         editor: canEdit ? { lines.read(prompt: $0, completions: $1) } : nil,
-        hiddenSource: isatty(STDIN_FILENO) == 1 ? readHidden : nil,
+        secretReader: isatty(STDIN_FILENO) == 1 ? readHidden : nil,
         sink: { stream, text in streams.write(text, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) })
 }
 
@@ -82,14 +82,14 @@ private func systemServices(
             return LiveConnection(
                 client: NodeClient(
                     socketPath: NodeDirectory(root: root).socket, clientName: programName, user: options.user),
-                silence: DaemonDownAdvice(programName: programName, root: root), warn: { console.warning($0) })
+                downAdvice: DaemonDownAdvice(programName: programName, root: root), warn: { console.warning($0) })
         },
         agents: { InstalledAgents.ofLocalHost(root: $0) },
         now: { WallTime(seconds: Int64(time(nil))) },
         pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) },
         hostName: localHostName(),
         observeMessaging: { root throws(CommandFailure) in try observeMessaging(root: root) },
-        endWaiting: { root throws(CommandFailure) in try cancelWaitForAllVotes(root: root) },
+        cancelWait: { root throws(CommandFailure) in try cancelWaitForAllVotes(root: root) },
         supervise: { order in superviseLocally(order, environment) }, interruptions: .ofThisProcess(streams),
         fencingHardware: { .ofLocalHost() })
 }

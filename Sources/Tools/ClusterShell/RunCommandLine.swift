@@ -44,7 +44,7 @@ private func takeLeadingOptions(_ words: [String], _ session: Session) throws ->
     }
     let given = try parseArguments(words.prefix(count), for: leading)
     let rest = Array(words.dropFirst(count))
-    try session.options.take(given)
+    try session.options.apply(given)
     if given.has("version") {
         session.console.print("\(session.programName) \(lockstepVersion)")
         return nil
@@ -88,7 +88,7 @@ func runWords(_ words: [String], _ session: Session) throws {
         try program.run(words.dropFirst(), session)
     } else if let program = pacemakerTools.first(where: { $0.name == first }) {
         throw ProgramExit(status: runPacemakerTool(program, Array(words.dropFirst()), session))
-    } else if let advice = elsewhere[first] {
+    } else if let advice = unsupported[first] {
         throw CommandFailure(.unavailable, "the crmsh command \"\(first)\" is not supported", advice: advice)
     } else {
         let homes = commandLevels.filter { $0.command(first) != nil }.map {
@@ -109,7 +109,7 @@ func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session
         return session.console.write(help(for: Array(words.dropFirst().prefix(1)), in: level, session))
     }
     guard let command = level.command(first) else {
-        if let advice = level.elsewhere[first] {
+        if let advice = level.unsupported[first] {
             throw CommandFailure(
                 .unavailable, "the crmsh command \"\(level.name) \(first)\" is not supported", advice: advice)
         }
@@ -138,7 +138,7 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
     session.invalidateCachedCIB()
     session.printedMessages = []
     defer { session.options = before }
-    try session.options.take(arguments)
+    try session.options.apply(arguments)
     try command.run(session, arguments)
     if session.options.confirmTimeout != nil, !session.hasUnconfirmedChange, !session.isShell {
         session.once(

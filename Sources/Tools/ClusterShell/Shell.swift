@@ -168,7 +168,7 @@ struct Shell {
         }
         if session.console.isTerminal {
             if session.console.confirms("There are uncommitted changes. Commit them?") {
-                try session.commit(draft, consequences: .asked)
+                try session.commit(draft, consequences: .confirm)
             } else {
                 session.console.note("the changes were discarded")
             }

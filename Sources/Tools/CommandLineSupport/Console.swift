@@ -18,7 +18,7 @@ package final class Console {
     /// Reads a line with editing and completion. `nil` if input is not interactive.
     private let editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)?
     /// Reads a line without echoing it. `nil` if input is not interactive.
-    private let hiddenSource: ((_ prompt: String) -> String?)?
+    private let secretReader: ((_ prompt: String) -> String?)?
 
     /// Creates a console that reads from `source` and writes to `sink`.
     ///
@@ -30,7 +30,7 @@ package final class Console {
         isTerminal: Bool = false, usesColour: Bool = false, width: Int = 80, messageWidth: Int? = nil,
         source: @escaping () -> String? = { nil },
         editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)? = nil,
-        hiddenSource: ((_ prompt: String) -> String?)? = nil,
+        secretReader: ((_ prompt: String) -> String?)? = nil,
         sink: @escaping (Stream, String) -> Void
     ) {
         self.isTerminal = isTerminal
@@ -39,7 +39,7 @@ package final class Console {
         self.messageWidth = messageWidth
         self.source = source
         self.editor = editor
-        self.hiddenSource = hiddenSource
+        self.secretReader = secretReader
         self.sink = sink
     }
 
@@ -95,7 +95,7 @@ package final class Console {
 
     /// Reads a line from standard input. On a terminal, shows a prompt and disables echo.
     package func readSecret(prompt: String) -> String? {
-        if let hiddenSource { return hiddenSource(prompt) }
+        if let secretReader { return secretReader(prompt) }
         return source()
     }
 

@@ -8,11 +8,11 @@ internal import ToolReports
 package final class StandardStreams {
     /// How long a terminal or pipe may block a write, in milliseconds, before it is treated as closed. This applies
     /// only between `hold()` and `release()`.
-    private let patience: Int32
+    private let writeTimeout: Int32
     private var isCleaningUp = false
     private var isGone = false
 
-    package init(patience: Int32 = 1000) { self.patience = patience }
+    package init(writeTimeout: Int32 = 1000) { self.writeTimeout = writeTimeout }
 
     /// Starts dropping output that cannot be written, so that a hung terminal does not block the program.
     package func hold() { (isCleaningUp, isGone) = (true, false) }
@@ -45,7 +45,7 @@ package final class StandardStreams {
     private func hasRoom(_ descriptor: Int32) -> Bool {
         guard !isGone else { return false }
         var request = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-        isGone = poll(&request, 1, patience) == 0
+        isGone = poll(&request, 1, writeTimeout) == 0
         return !isGone
     }
 }

@@ -63,7 +63,7 @@ extension ConvertedConfiguration {
             case "altname":
                 if let address = child["name"] { node.addresses.append(Self.cleaned(address)) }
                 for attribute in child.attributes where attribute.name != "name" { dropped(attribute, of: child) }
-            case "fence": takeFence(child, of: name)
+            case "fence": reportFenceMethods(child, of: name)
             default: drop(child, "has no equivalent")
             }
         }
@@ -72,7 +72,7 @@ extension ConvertedConfiguration {
 
     /// Adds a conversion note for each fence device of a node, telling the user which fencing topology level to define
     /// for it.
-    private mutating func takeFence(_ fence: XMLElement, of node: String) {
+    private mutating func reportFenceMethods(_ fence: XMLElement, of node: String) {
         for (level, method) in fence.children("method").enumerated() {
             for device in method.children("device") {
                 let options = device.attributes.filter { $0.name != "name" }.map { "\($0.name)=\($0.value)" }

@@ -98,15 +98,15 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
             }
             if !hasFailed { return true }
         }
-        try session.speaking(arguments) {
-            try forgetHistory(kind, session, resource: resource, node: node, isAlone: arguments.has("force"))
+        try session.mutedForXML(arguments) {
+            try clearHistory(kind, session, resource: resource, node: node, onlyThis: arguments.has("force"))
         }
         let places = try resource == nil ? [node ?? "all nodes"] : node.map { [$0] } ?? session.currentDraft().nodeNames
         for place in places {
             output.remark("Cleaned up \(resource ?? "all resources") on \(place)")
         }
     } else if arguments.has("wait"), resource == nil {
-        try session.settle()
+        try session.waitIfAsked()
     } else if arguments.has("why") {
         if let resource { _ = try requireConfigured(resource, session) }
         try reportReasons(session.status(), resource: resource, node: node, &output)
@@ -120,7 +120,7 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
         let moved = constraints.filter { $0.id?.hasPrefix("cli-") == true }.compactMap { $0["rsc"] }.uniqued
         for resource in moved { try move("clear", resource, node, session, arguments, &output) }
     } else if arguments.has("list")
-        || arguments.values.allSatisfy({ detailOptions.contains($0.option) || isForm($0.option) })
+        || arguments.values.allSatisfy({ detailOptions.contains($0.option) || isFormatOption($0.option) })
     {
         if output.form == .text(isFancy: false) { output = ToolOutput(.text(isFancy: true)) }
         var view = StatusView()
@@ -139,13 +139,13 @@ private let detailOptions: Set<String> = [
 ]
 
 /// Returns whether an option affects only the output format.
-private func isForm(_ option: String) -> Bool {
+private func isFormatOption(_ option: String) -> Bool {
     outputFormatOptions.contains { $0.long == option } || commonToolOptions.contains { $0.long == option }
 }
 
 extension Session {
     /// Runs a native command, suppressing its messages if the output format is XML.
-    fileprivate func speaking(_ arguments: Arguments, _ work: () throws -> Void) rethrows {
+    fileprivate func mutedForXML(_ arguments: Arguments, _ work: () throws -> Void) rethrows {
         console.isMuted = arguments.value("output-as") == "xml"
         defer { console.isMuted = false }
         try work()
@@ -202,7 +202,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
                 .noSuchObject,
                 "\(id) is not running \(place) and so cannot be restarted\nError performing operation: No such object")
         }
-        try session.speaking(arguments) {
+        try session.mutedForXML(arguments) {
             if let node, ["clone", "master", "bundle"].contains(element.name) {
                 try restartInstance(of: id, on: node, session)
             } else {
@@ -278,7 +278,7 @@ private func move(
     if arguments.has("expired") { same.set("expired", "") }
     if arguments.has("force") { if command == "clear" { same.set("force", "") } else { same.words.append("force") } }
     if command == "move", let node, !arguments.has("force") {
-        if try session.status().seats(of: id, isPromoted: isPromoted) == [node] {
+        if try session.status().moveSources(of: id, isPromoted: isPromoted) == [node] {
             throw CommandFailure(.exists, "Error performing operation: Requested item already exists")
         }
     }

@@ -33,7 +33,7 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
             session.commandLine = [program.name] + words
             // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
-            try session.options.take(arguments)
+            try session.options.apply(arguments)
             try program.run(session, arguments)
         }
         return ExitCode.ok.rawValue

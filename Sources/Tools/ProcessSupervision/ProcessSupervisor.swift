@@ -13,7 +13,7 @@ internal import SystemAccess
 package final class ProcessSupervisor {
     private static let signals = [SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD]
     /// How long to wait at exit for the daemon to apply the final cmap changes.
-    private static let farewell = Duration.seconds(2)
+    private static let exitTimeout = Duration.seconds(2)
 
     private let settings: SupervisionSettings
     private let command: [String]
@@ -87,12 +87,12 @@ package final class ProcessSupervisor {
         let own = loop.makeMailbox { [unowned self] (notice: SupervisorDaemonConnection.Notice) in
             handleDaemonNotice(notice)
         }
-        let station = try LoopWorker<SupervisorDaemonConnection.Message>()
-        let link = SupervisorDaemonConnection(place: place, settings: settings, loop: station.loop) { own.post($0) }
-        station.settle { link.receive($0) }
-        self.link = station.mailbox
-        if settings.followsQuorum { station.loop.schedule(after: .zero) { link.connect() } }
-        return try LoopWorker.start(station, name: "cluster")
+        let loopWorker = try LoopWorker<SupervisorDaemonConnection.Message>()
+        let link = SupervisorDaemonConnection(place: place, settings: settings, loop: loopWorker.loop) { own.post($0) }
+        loopWorker.setReceiver { link.receive($0) }
+        self.link = loopWorker.mailbox
+        if settings.followsQuorum { loopWorker.loop.schedule(after: .zero) { link.connect() } }
+        return try LoopWorker.start(loopWorker, name: "cluster")
     }
 
     private func handleDaemonNotice(_ notice: SupervisorDaemonConnection.Notice) {
@@ -143,7 +143,7 @@ package final class ProcessSupervisor {
         case .end(let status):
             self.status = status
             link?.post(.end)
-            loop.schedule(after: Self.farewell) { [unowned self] in loop.stop() }
+            loop.schedule(after: Self.exitTimeout) { [unowned self] in loop.stop() }
         }
     }
 

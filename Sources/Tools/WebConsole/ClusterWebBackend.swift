@@ -133,7 +133,7 @@ final class ClusterWebBackend: WebBackend {
                 let order = JSON.object([
                     "action": .string(verb), "object": .string(object), "node": node.map(JSON.string),
                 ])
-                do { _ = try WebAction(order).rehearse(for: user, self, isBrief: true) } catch {
+                do { _ = try WebAction(order).dryRun(for: user, self, isBrief: true) } catch {
                     return (error as? CommandFailure)?.code != .insufficientPrivileges
                 }
                 return true
@@ -141,7 +141,7 @@ final class ClusterWebBackend: WebBackend {
     }
 
     private func plan(_ order: JSON, _ user: String) throws -> JSON {
-        let plan = try WebAction(order).rehearse(for: user, self)
+        let plan = try WebAction(order).dryRun(for: user, self)
         return .object([
             "does": .array(plan.phrases.map(JSON.string)), "remarks": .array(plan.remarks.map(JSON.string)),
         ])
@@ -150,7 +150,7 @@ final class ClusterWebBackend: WebBackend {
     private func perform(_ order: JSON, _ user: String) throws -> JSON {
         let said = CapturedOutput()
         let session = session(for: user, said)
-        session.foretells = false
+        session.reportsImpact = false
         try session.run(try WebAction(order).words(session))
         return .object(["remarks": .array(said.remarks.map(JSON.string))])
     }
@@ -187,8 +187,8 @@ final class ClusterWebBackend: WebBackend {
             programName: programName, console: console,
             facilities: SessionServices(
                 connect: { [programName, root] _ in
-                    let silence = DaemonDownAdvice(programName: programName, root: root)
-                    return connection ?? LiveConnection(client: client, silence: silence) { console.warning($0) }
+                    let downAdvice = DaemonDownAdvice(programName: programName, root: root)
+                    return connection ?? LiveConnection(client: client, downAdvice: downAdvice) { console.warning($0) }
                 },
                 agents: { InstalledAgents.ofLocalHost(root: $0) }, now: { WallTime(seconds: Int64(time(nil))) },
                 pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) }, hostName: ""), dispatcher: dispatcher)

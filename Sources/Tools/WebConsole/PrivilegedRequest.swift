@@ -73,9 +73,9 @@ enum PrivilegedRequest {
     }
 
     /// If this process was started as the helper or as a request handler, runs that role and returns true.
-    static func isServed(_ session: Session) -> Bool {
+    static func runHelperRole(_ session: Session) -> Bool {
         switch BackgroundProcess.secret(session.environment) {
-        case helperMarker: keep(session)
+        case helperMarker: acceptRequests(session)
         case handlerMarker: serve(session)
         default: return false
         }
@@ -83,7 +83,7 @@ enum PrivilegedRequest {
     }
 
     /// Accepts requests on the listening socket that is passed as standard input, until the web server exits.
-    private static func keep(_ session: Session) {
+    private static func acceptRequests(_ session: Session) {
         signal(SIGCHLD, SIG_IGN)
         let parent = lockstep_pidfd_open(getppid())
         guard parent >= 0 else { return }

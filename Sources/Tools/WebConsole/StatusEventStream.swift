@@ -32,7 +32,7 @@ final class StatusEventStream: IteratorProtocol {
         case pause(Duration)
     }
 
-    private let desk: ClusterWebBackend
+    private let backend: ClusterWebBackend
     private let user: String
     private let end = ContinuousClock.now + length
     private var events: EventStream?
@@ -41,8 +41,8 @@ final class StatusEventStream: IteratorProtocol {
     /// The data that was last sent, by event name.
     private var lastSent: [String: String] = [:]
 
-    init(_ desk: ClusterWebBackend, _ user: String) {
-        (self.desk, self.user) = (desk, user)
+    init(_ backend: ClusterWebBackend, _ user: String) {
+        (self.backend, self.user) = (backend, user)
         sendIfChanged("user", JSON.string(user).text)
     }
 
@@ -65,16 +65,16 @@ final class StatusEventStream: IteratorProtocol {
         return output
     }
 
-    private var session: Session { desk.session(for: user, ClusterWebBackend.CapturedOutput()) }
+    private var session: Session { backend.session(for: user, ClusterWebBackend.CapturedOutput()) }
 
     private func run(_ step: Step) throws(RequestFailure) {
         switch step {
         case .subscribe:
-            events = try desk.client(for: user).events()
+            events = try backend.client(for: user).events()
             steps = [.status(Changes())]
         case .status(let changes):
             let isBusy = sendStatus()
-            if changes.hasMembership { desk.invalidateMessagingCache() }
+            if changes.hasMembership { backend.invalidateMessagingCache() }
             // The CIB reflects an event only a moment later. During a transition, pending actions and their durations change
             // without an event. A link failure causes no event either.
             let refresh = Duration.milliseconds(!changes.isEmpty ? 60 : isBusy ? 400 : 5000)
@@ -85,8 +85,8 @@ final class StatusEventStream: IteratorProtocol {
             guard let input = try? session.schedulerInput(session.connection().document()) else { return }
             output.append(ServerSentEvent("plan", data: TransitionDiagram(schedule(input).graph, title: "").json.text))
         case .outages:
-            sendIfChanged("outages", JSON.array(desk.timeline.outages().suffix(20).reversed().map(\.json)).text)
-        case .links: sendIfChanged("messaging", desk.messaging().text)
+            sendIfChanged("outages", JSON.array(backend.timeline.outages().suffix(20).reversed().map(\.json)).text)
+        case .links: sendIfChanged("messaging", backend.messaging().text)
         case .listen(let timeout):
             guard let changes = try listen(for: timeout) else {
                 steps = [.subscribe]

@@ -56,16 +56,16 @@ struct WebAction {
     /// Performs a dry run: returns the effects of the action, or throws the reason why it would be refused.
     ///
     /// - Parameter isBrief: only check that the action is allowed, and return an empty plan.
-    func rehearse(for user: String, _ desk: ClusterWebBackend, isBrief: Bool = false) throws -> Plan {
-        let whole = try desk.session(for: nil, ClusterWebBackend.CapturedOutput()).connection().document()
-        let live = try desk.session(for: user, ClusterWebBackend.CapturedOutput()).connection()
+    func dryRun(for user: String, _ backend: ClusterWebBackend, isBrief: Bool = false) throws -> Plan {
+        let whole = try backend.session(for: nil, ClusterWebBackend.CapturedOutput()).connection().document()
+        let live = try backend.session(for: user, ClusterWebBackend.CapturedOutput()).connection()
         let subject = ACLSubject(restricted: user, groups: Account(name: user)?.memberships ?? [])
         let stage = DryRunConnection(whole, live: live, subject: subject)
         let said = ClusterWebBackend.CapturedOutput()
-        let session = desk.session(for: user, said, connection: stage)
+        let session = backend.session(for: user, said, connection: stage)
         let before = try stage.document()
         // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.
-        session.foretells = verb == "cleanup" && !isBrief
+        session.reportsImpact = verb == "cleanup" && !isBrief
         try session.run(try words(session))
         guard !isBrief else { return Plan() }
         var plan = Plan()

@@ -9,7 +9,7 @@ internal import WebServer
 
 /// Runs `web serve`. The web server is a separate process, so that HTTP clients cannot harm the daemon.
 func serveWeb(_ session: Session, _ arguments: Arguments) throws {
-    if PrivilegedRequest.isServed(session) { return }
+    if PrivilegedRequest.runHelperRole(session) { return }
     let directory = WebDirectory(root: session.root)
     guard let settings = try directory.settings() else {
         throw CommandFailure(
@@ -24,11 +24,11 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
     // The cluster daemon has priority over the web server.
     setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
     try dropPrivileges(root: session.root)
-    let desk = ClusterWebBackend(
+    let backend = ClusterWebBackend(
         root: session.root, programName: session.programName, dispatcher: session.dispatcher,
         helperSocket: directory.helperSocket,
         metricsToken: word)
-    let site = WebRouter(desk)
+    let site = WebRouter(backend)
     do throws(WebServerError) {
         try WebServer(certificate: certificate) { site.answer($0) }.run(listener: listener)
     } catch { throw CommandFailure(.unavailable, error.description) }

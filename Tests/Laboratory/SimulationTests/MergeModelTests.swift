@@ -25,7 +25,7 @@ import Testing
     @Test func notWaitingForTheDisksIsCaught() {
         var model = MergeModel(nodeCount: 3, rule: .present(nodeCount: 3, waitsForDisks: false))
         // Node 1 and node 2 took it together, and node 1 died with its write.
-        model.beginning.second.disk = MergeState.Copy(lineage: 2, drawn: 2)
+        model.initialState.second.disk = MergeState.Copy(lineage: 2, reserved: 2)
         let exploration = MergeExploration(of: model)
         #expect(exploration.fault != nil, "\(exploration.stateCount) states")
     }
@@ -33,9 +33,9 @@ import Testing
     /// A node with a new disk has forgotten which numbers were drawn, and so makes no majority with one that was not there.
     @Test func countingANewDiskIsCaught() {
         var model = MergeModel(nodeCount: 3, rule: .present(nodeCount: 3, discountsNewDisks: false), replacesDisk: true)
-        model.beginning = .lived
+        model.initialState = .afterPreviousRun
         // Node 2 was away when the others drew their last number.
-        for node in [0, 2] { model.beginning[node].disk = MergeState.Copy(lineage: 4, drawn: 4) }
+        for node in [0, 2] { model.initialState[node].disk = MergeState.Copy(lineage: 4, reserved: 4) }
         let exploration = MergeExploration(of: model)
         #expect(exploration.fault != nil, "\(exploration.stateCount) states")
     }

@@ -34,7 +34,7 @@ private let requests: [ClientRequest] = [
     .cleanup(resource: nil, node: nil), .refresh(resource: "web/1", node: "a b"),
     .reportFailure(resource: "web", node: "a"), .setAttribute(attribute()), .shareSecrets, .shutDown,
     .setSecret(resource: "web", parameter: "password", value: "x"), .fence(node: "b", action: .off),
-    .fence(node: "b", action: .reboot, isTrial: true, timeout: .seconds(9), delay: nil),
+    .fence(node: "b", action: .reboot, isFencingTest: true, timeout: .seconds(9), delay: nil),
     .fence(node: "b", action: .on, delay: .seconds(3)), .checkDevice("bmc", target: "b", from: "a"),
     .forgetFencing(node: "b"), .confirmFenced(node: "b"),
 ]
@@ -53,7 +53,7 @@ private let requests: [ClientRequest] = [
         let failed = FencingOutcome.Result.failed(reason: "no route")
         var status = NodeStatus(
             node: node, phase: .leaving, members: [node], isQuorate: true, isWaitingForAll: true,
-            unreadableNodes: ["gamma"], controller: "beta", activity: .transition(id: 3, completed: 1, actions: 4),
+            nodesWithOtherKey: ["gamma"], controller: "beta", activity: .transition(id: 3, completed: 1, actions: 4),
             pendingActions: [.init(operation: "web_stop_0", node: "beta")],
             fencing: [
                 FencingProgress(target: "a", action: .off, state: .calling(device: "bmc", by: "beta")),

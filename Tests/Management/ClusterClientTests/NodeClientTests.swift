@@ -26,7 +26,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         let status = try client(daemon).status()
         #expect(daemon.finish().hasPrefix("GET /v1/status HTTP/1.1\r\nHost: localhost\r\nUser-Agent: test\r\n"))
         #expect(
-            status.members == ["a", "b"] && status.controller == "a" && status.documentVersion == CIBVersion("0.5.3"))
+            status.members == ["a", "b"] && status.controller == "a" && status.cibVersion == CIBVersion("0.5.3"))
         #expect(status.activity == .transition(id: 3, completed: 1, actions: 5))
     }
 

@@ -66,12 +66,12 @@ private func document(_ epoch: Int) throws -> CIBDocument {
     @Test func theLineageIsKeptUnlessTheLastCopyIsLost() throws {
         var store = CIBFileStore(directory: directory.path)
         for epoch in 1...2 { try store.store(try document(epoch)) }
-        try store.store(CIBLineage(40, drawn: 41))
-        #expect(store.load().lineage == CIBLineage(40, drawn: 41))
+        try store.store(CIBLineage(40, reserved: 41))
+        #expect(store.load().lineage == CIBLineage(40, reserved: 41))
         try directory.overwrite("cib.xml", "x")
-        #expect(store.load().lineage == CIBLineage(40, drawn: 41), "the numbered copy is the same")
+        #expect(store.load().lineage == CIBLineage(40, reserved: 41), "the numbered copy is the same")
         try directory.overwrite("cib-2.raw", "y")
-        #expect(store.load().lineage == CIBLineage(0, drawn: 41))
+        #expect(store.load().lineage == CIBLineage(0, reserved: 41))
     }
 
     @Test func aDamagedLineageIsSaid() throws {

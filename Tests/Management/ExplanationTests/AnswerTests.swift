@@ -21,7 +21,7 @@ import XMLTree
     @Test("a ban says which constraint, and what lifts it")
     func ban() throws {
         let answer = try ask(
-            "web", absentFrom: "n1", constraints: [location("cli-ban-web-on-n1", "web", "n1", "-INFINITY")])
+            "web", whyNotNode: "n1", constraints: [location("cli-ban-web-on-n1", "web", "n1", "-INFINITY")])
         #expect(text(answer).contains("not allowed: location constraint cli-ban-web-on-n1 (created by a ban command)"))
         #expect(answer.alterations.map(\.object) == ["cli-ban-web-on-n1"])
         #expect(answer.alterations.first?.command == "crm configure delete cli-ban-web-on-n1")
@@ -30,7 +30,7 @@ import XMLTree
     @Test("two bans are named together when neither decides alone")
     func twoBans() throws {
         let answer = try ask(
-            "web", absentFrom: "n1",
+            "web", whyNotNode: "n1",
             constraints: [location("first", "web", "n1", "-INFINITY"), location("second", "web", "n1", "-INFINITY")])
         #expect(answer.alterations.isEmpty)
         #expect(
@@ -84,7 +84,7 @@ import XMLTree
     func unknownNames() {
         #expect(throws: ExplanationFailure("resource \"wbe\" does not exist", known: ["web"])) { try ask("wbe") }
         #expect(throws: ExplanationFailure("node \"n9\" does not exist", known: ["n1", "n2"])) {
-            try ask("web", absentFrom: "n9")
+            try ask("web", whyNotNode: "n9")
         }
     }
 
@@ -127,7 +127,7 @@ import XMLTree
     }
 
     private func ask(
-        _ resource: String, absentFrom: String? = nil, running: String? = nil, standby: String? = nil,
+        _ resource: String, whyNotNode: String? = nil, running: String? = nil, standby: String? = nil,
         meta: [(String, String)] = [], constraints: [XMLElement] = []
     ) throws -> Explanation {
         var primitive = XMLElement("primitive", ["id": "web", "class": "ocf", "provider": "lockstep", "type": "Dummy"])
@@ -178,7 +178,7 @@ import XMLTree
             "cib", ["validate-with": "pacemaker-3.9", "have-quorum": "1", "dc-uuid": "1"],
             children: [configuration, XMLElement("status", children: states)])
         return try explain(
-            ExplanationRequest(resource, absentFrom: absentFrom),
+            ExplanationRequest(resource, whyNotNode: whyNotNode),
             SchedulerInput(cib: cib, now: WallTime(seconds: 1_700_000_000)))
     }
 

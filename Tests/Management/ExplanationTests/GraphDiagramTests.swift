@@ -34,12 +34,12 @@ import XMLTree
 
     @Test("points in the order make way for what they were between")
     func contracts() {
-        let points = PseudoActionRemoval(inputs: [[], [0], [1], [2]], isPoint: [false, true, true, false])
+        let points = PseudoActionRemoval(inputs: [[], [0], [1], [2]], isRemovable: [false, true, true, false])
         #expect(points.kept == [0, 3])
         #expect(points.inputs[3] == [0])
         let many = PseudoActionRemoval(
             inputs: [[], [], [], [], [0, 1, 2, 3], [4], [4], [4], [4]],
-            isPoint: [false, false, false, false, true, false, false, false, false])
+            isRemovable: [false, false, false, false, true, false, false, false, false])
         #expect(many.kept.contains(4), "a point between four and four stays")
     }
 

@@ -40,7 +40,7 @@ import XMLTree
                 <rsc_location id="likes" rsc="db" node="n1" score="50"/>
                 """,
             history: ["web": started("web"), "db": started("db")])
-        let answer = try explain(ExplanationRequest("web", absentFrom: "n2"), input)
+        let answer = try explain(ExplanationRequest("web", whyNotNode: "n2"), input)
         #expect(answer.neededPreference?.resource == "db")
         #expect(answer.neededPreference?.node == "n2")
         #expect(answer.neededPreference?.score == Score(51))
@@ -68,16 +68,16 @@ import XMLTree
     }
 
     @Test("what is done besides is said with its reason")
-    func besides() throws {
+    func otherActions() throws {
         let history = operation("web_start_0", "start", "0", 0) + operation("web_monitor_10000", "monitor", "10000", 0)
         let input = try cluster(resources: primitive("web"), history: ["web": history])
         let change = try #require(explainChanges(input).first)
         #expect(change.outcome == .stays)
         #expect(
-            change.besides.contains(
+            change.otherActions.contains(
                 "Its recurring monitor (every 10 s) on n1 will be cancelled because the operation was removed from the configuration."
             ))
-        #expect(change.besides.contains("It will be probed on n2 and n3 because its state there is unknown."))
+        #expect(change.otherActions.contains("It will be probed on n2 and n3 because its state there is unknown."))
     }
 
     @Test("no change and no action of a drawn cluster is without a reason", arguments: 1...60 as ClosedRange<UInt64>)
@@ -85,8 +85,8 @@ import XMLTree
         let input = GeneratedCluster(seed: seed).input
         let changes = explainChanges(input)
         for change in changes {
-            #expect(!(change.place + change.actions + change.besides).isEmpty, "\(change.name) \(change.headline)")
-            for text in change.place + change.actions + change.besides {
+            #expect(!(change.place + change.actions + change.otherActions).isEmpty, "\(change.name) \(change.headline)")
+            for text in change.place + change.actions + change.otherActions {
                 #expect(text.count > 8 && !text.contains(": ."))
             }
         }

@@ -9,14 +9,14 @@ import XMLTree
 
     @Test func devicesAreReplacedAndForgottenAndLevelsGrow() {
         var registered = RegisteredFencing()
-        registered.take(.fenceDevice("d", agent: "fence_x"))
-        registered.take(.fenceDevice("d", agent: "fence_y"))
-        registered.take(level("d"))
-        registered.take(level("e,d"))
+        registered.register(.fenceDevice("d", agent: "fence_x"))
+        registered.register(.fenceDevice("d", agent: "fence_y"))
+        registered.register(level("d"))
+        registered.register(level("e,d"))
         #expect(registered.elements == [.fenceDevice("d", agent: "fence_y"), level("d,e")])
-        registered.take(level(nil, index: "2"))
-        registered.take(level(nil))
-        registered.take(.fenceDevice("d", agent: nil))
+        registered.register(level(nil, index: "2"))
+        registered.register(level(nil))
+        registered.register(.fenceDevice("d", agent: nil))
         #expect(registered == RegisteredFencing())
     }
 
@@ -27,8 +27,8 @@ import XMLTree
                 </configuration>
                 """)
         var registered = RegisteredFencing()
-        for id in ["d", "e"] { registered.take(.fenceDevice(id, agent: "fence_y")) }
-        registered.take(level("e"))
+        for id in ["d", "e"] { registered.register(.fenceDevice(id, agent: "fence_y")) }
+        registered.register(level("e"))
         let fencing = FencingConfiguration(configuration: registered.added(to: configuration))
         #expect(fencing.devices.map(\.agent) == ["fence_x", "fence_y"])
         #expect(fencing.levels.map(\.devices) == [["e"]])

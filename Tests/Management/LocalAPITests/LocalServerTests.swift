@@ -16,7 +16,7 @@ private let status = NodeStatus(
     node: .init(id: NodeID(1), name: "a"), phase: .member, members: [.init(id: NodeID(1), name: "a")], isQuorate: true,
     controller: "a", activity: .transition(id: 2, completed: 1, actions: 4),
     pendingActions: [.init(operation: "web_start_0", node: "a")],
-    documentVersion: CIBVersion(adminEpoch: 0, epoch: 5, updates: 3))
+    cibVersion: CIBVersion(adminEpoch: 0, epoch: 5, updates: 3))
 
 @Suite(.serialized) struct LocalServerTests {
     @Test func clientAndServerUnderstandEachOther() throws {
@@ -40,7 +40,7 @@ private let status = NodeStatus(
         let report = try server.client.status()
         #expect(
             report.activity == .transition(id: 2, completed: 1, actions: 4)
-                && report.documentVersion == CIBVersion("0.5.3"))
+                && report.cibVersion == CIBVersion("0.5.3"))
         #expect(report.pendingActions.map(\.operation) == ["web_start_0"] && report.controller == "a")
         #expect(try XMLElement(parsing: server.client.xml()).name == "cib")
         #expect(

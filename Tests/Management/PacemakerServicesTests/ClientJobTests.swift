@@ -79,7 +79,7 @@ import XMLTree
         var remotes = RemoteClients()
         for service in ["lrmd", "pengine"] {
             let hello = XMLElement("m", ["lrmd_ipc_session": "s", "lrmd_ipc_op": "new", "lrmd_ipc_server": service])
-            if case .events = remotes.take(hello, of: "r1") { Issue.record("\(service) is served") }
+            if case .events = remotes.handle(hello, of: "r1") { Issue.record("\(service) is served") }
         }
     }
 
@@ -154,7 +154,7 @@ import XMLTree
             talk.connect(id, to: .scheduler)
             try talk.say("<m crm_task='pe_calc' reference='r'><crm_xml><cib/></crm_xml></m>", by: id)
         }
-        for _ in 0..<10 { talk.receive(.worked(.scheduleComputed(.failed("it is no CIB")))) }
+        for _ in 0..<10 { talk.receive(.jobFinished(.scheduleComputed(.failed("it is no CIB")))) }
         #expect(talk.work.count == 8)
     }
 
@@ -166,7 +166,7 @@ import XMLTree
         talk.receive(.disconnected(5))
         for count in 1...2 {
             #expect(talk.work.count == count)
-            talk.receive(.worked(.scheduleComputed(.failed("it is no CIB"))))
+            talk.receive(.jobFinished(.scheduleComputed(.failed("it is no CIB"))))
         }
         #expect(talk.work.count == 2)
         #expect([4, 5, 6].map { talk.told[$0]?.last?["reference"] } == ["r4", nil, "r6"])

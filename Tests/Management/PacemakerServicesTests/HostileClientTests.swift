@@ -87,10 +87,10 @@ import XMLTree
             }
             var message = messages[generator.below(messages.count)]
             if generator.chance(0.9) { damage(&message, messages, &generator) }
-            talk.receive(.said(message, by: last, number: generator.chance(0.7) ? 1 : nil))
+            talk.receive(.clientSent(message, by: last, number: generator.chance(0.7) ? 1 : nil))
             if generator.chance(0.2) { talk.finishAgents(generator.chance(0.7) ? .exited(0) : .timedOut) }
             if generator.chance(0.1) { talk.wait() }
-            if generator.chance(0.1) { talk.receive(.worked(.scheduleComputed(.failed("none")))) }
+            if generator.chance(0.1) { talk.receive(.jobFinished(.scheduleComputed(.failed("none")))) }
             guard round % 100 == 0 else { continue }
             let answer = try talk.answer("<m crm_task='ping' crm_sys_to='pacemakerd' reference='r'/>", to: 1)
             #expect(answer != nil)

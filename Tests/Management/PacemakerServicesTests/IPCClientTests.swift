@@ -131,7 +131,7 @@ import XMLTree
     @Test func aLargeMessageIsCheckedBeforeItIsRead() throws {
         var conversation = try IPCHarness()
         conversation.connect(1, to: .configuration, as: "guest")
-        conversation.receive(.announced(bytes: 1 << 20, by: 1))
+        conversation.receive(.largeMessageArrived(bytes: 1 << 20, by: 1))
         #expect(conversation.requests == [.checkSize(bytes: 1 << 20)] && conversation.permitted == [1])
     }
 
@@ -184,7 +184,7 @@ import XMLTree
             let id = UInt64(generator.below(services.count))
             let message = Self.drawn(&generator, depth: 0)
             let before = conversation.responses[id] ?? 0
-            conversation.receive(.said(message, by: id, number: Int32(round)))
+            conversation.receive(.clientSent(message, by: id, number: Int32(round)))
             #expect(conversation.responses[id] == before + 1, "\(message.compact())")
         }
     }

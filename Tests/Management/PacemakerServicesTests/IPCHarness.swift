@@ -36,7 +36,7 @@ struct IPCHarness {
     }
 
     mutating func say(_ text: String, by id: UInt64, waits: Bool = true) throws {
-        receive(.said(try XMLElement(parsing: text), by: id, number: waits ? 1 : nil))
+        receive(.clientSent(try XMLElement(parsing: text), by: id, number: waits ? 1 : nil))
     }
 
     /// The answer to what the program says.
@@ -59,7 +59,7 @@ struct IPCHarness {
         work = []
         return due.compactMap { order in
             guard case .run(let run, let invocation) = order else { return nil }
-            receive(.worked(.agentFinished(run, AgentOutcome(ending))))
+            receive(.jobFinished(.agentFinished(run, AgentOutcome(ending))))
             return invocation
         }
     }
@@ -68,7 +68,7 @@ struct IPCHarness {
     mutating func wait() {
         let due = work
         work = []
-        for case .arm(let timer, _) in due { receive(.worked(.timerFired(timer))) }
+        for case .arm(let timer, _) in due { receive(.jobFinished(.timerFired(timer))) }
     }
 
     mutating func receive(_ event: PacemakerDaemons.Event) {
@@ -83,8 +83,8 @@ struct IPCHarness {
             case .ask(let id, let request, _): respond(to: request, id)
             case .disconnect(let id, _): receive(.disconnected(id))
             case .work(let order): work.append(order)
-            case .readOn(let id): permitted.append(id)
-            case .tellRemote: break  // No program is on a remote node.
+            case .resumeReading(let id): permitted.append(id)
+            case .sendToRemote: break  // No program is on a remote node.
             }
         }
     }

@@ -19,22 +19,22 @@ import XMLTree
             ], transitionKey: "1:1:0:x")
     }
 
-    private func line(_ number: UInt64) -> RemoteSocketID { RemoteSocketID(node: "r1", number: number) }
+    private func socket(_ number: UInt64) -> RemoteSocketID { RemoteSocketID(node: "r1", number: number) }
 
     private func sent(_ effects: [RemoteConnection.Effect]) -> [XMLElement] {
-        effects.compactMap { if case .line(.send(_, let element)) = $0 { element } else { nil } }
+        effects.compactMap { if case .socket(.send(_, let element)) = $0 { element } else { nil } }
     }
 
     /// A connection that was started as run 1, with the name `c` from the daemon.
     private func connected() throws -> RemoteConnection {
         var connection = RemoteConnection(node: "r1")
         let dialled = connection.receive(.operationRequested(AgentRunID(1), request("start")))
-        #expect(dialled.contains(.line(.open(line(1), RemoteAddress(host: "10.0.0.9")))))
-        let greeting = try #require(sent(connection.receive(.socketChanged(.opened(line(1))))).first)
+        #expect(dialled.contains(.socket(.open(socket(1), RemoteAddress(host: "10.0.0.9")))))
+        let greeting = try #require(sent(connection.receive(.socketChanged(.opened(socket(1))))).first)
         #expect(greeting["lrmd_op"] == "register" && greeting["lrmd_is_ipc_provider"] == "true")
         let reply = XMLElement(
             "lrmd_reply", ["lrmd_remote_msg_id": greeting["lrmd_remote_msg_id"], "lrmd_rc": "0", "lrmd_clientid": "c"])
-        let effects = connection.receive(.socketChanged(.received(line(1), reply)))
+        let effects = connection.receive(.socketChanged(.received(socket(1), reply)))
         #expect(
             effects == [
                 .cancel(.attempt), .cancel(.operation(AgentRunID(1))), .joined(isTakeover: false),
@@ -57,14 +57,14 @@ import XMLTree
         let effects = connection.receive(.operationRequested(AgentRunID(1), request("start")))
         #expect(effects.contains(.arm(.operation(AgentRunID(1)), after: .seconds(17))))
         #expect(
-            connection.receive(.socketChanged(.closed(line(1), reason: "refused"))) == [
+            connection.receive(.socketChanged(.closed(socket(1), reason: "refused"))) == [
                 .arm(.attempt, after: .seconds(1))
             ])
         #expect(
-            connection.receive(.timerFired(.attempt)).first == .line(.open(line(2), RemoteAddress(host: "10.0.0.9"))))
+            connection.receive(.timerFired(.attempt)).first == .socket(.open(socket(2), RemoteAddress(host: "10.0.0.9"))))
         // The former attempt has nothing to say any more.
-        #expect(connection.receive(.socketChanged(.opened(line(1)))) == [])
-        _ = connection.receive(.socketChanged(.closed(line(2), reason: "refused")))
+        #expect(connection.receive(.socketChanged(.opened(socket(1)))) == [])
+        _ = connection.receive(.socketChanged(.closed(socket(2), reason: "refused")))
         let end = connection.receive(.timerFired(.operation(AgentRunID(1))))
         guard case .operated(AgentRunID(1), let outcome)? = end.last else { return #expect(Bool(false)) }
         #expect(outcome.status == .timedOut && outcome.exitReason.contains("refused"))
@@ -78,19 +78,19 @@ import XMLTree
         #expect(commands.map { $0["lrmd_op"] } == ["lrmd_rsc_register", "lrmd_rsc_exec"])
         let label = commands.last?.child("lrmd_calldata")?.children.first?["lrmd_rsc_userdata_str"]
         for other in ["other.7", "c.8", "c.x", ""] {
-            #expect(connection.receive(.socketChanged(.received(line(1), result(other)))) == [])
+            #expect(connection.receive(.socketChanged(.received(socket(1), result(other)))) == [])
         }
         #expect(
-            connection.receive(.socketChanged(.received(line(1), result(label, code: "5")))) == [
+            connection.receive(.socketChanged(.received(socket(1), result(label, code: "5")))) == [
                 .cancel(.execution(run)), .executed(run, DelegatedOutcome(.done, .notInstalled)),
             ])
-        #expect(connection.receive(.socketChanged(.received(line(1), result(label)))) == [])
+        #expect(connection.receive(.socketChanged(.received(socket(1), result(label)))) == [])
     }
 
     @Test func whatRunsWhenTheLineIsLostHasFailed() throws {
         var connection = try connected()
         _ = connection.receive(.executionRequested(AgentRunID(7), request("start", resource: "web")))
-        let effects = connection.receive(.socketChanged(.closed(line(1), reason: "reset")))
+        let effects = connection.receive(.socketChanged(.closed(socket(1), reason: "reset")))
         #expect(effects.first == .lost(reason: "reset"))
         guard case .executed(AgentRunID(7), let outcome)? = effects.last else { return #expect(Bool(false)) }
         #expect(outcome.status == .error)
@@ -105,7 +105,7 @@ import XMLTree
         var connection = try connected()
         _ = connection.receive(.operationRequested(AgentRunID(2), request("migrate_to")))
         let news = XMLElement("lrmd_notify", ["lrmd_op": "lrmd_rsc_new_client"])
-        _ = connection.receive(.socketChanged(.received(line(1), news)))
+        _ = connection.receive(.socketChanged(.received(socket(1), news)))
         let effects = connection.receive(.operationRequested(AgentRunID(3), request("stop")))
         #expect(effects.first == .left(isHandedOver: true))
         #expect(effects.last == .operated(AgentRunID(3), DelegatedOutcome(.done, .ok)))
@@ -124,7 +124,7 @@ import XMLTree
             ] {
                 message[name] = values[Int(generator.next() % 6)]
             }
-            _ = connection.receive(.socketChanged(.received(line(1), message)))
+            _ = connection.receive(.socketChanged(.received(socket(1), message)))
         }
     }
 }

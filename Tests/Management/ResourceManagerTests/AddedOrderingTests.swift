@@ -83,7 +83,7 @@ import TransitionGraph
             action(3, "database"), action(4, "shop", "stop"), action(5, "shop"), action(6, "queue", "promote"),
         ]
         let plan = graph(probes + changes, [3: [1], 5: [3, 4]])
-        let surroundings = Controller.Surroundings(
+        let context = Controller.Context(
             settings: ManagerSettings(
                 member: GroupMember(node: NodeID(1), processID: 1), nodeName: "n1",
                 nodes: [NamedNode(id: NodeID(1), name: "n1")]),
@@ -92,9 +92,9 @@ import TransitionGraph
             isSettled: true, awaitsChanges: false)
         var controller = Controller()
         var effects: [Controller.Effect] = []
-        controller.receive(.activated(transitionUUID: "uuid"), in: surroundings, into: &effects)
+        controller.receive(.activated(transitionUUID: "uuid"), in: context, into: &effects)
         let id = try #require(controller.pendingSchedule)
-        controller.receive(.computed(id, .computed(ComputedSchedule(graph: plan))), in: surroundings, into: &effects)
+        controller.receive(.computed(id, .computed(ComputedSchedule(graph: plan))), in: context, into: &effects)
         let started = effects.compactMap { if case .execute(let order) = $0 { order.action } else { nil } }
         #expect(started == [1, 2, 4, 6])
     }

@@ -218,21 +218,21 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     }
 
     @Test("who has itself switched off to see that it works finds that remembered", arguments: [true, false])
-    func aTrialIsRemembered(isTrial: Bool) throws {
+    func aTrialIsRemembered(isFencingTest: Bool) throws {
         let cluster = try fencedCluster(2)
-        cluster.request(1, .fence(node: "n1", action: .reboot, isTrial: isTrial))
+        cluster.request(1, .fence(node: "n1", action: .reboot, isFencingTest: isFencingTest))
         cluster.run(.seconds(3))
         #expect(cluster.operations.count { $0.hasSuffix("fences n1") } == 1)
         let document = cluster[2].document
         let fencing = FencingConfiguration(configuration: document.configuration)
-        guard case .verified = fencing.standing(of: "n1") else { return #expect(!isTrial) }
-        #expect(isTrial)
+        guard case .verified = fencing.standing(of: "n1") else { return #expect(!isFencingTest) }
+        #expect(isFencingTest)
     }
 
     @Test func aMachineThatIsBackBeforeItsDeviceHasAnsweredIsProven() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehaviour = { _ in (0, .seconds(3)) }
-        cluster.request(1, .fence(node: "n2", action: .reboot, isTrial: true))
+        cluster.request(1, .fence(node: "n2", action: .reboot, isFencingTest: true))
         cluster.run(.seconds(1))
         cluster.crash(2)
         cluster.run(.milliseconds(500))

@@ -18,45 +18,45 @@ import Testing
     /// Starts alone and without quorum, as `wait_for_all` wants, then is in a ring with the partner.
     private func afterAMeeting() -> InitialSyncGate {
         var acquaintance = InitialSyncGate()
-        acquaintance.learn(view(1, isQuorate: false), [Self.own])
-        acquaintance.learn(view(1, 2), [Self.own])
+        acquaintance.observe(view(1, isQuorate: false), [Self.own])
+        acquaintance.observe(view(1, 2), [Self.own])
         return acquaintance
     }
 
     @Test func aPartnerThatVanishesAtOnceIsWaitedFor() {
         var acquaintance = afterAMeeting()
         #expect(!acquaintance.mustWait(in: view(1, 2), with: [Self.own]), "the partner may run no resource manager")
-        acquaintance.learn(view(1), [Self.own])
+        acquaintance.observe(view(1), [Self.own])
         #expect(acquaintance.mustWait(in: view(1), with: [Self.own]))
     }
 
     @Test func soIsOneWhoseManagerStopsAtOnce() {
         var acquaintance = afterAMeeting()
-        acquaintance.learn(view(1, 2), [Self.own, Self.partner])
+        acquaintance.observe(view(1, 2), [Self.own, Self.partner])
         #expect(!acquaintance.mustWait(in: view(1, 2), with: [Self.own, Self.partner]))
         #expect(acquaintance.mustWait(in: view(1, 2), with: [Self.own]))
     }
 
     @Test func afterTheComparisonItGoesOnAlone() {
         var acquaintance = afterAMeeting()
-        acquaintance.make()
-        acquaintance.learn(view(1), [Self.own])
+        acquaintance.endWait()
+        acquaintance.observe(view(1), [Self.own])
         #expect(!acquaintance.mustWait(in: view(1), with: [Self.own]))
     }
 
     /// Without `wait_for_all`, or when a person cancelled it: what was allowed to run alone goes on when a partner comes and goes.
     @Test func whoActedAloneGoesOn() {
         var acquaintance = InitialSyncGate()
-        acquaintance.learn(view(1), [Self.own])
-        acquaintance.learn(view(1, 2), [Self.own, Self.partner])
-        acquaintance.learn(view(1), [Self.own])
+        acquaintance.observe(view(1), [Self.own])
+        acquaintance.observe(view(1, 2), [Self.own, Self.partner])
+        acquaintance.observe(view(1), [Self.own])
         #expect(!acquaintance.mustWait(in: view(1), with: [Self.own]))
     }
 
     /// Those who are left of three have a node in common with those who changed something.
     @Test func aMajorityNeedsNoPartner() {
         var acquaintance = InitialSyncGate()
-        acquaintance.learn(view(1, 2, 3, of: 3), [Self.own])
+        acquaintance.observe(view(1, 2, 3, of: 3), [Self.own])
         #expect(!acquaintance.mustWait(in: view(1, 2, of: 3), with: [Self.own]))
     }
 }

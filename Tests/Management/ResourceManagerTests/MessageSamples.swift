@@ -41,7 +41,7 @@ enum MessageSamples {
         ]
         return [
             .copy(ReplicaVersion(version: version, lineage: CIBLineage(9), digest: "d41d")),
-            .document(element), .stable(.max, CIBLineage(7, drawn: .max)), .notStored(3, "full"),
+            .document(element), .onDisk(.max, CIBLineage(7, reserved: .max)), .notStored(3, "full"),
         ]
             + changes.map {
                 .change(.init(request: CIBRequestID(5), change: $0, isForCurrentGroup: $0.subject != nil))
@@ -78,9 +78,9 @@ enum MessageSamples {
                 incarnation: 7, joined: RingID(representative: NodeID(1), sequence: 12), isController: true, name: "n1",
                 processors: 96,
                 attributes: [
-                    .init(name: "a", keeping: .init(delay: .seconds(5), set: "s"), value: .text("1")),
-                    .init(name: "b", keeping: .init(isPrivate: true), value: .removed),
-                    .init(name: "c", keeping: .init(), value: nil),
+                    .init(name: "a", policy: .init(delay: .seconds(5), set: "s"), value: .text("1")),
+                    .init(name: "b", policy: .init(isPrivate: true), value: .removed),
+                    .init(name: "c", policy: .init(), value: nil),
                 ],
                 history: [XMLElement("lrm_resource", ["id": "web"], children: [XMLElement("lrm_rsc_op", ["id": "x"])])])
         ),
@@ -126,7 +126,7 @@ enum MessageSamples {
         .activity(
             ActivityAnnouncement(
                 activity: .transition(id: 1, completed: 2, actions: 3),
-                version: CIBVersion(adminEpoch: 1, epoch: 2, updates: 3), considered: 5)),
+                version: CIBVersion(adminEpoch: 1, epoch: 2, updates: 3), requestCount: 5)),
         .attributeNoted(.init(node: "r1", name: "load", value: "5"), number: 7),
         .attributeNoted(.init(node: "1", name: "load", value: nil), number: 0), .reconsider(reason: "because"),
         .load(.moderate),

@@ -18,18 +18,18 @@ import XMLTree
 
     private func earlier(
         _ operation: String, _ attributes: [XMLElement.Attribute] = []
-    ) -> TakenOverActions.Earlier {
+    ) -> TakenOverActions.EarlierOperation {
         let request = OperationRequest(
             resource: "r", agent: AgentReference(.ocf, provider: "heartbeat", "Dummy"), operation: operation,
             attributes: attributes, transitionKey: "old \(operation)")
-        return .init(node: "n1", request: request, standing: .isUnderWay)
+        return .init(node: "n1", request: request, status: .isUnderWay)
     }
 
     private func taken(
-        _ earlier: [TakenOverActions.Earlier], _ actions: [TransitionGraph.Action]
+        _ earlier: [TakenOverActions.EarlierOperation], _ actions: [TransitionGraph.Action]
     ) -> [Int] {
         let taken = TakenOverActions(earlier, in: TransitionGraph(settings: [], actions: actions, synapses: []))
-        return actions.filter { taken.standing(of: $0) != nil }.map(\.id.rawValue)
+        return actions.filter { taken.status(of: $0) != nil }.map(\.id.rawValue)
     }
 
     @Test func whatIsPlannedAgainIsTakenOver() {
@@ -56,10 +56,10 @@ import XMLTree
         var taken = TakenOverActions([earlier("start")], in: plan)
         #expect(taken.action("old start") == .init(1))
         taken.end("old start")
-        #expect(taken.standing(of: action(1, "start")) == .isDone)
+        #expect(taken.status(of: action(1, "start")) == .isDone)
         // A notification of the replaced transition may have the same ID.
-        #expect(taken.standing(of: action(1, "notify")) == nil)
+        #expect(taken.status(of: action(1, "notify")) == nil)
         taken.forget("old start")
-        #expect(taken.action("old start") == nil && taken.standing(of: action(1, "start")) == nil)
+        #expect(taken.action("old start") == nil && taken.status(of: action(1, "start")) == nil)
     }
 }

@@ -9,7 +9,7 @@ import TransitionGraph
 @testable import ResourceManager
 
 @Suite struct TransitionLoopDetectorTests {
-    private let surroundings = Controller.Surroundings(
+    private let context = Controller.Context(
         settings: ManagerSettings(
             member: GroupMember(node: NodeID(1), processID: 1), nodeName: "n1",
             nodes: [NamedNode(id: NodeID(1), name: "n1")]),
@@ -35,9 +35,9 @@ import TransitionGraph
         var effects: [Controller.Effect] = []
         if let id = controller.pendingSchedule {
             controller.receive(
-                .computed(id, .computed(ComputedSchedule(graph: graph))), in: surroundings, into: &effects)
+                .computed(id, .computed(ComputedSchedule(graph: graph))), in: context, into: &effects)
         }
-        controller.receive(.reconsider(reason: "test", isUrgent: isNews), in: surroundings, into: &effects)
+        controller.receive(.reconsider(reason: "test", isUrgent: isNews), in: context, into: &effects)
         return effects
     }
 
@@ -52,7 +52,7 @@ import TransitionGraph
     private func activeController() -> Controller {
         var controller = Controller()
         var effects: [Controller.Effect] = []
-        controller.receive(.activated(transitionUUID: "uuid"), in: surroundings, into: &effects)
+        controller.receive(.activated(transitionUUID: "uuid"), in: context, into: &effects)
         return controller
     }
 
@@ -68,7 +68,7 @@ import TransitionGraph
             #expect(pauses(effects) == [.seconds(expected)] && !computes(effects))
             #expect(effects.contains { if case .report(.warning, _) = $0 { true } else { false } })
             effects = []
-            controller.receive(.timerFired(.pause), in: surroundings, into: &effects)
+            controller.receive(.timerFired(.pause), in: context, into: &effects)
             #expect(computes(effects))
         }
     }

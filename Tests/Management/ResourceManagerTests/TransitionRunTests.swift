@@ -134,7 +134,7 @@ import XMLTree
         plan.actions[1].operation = "do_shutdown"
         plan.actions[1].kind = .cluster
         plan.actions[1].node = "n2"
-        var run = TransitionRun(id: 1, graph: plan, conductor: "n2")
+        var run = TransitionRun(id: 1, graph: plan, dcName: "n2")
         #expect(take(&run) == [1])
         run.confirm(.init(1))
         #expect(take(&run) == [3])
@@ -204,7 +204,7 @@ import XMLTree
                 node: NodeID(1), transitionKey: "1:1:0:u",
                 key: OperationKey(resource: "web", operation: operation, interval: interval), status: .done,
                 code: .genericError, expectedCode: .ok, exitReason: "", ignoresFailure: ignored, isCancellation: false)
-            let changes = FailCounts.changes(
+            let changes = FailCountUpdates.changes(
                 for: report, in: document, startFailureIsFatal: isFatal, wallTime: WallTime(seconds: 9))
             try document.apply(CIBChange(changes, origin: CIBOrigin(node: "n1", client: "t", user: "t", seconds: 9)))
         }

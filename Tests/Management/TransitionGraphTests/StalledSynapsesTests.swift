@@ -33,16 +33,16 @@ import XMLTree
     }
 
     @Test("a circle stalls with all that waits for it, and is named once")
-    func circle() {
+    func cycle() {
         let graph = graph([1: [], 2: [1, 4], 3: [2], 4: [3], 5: [4], 6: [1]])
         let stalled = graph.stalledSynapses()
         #expect(stalled == [1, 2, 3, 4])
-        #expect(graph.obstacles(of: stalled) == [.circle([ActionID(2), ActionID(4), ActionID(3)])])
+        #expect(graph.obstacles(of: stalled) == [.cycle([ActionID(2), ActionID(4), ActionID(3)])])
     }
 
     @Test("an action that waits for itself is a circle")
     func itself() {
-        #expect(graph([1: [1]]).obstacles(of: [0]) == [.circle([ActionID(1)])])
+        #expect(graph([1: [1]]).obstacles(of: [0]) == [.cycle([ActionID(1)])])
     }
 
     @Test("what waits for an action that is nowhere stalls, and the rest of the graph stays")

@@ -17,7 +17,7 @@ private struct Places {
         Endpoint(low: UInt64(node) << 8 | address, port: port)
     }
 
-    typealias Way = (number: UInt8, own: Endpoint, other: Endpoint, isFormer: Bool)
+    typealias Way = (number: UInt8, own: Endpoint, other: Endpoint, isUnconfigured: Bool)
 
     static func settings(_ node: Int, _ ways: [Way]) -> KronosnetProtocol.Settings {
         var settings = KronosnetProtocol.Settings(node: UInt16(node + 1))
@@ -28,7 +28,7 @@ private struct Places {
                     var link = LinkParameters(
                         number: way.number, local: way.own, remote: way.other, pingInterval: .milliseconds(200),
                         pingTimeout: .milliseconds(500))
-                    link.isFormer = way.isFormer
+                    link.isUnconfigured = way.isUnconfigured
                     return link
                 })
         ]

@@ -6,17 +6,17 @@ import Testing
 @Suite struct PathMTUDiscoveryTests {
     private static let sealed = CryptoOverhead(blockSize: 16, saltSize: 16, digestSize: 32)
 
-    private func path(_ envelope: CryptoOverhead) -> PathMTUDiscovery.Path {
+    private func path(_ cryptoOverhead: CryptoOverhead) -> PathMTUDiscovery.Path {
         PathMTUDiscovery.Path(
-            envelope: envelope, overhead: 28, latency: .milliseconds(1), interval: .seconds(30), fixedMTU: nil)
+            cryptoOverhead: cryptoOverhead, overhead: 28, latency: .milliseconds(1), interval: .seconds(30), fixedMTU: nil)
     }
 
     /// Looks on a path of which the interface takes `interface` bytes and the rest `width`, losing some probes.
     private func discover(
-        _ envelope: CryptoOverhead, interface: Int, width: Int, losing: Set<Int> = []
+        _ cryptoOverhead: CryptoOverhead, interface: Int, width: Int, losing: Set<Int> = []
     ) -> (mtu: Int?, probes: Int, time: Duration) {
         var discovery = PathMTUDiscovery()
-        let path = path(envelope)
+        let path = path(cryptoOverhead)
         var now = Instant.origin
         discovery.start(path, now: now)
         var probes = 0
@@ -26,7 +26,7 @@ import Testing
                 continue
             }
             probes += 1
-            #expect(envelope.encryptedLength(sending.length) + 28 == sending.size)
+            #expect(cryptoOverhead.encryptedLength(sending.length) + 28 == sending.size)
             if sending.size > interface {
                 discovery.refused(limit: interface, path, now: now)
             } else if sending.size <= width, !losing.contains(probes) {
@@ -37,22 +37,22 @@ import Testing
     }
 
     @Test("the interface's MTU is found with two probes", arguments: [CryptoOverhead.plain, sealed])
-    func interface(envelope: CryptoOverhead) {
-        let found = discover(envelope, interface: 1500, width: 1500)
-        #expect(found.mtu == envelope.contentLength(inDatagram: 1472))
+    func interface(cryptoOverhead: CryptoOverhead) {
+        let found = discover(cryptoOverhead, interface: 1500, width: 1500)
+        #expect(found.mtu == cryptoOverhead.contentLength(inDatagram: 1472))
         #expect(found.probes == 2)
         #expect(found.time == .zero)
-        #expect(discover(envelope, interface: 65536, width: 65536).mtu == envelope.contentLength(inDatagram: 65507))
+        #expect(discover(cryptoOverhead, interface: 65536, width: 65536).mtu == cryptoOverhead.contentLength(inDatagram: 65507))
     }
 
     @Test(
         "a path that is narrower than the interface is found, lost probes or not",
         arguments: [CryptoOverhead.plain, sealed])
-    func narrow(envelope: CryptoOverhead) {
+    func narrow(cryptoOverhead: CryptoOverhead) {
         for width in [600, 1280, 1400, 1492, 8999] {
-            let expected = envelope.contentLength(inDatagram: width - 28)
-            #expect(discover(envelope, interface: 9000, width: width).mtu == expected)
-            #expect(discover(envelope, interface: 9000, width: width, losing: [4, 8, 9, 13]).mtu == expected)
+            let expected = cryptoOverhead.contentLength(inDatagram: width - 28)
+            #expect(discover(cryptoOverhead, interface: 9000, width: width).mtu == expected)
+            #expect(discover(cryptoOverhead, interface: 9000, width: width, losing: [4, 8, 9, 13]).mtu == expected)
         }
     }
 

@@ -36,10 +36,10 @@ import Testing
     @Test(
         "fragments arrive one by one and in order, whether the kernel cuts them or not", arguments: [true, false],
         [1, 2, 63, 64, 65, 156])
-    func segments(cuts: Bool, count: Int) throws {
+    func segments(canSegment: Bool, count: Int) throws {
         let (sender, _) = try open()
         let (receiver, destination) = try open()
-        sender.cuts = cuts
+        sender.canSegment = canSegment
         let segment = 1445
         let bytes = (0..<count * segment - 7).map { UInt8(truncatingIfNeeded: $0 / 5) }
         let outcome = bytes.withUnsafeBytes { sender.send($0, segment: segment, to: destination) }

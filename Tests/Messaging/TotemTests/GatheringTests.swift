@@ -17,7 +17,7 @@ import Testing
     /// Of four nodes node 1, which hears these.
     private func gathering(hearing nodes: [UInt32]) -> Gathering {
         var gathering = Gathering(processors: NodeSet((1...4).map { NodeID($0) }))
-        for node in nodes { gathering.heard(NodeID(node), at: moment) }
+        for node in nodes { gathering.recordPacket(NodeID(node), at: moment) }
         return gathering
     }
 

@@ -38,7 +38,7 @@ private final class Bench {
         var invocation = AgentInvocation(
             executables: ["/bin/sh"], arguments: ["-c", script],
             environment: [.init("OCF_RESKEY_password", Secret.placeholder)], timeout: .seconds(600))
-        invocation.secretsOwner = "db"
+        invocation.secretsResource = "db"
         driver.receive(.run(.executor(AgentRunID(number)), invocation))
     }
 

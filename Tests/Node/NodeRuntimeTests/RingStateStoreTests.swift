@@ -18,22 +18,22 @@ struct RingStateStoreTests {
         let directory = try TemporaryDirectory()
         let ringPath = directory.path + "/ring"
         let disk = RingStateStore(directory: ringPath, retryInterval: .milliseconds(50))
-        let station = try LoopWorker<RingStateStore.Request>()
+        let loopWorker = try LoopWorker<RingStateStore.Request>()
         let stored = Stored()
         var settings = Log.Settings(node: "n1")
         settings.usesStandardError = false
-        disk.serve(station, log: try Log(settings)) { number in stored.numbers.withLock { $0.append(number) } }
+        disk.serve(loopWorker, log: try Log(settings)) { number in stored.numbers.withLock { $0.append(number) } }
 
-        station.mailbox.post(.ringSequence(300))
-        station.mailbox.post(.expectedVotes(7))
-        station.loop.runOnce(waitingAtMost: .seconds(1))
+        loopWorker.mailbox.post(.ringSequence(300))
+        loopWorker.mailbox.post(.expectedVotes(7))
+        loopWorker.loop.runOnce(waitingAtMost: .seconds(1))
         #expect(stored.numbers.withLock { $0 } == [])
         #expect(RingSettings.newNodeSequences.contains(try disk.load().ringSequence))
 
         try #require(mkdir(ringPath, 0o700) == 0)
-        station.mailbox.post(.ringSequence(500))
+        loopWorker.mailbox.post(.ringSequence(500))
         while try stored.numbers.withLock({ $0.count }) < 2 || disk.load().expectedVotes == 0 {
-            station.loop.runOnce(waitingAtMost: .seconds(1))
+            loopWorker.loop.runOnce(waitingAtMost: .seconds(1))
         }
         #expect(stored.numbers.withLock { $0.sorted() } == [300, 500], "both who wait are told")
         #expect(try disk.load().ringSequence == 500, "what came later was stored first")

@@ -14,22 +14,22 @@ import Testing
         let socket = try listen(at: hasFile ? place : "@" + place)
         defer { close(socket) }
         let manager = ServiceManager { $0 == "NOTIFY_SOCKET" ? (hasFile ? place : "@" + place) : nil }
-        manager.isReady("Ring 1.4")
+        manager.reportReady("Ring 1.4")
         #expect(received(socket) == "READY=1\nSTATUS=Ring 1.4")
-        manager.isAlive()
+        manager.sendKeepAlive()
         #expect(received(socket) == "WATCHDOG=1")
     }
 
     @Test func theWatchdogIsForOneProcess() {
-        func patience(of process: pid_t?) -> Duration? {
+        func watchdogTimeout(of process: pid_t?) -> Duration? {
             var environment = ["WATCHDOG_USEC": "60000000"]
             environment["WATCHDOG_PID"] = process.map(String.init)
-            return ServiceManager { environment[$0] }.patience
+            return ServiceManager { environment[$0] }.watchdogTimeout
         }
-        #expect(patience(of: nil) == .seconds(60))
-        #expect(patience(of: getpid()) == .seconds(60))
-        #expect(patience(of: getpid() + 1) == nil)
-        #expect(ServiceManager { _ in nil }.patience == nil)
+        #expect(watchdogTimeout(of: nil) == .seconds(60))
+        #expect(watchdogTimeout(of: getpid()) == .seconds(60))
+        #expect(watchdogTimeout(of: getpid() + 1) == nil)
+        #expect(ServiceManager { _ in nil }.watchdogTimeout == nil)
     }
 
     private func listen(at path: String) throws -> Int32 {

@@ -25,7 +25,7 @@ import ToolReports
         #expect(!secret.contains(name.prefix(4)))
         _ = try directory.invite(secret, for: 600, at: nil) { (getpid(), 1) }
         for machine in ["beta at 192.0.2.2", "beta at 192.0.2.9", "beta at 192.0.2.2"] {
-            #expect(directory.secret(named: name) == secret && directory.take(name))
+            #expect(directory.secret(named: name) == secret && directory.claim(name))
             #expect(try directory.bind(name, to: machine) == "beta at 192.0.2.2")
             directory.releaseInvitation(name)
         }
@@ -34,7 +34,7 @@ import ToolReports
     }
 
     @Test func silentConnectionsGetNoProcessAndKeepNobodyOut() throws {
-        let socket = try Connections.listen(at: "127.0.0.1", port: UInt16.random(in: 49152...65535))
+        let socket = try JoinSockets.listen(at: "127.0.0.1", port: UInt16.random(in: 49152...65535))
         var clients: [Int32] = []
         defer { for descriptor in clients + [socket.descriptor] { close(descriptor) } }
         var listener = JoinListener(socket.descriptor)
@@ -46,7 +46,7 @@ import ToolReports
             }
         }
         for _ in 0..<JoinListener.waitingLimit + 5 {
-            clients.append(try Connections.open(to: "127.0.0.1", port: socket.port))
+            clients.append(try JoinSockets.open(to: "127.0.0.1", port: socket.port))
             step()
         }
         #expect(served == 0)

@@ -36,7 +36,7 @@ import XMLTree
 
     @Test func anotherKeyIsNamed() throws {
         let other = NodeStatus(
-            node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true, unreadableNodes: ["n2"])
+            node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true, nodesWithOtherKey: ["n2"])
         let text = try attention(["property stonith-enabled=false"], other)
         #expect(text.hasPrefix("  * n2 is using a different cluster key. /etc/corosync/authkey must be identical"))
         #expect(!text.contains("clearstate"))

@@ -11,7 +11,7 @@ import Testing
         var ends: [Int32] = [0, 0]
         #expect(pipe(&ends) == 0)
         defer { close(ends[1]) }
-        let streams = StandardStreams(patience: 0)
+        let streams = StandardStreams(writeTimeout: 0)
         streams.hold()
         streams.write("heard", to: ends[1])
         var buffer = [UInt8](repeating: 0, count: 5)

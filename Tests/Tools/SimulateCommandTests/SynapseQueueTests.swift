@@ -53,7 +53,7 @@ import TransitionGraph
         var order: [Int] = []
         while let synapse = queue.next() {
             order.append(synapse.id)
-            queue.settle(synapse.actions[0], hasFailed: failing.contains(synapse.id))
+            queue.markComplete(synapse.actions[0], hasFailed: failing.contains(synapse.id))
         }
         #expect(order == byRounds(synapses, failing: failing))
     }

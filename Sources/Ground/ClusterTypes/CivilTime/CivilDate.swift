@@ -41,19 +41,19 @@ package struct CivilDate: Sendable, Equatable {
 
     /// Returns the day number (days since 1970-01-01) of the day before `year` starts. Adding a day of the year, from 1
     /// to 366, gives the day number of that date.
-    package static func eve(ofYear year: Int64) -> Int64 { CivilDate(year: year, month: 1, day: 1).dayNumber - 1 }
+    package static func dayZero(ofYear year: Int64) -> Int64 { CivilDate(year: year, month: 1, day: 1).dayNumber - 1 }
 
     package static func daysIn(month: Int64, of year: Int64) -> Int64 {
         CivilDate(year: year, month: month + 1, day: 1).dayNumber
             - CivilDate(year: year, month: month, day: 1).dayNumber
     }
 
-    package static func daysIn(year: Int64) -> Int64 { eve(ofYear: year + 1) - eve(ofYear: year) }
+    package static func daysIn(year: Int64) -> Int64 { dayZero(ofYear: year + 1) - dayZero(ofYear: year) }
 
     /// Returns the number of ISO weeks in a year: 52 or 53. A week belongs to the year that contains its Thursday.
     package static func weeksIn(year: Int64) -> Int64 {
-        let newYear = weekDay(ofDay: eve(ofYear: year) + 1)
-        return newYear == 4 || weekDay(ofDay: eve(ofYear: year + 1) + 1) == 5 ? 53 : 52
+        let newYear = weekDay(ofDay: dayZero(ofYear: year) + 1)
+        return newYear == 4 || weekDay(ofDay: dayZero(ofYear: year + 1) + 1) == 5 ? 53 : 52
     }
 
     /// Returns the day of the week, from 1 (Monday) to 7 (Sunday), for a number of days since 1970-01-01.

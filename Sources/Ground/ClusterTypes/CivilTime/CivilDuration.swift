@@ -52,11 +52,11 @@ extension CivilTime {
         let day: Int64
         if yearDay > length, clipsYear || months > 0, months >= 0 {
             // The target year has no day 366, so use its last day.
-            day = CivilDate.eve(ofYear: year) + length
+            day = CivilDate.dayZero(ofYear: year) + length
         } else if months == 0 {
-            day = CivilDate.eve(ofYear: year) + yearDay
+            day = CivilDate.dayZero(ofYear: year) + yearDay
         } else {
-            let from = CivilDate(dayNumber: CivilDate.eve(ofYear: year) + yearDay)
+            let from = CivilDate(dayNumber: CivilDate.dayZero(ofYear: year) + yearDay)
             let index = from.year * 12 + from.month - 1 + months
             let newYear = index >= 0 ? index / 12 : -((-index + 11) / 12)
             let month = index - newYear * 12 + 1

@@ -103,7 +103,7 @@ private struct CivilTimeReader {
         guard day >= 1, day <= length else {
             throw refusal(" because '\(day)' is not a valid day of the year (max \(length))")
         }
-        return CivilDate.eve(ofYear: year) + day
+        return CivilDate.dayZero(ofYear: year) + day
     }
 
     private func weekDay(_ year: Int64, _ week: Int64, _ day: Int64) throws(CivilTimeFailure) -> Int64 {
@@ -114,7 +114,7 @@ private struct CivilTimeReader {
         }
         guard (1...7).contains(day) else { throw refusal(" because '\(day)' is not a valid day of the week") }
         // In ISO 8601, week 1 is the week that contains 4 January.
-        let fourth = CivilDate.eve(ofYear: year) + 4
+        let fourth = CivilDate.dayZero(ofYear: year) + 4
         let monday = fourth - (CivilDate.weekDay(ofDay: fourth) - 1)
         return monday + (week - 1) * 7 + day - 1
     }

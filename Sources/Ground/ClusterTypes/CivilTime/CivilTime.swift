@@ -43,7 +43,7 @@ extension CivilTime {
     package var minute: Int64 { local.second / 60 % 60 }
     package var second: Int64 { local.second % 60 }
     /// The day of the year, from 1 to 366.
-    package var yearDay: Int64 { local.day - CivilDate.eve(ofYear: date.year) }
+    package var yearDay: Int64 { local.day - CivilDate.dayZero(ofYear: date.year) }
     /// The day of the week, from 1 (Monday) to 7 (Sunday).
     package var weekDay: Int64 { CivilDate.weekDay(ofDay: local.day) }
 
@@ -52,7 +52,7 @@ extension CivilTime {
     package var week: (year: Int64, week: Int64) {
         let thursday = local.day - (weekDay - 1) + 3
         let year = CivilDate(dayNumber: thursday).year
-        return (year, (thursday - CivilDate.eve(ofYear: year) - 1) / 7 + 1)
+        return (year, (thursday - CivilDate.dayZero(ofYear: year) - 1) / 7 + 1)
     }
 }
 

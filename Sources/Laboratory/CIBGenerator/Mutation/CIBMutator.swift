@@ -7,10 +7,10 @@ package struct CIBMutator {
 
     /// Whether to use all kinds of mutation. If `false`, only the basic kinds are used, so that a seed recorded by the
     /// fuzzer keeps producing the same CIB.
-    private let isWide: Bool
+    private let usesAllMutations: Bool
 
-    package init(seed: UInt64, isWide: Bool = false) {
-        self.isWide = isWide
+    package init(seed: UInt64, usesAllMutations: Bool = false) {
+        self.usesAllMutations = usesAllMutations
         random = SeededGenerator(seed: seed &* 0xD1B5_4A32 &+ 7)
     }
 
@@ -26,7 +26,7 @@ package struct CIBMutator {
     }
 
     private mutating func change(_ cib: inout XMLElement) {
-        let kind = random.below(isWide ? 37 : 12)
+        let kind = random.below(usesAllMutations ? 37 : 12)
         switch kind {
         case 0, 1: changeScore(&cib)
         case 2: remove(["rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"], from: &cib)
@@ -109,7 +109,7 @@ package struct CIBMutator {
             ("node-health-strategy", ["migrate-on-red", "only-green", "progressive", "custom", "none"]),
             ("node-pending-timeout", ["2h"]), ("have-watchdog", ["true"]), ("remove-after-stop", ["true"]),
         ]
-        guard let (name, values) = pick(options + (isWide ? wideOptions : [])), let value = pick(values) else { return }
+        guard let (name, values) = pick(options + (usesAllMutations ? wideOptions : [])), let value = pick(values) else { return }
         cib.withChild("configuration") { configuration in
             configuration.withChild("crm_config") { section in
                 if section.child("cluster_property_set") == nil {
@@ -204,7 +204,7 @@ package struct CIBMutator {
             ("allow-unhealthy-nodes", ["true"]), ("resource-stickiness", ["-1", "1"]), ("collocated", ["false"]),
             ("restart-type", ["restart"]), ("provides", ["unfencing"]),
         ]
-        guard let path = pick(resources), let (name, values) = pick(choices + (isWide ? wideChoices : [])),
+        guard let path = pick(resources), let (name, values) = pick(choices + (usesAllMutations ? wideChoices : [])),
             let value = pick(values)
         else { return }
         let number = random.below(10_000)

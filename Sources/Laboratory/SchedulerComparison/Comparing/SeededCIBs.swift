@@ -21,7 +21,7 @@ struct SeededCIBs {
         }
         if cib.child("status") == nil { cib.children.append(XMLElement("status")) }
         if cib["execution-date"] == nil { cib["execution-date"] = String(CIBGenerator.now) }
-        var mutator = CIBMutator(seed: seed, isWide: true)
+        var mutator = CIBMutator(seed: seed, usesAllMutations: true)
         return seed < UInt64(files.count) ? cib : mutator.mutate(cib)
     }
 }

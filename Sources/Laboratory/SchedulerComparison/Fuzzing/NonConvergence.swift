@@ -47,7 +47,7 @@ enum NonConvergence: String {
             self = .namesake
         } else if runs.allSatisfy({ $0.graph.onlyNotifies }) {
             self = .blockedNotification
-        } else if runs.allSatisfy({ $0.graph.onlyRepeats }), let last = runs.last?.graph,
+        } else if runs.allSatisfy({ $0.graph.onlyStartsRecurring }), let last = runs.last?.graph,
             Self.hasFailures(cib, of: last) || managed().isDisjoint(with: last.resources)
         {
             self = .keptFailure
@@ -195,7 +195,7 @@ extension TransitionGraph {
     fileprivate var onlyFences: Bool { actions.allSatisfy { $0.kind == .pseudo || $0.operation == "stonith" } }
 
     /// Whether all actions in the graph, apart from pseudo-actions, start recurring operations.
-    fileprivate var onlyRepeats: Bool {
+    fileprivate var onlyStartsRecurring: Bool {
         actions.allSatisfy { $0.kind == .pseudo || ($0["CRM_meta_interval"] ?? "0") != "0" && $0.operation != "cancel" }
     }
 

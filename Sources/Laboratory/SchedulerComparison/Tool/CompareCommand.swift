@@ -38,7 +38,7 @@ struct CompareCommand {
                     break
                 }
                 guard var next = after else { break }
-                var mutator = CIBMutator(seed: seed &* 31 &+ UInt64(step), isWide: true)
+                var mutator = CIBMutator(seed: seed &* 31 &+ UInt64(step), usesAllMutations: true)
                 if step % 2 == 0 { next = mutator.mutate(next) }
                 next["execution-date"] = cib["execution-date"]
                 cib = next

@@ -19,13 +19,13 @@ struct GroundTruth {
 
     /// The shortest suspension or network disturbance that justifies declaring a node dead. It is three fifths of the
     /// token timeout.
-    private let patience: Duration
+    private let faultThreshold: Duration
     /// The time allowed for the nodes to form a new Totem ring after a failure: three token timeouts.
-    var ringFormation: Duration { patience * 5 }
+    var ringFormation: Duration { faultThreshold * 5 }
     private var states: [NodeID: State]
 
     init(nodes: [NodeID], token: Duration) {
-        patience = token * 3 / 5
+        faultThreshold = token * 3 / 5
         states = Dictionary(uniqueKeysWithValues: nodes.map { ($0, State()) })
     }
 
@@ -42,11 +42,11 @@ struct GroundTruth {
     mutating func disturbed(_ node: NodeID, for duration: Duration, at time: Instant) {
         guard let state = states[node] else { return }
         var disturbance = (from: time, until: time + duration)
-        if let last = state.disturbance, time - last.until < patience * 2 {
+        if let last = state.disturbance, time - last.until < faultThreshold * 2 {
             disturbance = (last.from, max(last.until, disturbance.until))
         }
         states[node]?.disturbance = disturbance
-        if disturbance.until - disturbance.from >= patience { trouble(node, until: disturbance.until) }
+        if disturbance.until - disturbance.from >= faultThreshold { trouble(node, until: disturbance.until) }
     }
 
     /// Ends the disturbances of all nodes.

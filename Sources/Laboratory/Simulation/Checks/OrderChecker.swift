@@ -70,15 +70,15 @@ struct OrderChecker {
     private var clients: [GroupMember: Client] = [:]
     private var sent: [UInt64: Sent] = [:]
     /// For each run of a daemon (from start to exit), the IDs of the messages that it delivered, in order.
-    private var lives: [[UInt64]] = []
-    private var lifeOfNode: [NodeID: Int] = [:]
+    private var incarnations: [[UInt64]] = []
+    private var incarnationOfNode: [NodeID: Int] = [:]
     private var steps: [Step: (by: GroupMember, messages: [UInt64])] = [:]
     private(set) var violations: [Violation] = []
     private(set) var deliveredCount = 0
 
     mutating func nodeStarted(_ node: NodeID) {
-        lives.append([])
-        lifeOfNode[node] = lives.count - 1
+        incarnations.append([])
+        incarnationOfNode[node] = incarnations.count - 1
     }
 
     mutating func messageSent(_ id: UInt64, by sender: GroupMember, to group: GroupName) {
@@ -121,7 +121,7 @@ struct OrderChecker {
             client.awaited.removeFirst(place + 1)
         }
         clients[member] = client
-        if let life = lifeOfNode[member.node], lives[life].last != id { lives[life].append(id) }
+        if let incarnation = incarnationOfNode[member.node], incarnations[incarnation].last != id { incarnations[incarnation].append(id) }
     }
 
     /// Records that the client was notified of a new ring. This precedes the resulting changes to its group.
@@ -208,8 +208,8 @@ struct OrderChecker {
     private func findCycle() -> [UInt64]? {
         var successors: [UInt64: [UInt64]] = [:]
         var predecessorCount: [UInt64: Int] = [:]
-        for life in lives {
-            for (first, second) in zip(life, life.dropFirst()) {
+        for incarnation in incarnations {
+            for (first, second) in zip(incarnation, incarnation.dropFirst()) {
                 successors[first, default: []].append(second)
                 predecessorCount[second, default: 0] += 1
                 predecessorCount[first, default: 0] += 0

@@ -3,14 +3,14 @@ internal import Totem
 
 // Checks each node's configuration changes, and the guarantees for nodes that move to the next ring together.
 extension RingChecker {
-    mutating func enterTransitional(_ change: RingConfiguration, _ life: Int, at time: Instant) {
-        let node = lives[life].node
-        if lives[life].transitional != nil {
+    mutating func enterTransitional(_ change: RingConfiguration, _ incarnation: Int, at time: Instant) {
+        let node = incarnations[incarnation].node
+        if incarnations[incarnation].transitional != nil {
             report(.configurationChanges, at: time, "\(node) received two transitional configurations in a row")
         }
-        lives[life].transitional = change
+        incarnations[incarnation].transitional = change
         let members = Set(change.members)
-        guard let old = lives[life].configuration else {
+        guard let old = incarnations[incarnation].configuration else {
             if !members.subtracting([node]).isEmpty {
                 report(
                     .membership, at: time,
@@ -30,27 +30,27 @@ extension RingChecker {
         }
     }
 
-    mutating func enterRegular(_ change: RingConfiguration, _ life: Int, at time: Instant) {
-        let node = lives[life].node
-        guard let transitional = lives[life].transitional, transitional.ring == change.ring else {
+    mutating func enterRegular(_ change: RingConfiguration, _ incarnation: Int, at time: Instant) {
+        let node = incarnations[incarnation].node
+        guard let transitional = incarnations[incarnation].transitional, transitional.ring == change.ring else {
             report(
                 .configurationChanges, at: time,
                 "\(node) entered ring \(change.ring) without a transitional configuration")
-            return install(change, life)
+            return install(change, incarnation)
         }
         checkMembers(of: change, transitional, node, at: time)
-        if let old = lives[life].configuration { leave(old.ring, for: change.ring, transitional, life, at: time) }
-        install(change, life)
+        if let old = incarnations[incarnation].configuration { leave(old.ring, for: change.ring, transitional, incarnation, at: time) }
+        install(change, incarnation)
     }
 
-    private mutating func install(_ change: RingConfiguration, _ life: Int) {
-        let node = lives[life].node
-        lives[life].configuration = change
-        lives[life].transitional = nil
-        lives[life].position = 0
-        lives[life].tail = []
-        lives[life].hasDiverged = false
-        rings[change.ring, default: Ring(members: change.members)].lives[node] = life
+    private mutating func install(_ change: RingConfiguration, _ incarnation: Int) {
+        let node = incarnations[incarnation].node
+        incarnations[incarnation].configuration = change
+        incarnations[incarnation].transitional = nil
+        incarnations[incarnation].position = 0
+        incarnations[incarnation].tail = []
+        incarnations[incarnation].hasDiverged = false
+        rings[change.ring, default: Ring(members: change.members)].incarnations[node] = incarnation
         highestSequence[node] = max(highestSequence[node] ?? 0, change.ring.sequence)
     }
 
@@ -85,9 +85,9 @@ extension RingChecker {
     /// Checks the messages that a node delivered in the Totem ring `old`, now that it has moved to the ring `next` and
     /// will deliver no more of them.
     private mutating func leave(
-        _ old: RingID, for next: RingID, _ transitional: RingConfiguration, _ life: Int, at time: Instant
+        _ old: RingID, for next: RingID, _ transitional: RingConfiguration, _ incarnation: Int, at time: Instant
     ) {
-        let (node, position, tail) = (lives[life].node, lives[life].position, lives[life].tail)
+        let (node, position, tail) = (incarnations[incarnation].node, incarnations[incarnation].position, incarnations[incarnation].tail)
         let departed = Departed(node: node, position: position, tail: tail)
         for place in rings[old]?.safe ?? [] {
             guard let message = rings[old]?.order[place] else { continue }
@@ -150,7 +150,7 @@ extension RingChecker {
             if known.ring != old {
                 report(
                     .membership, at: time,
-                    "\(member) entered ring \(next) from \(old) according to \(node), but from \(known.ring) according to \(known.said)"
+                    "\(member) entered ring \(next) from \(old) according to \(node), but from \(known.ring) according to \(known.reporter)"
                 )
             }
         }

@@ -33,7 +33,7 @@ struct RingChecker {
     }
 
     /// What the checker has observed during one run of a node's daemon, from its start until its exit.
-    struct Life {
+    struct Incarnation {
         var node: NodeID
         var sent: [Sent] = []
         var sentByDigest: [UInt64: [Int]] = [:]
@@ -58,7 +58,7 @@ struct RingChecker {
     }
 
     struct SenderLane: Hashable {
-        var life: Int
+        var incarnation: Int
         var isSynchronisation: Bool
     }
 
@@ -68,7 +68,7 @@ struct RingChecker {
         /// The messages of this ring in delivery order, not counting those delivered during the transition to the next
         /// ring. Every member must deliver a prefix of this list.
         var order: [Message] = []
-        var lives: [NodeID: Int] = [:]
+        var incarnations: [NodeID: Int] = [:]
         /// The indices in `order` of the messages that some node delivered with Totem's "safe" guarantee, which
         /// requires every member to deliver them too.
         var safe: [Int] = []
@@ -96,30 +96,30 @@ struct RingChecker {
         var tail: [Message]
     }
 
-    var lives: [Life] = []
-    var lifeOfNode: [NodeID: Int] = [:]
+    var incarnations: [Incarnation] = []
+    var incarnationOfNode: [NodeID: Int] = [:]
     var rings: [RingID: Ring] = [:]
     var moves: [Move: Moved] = [:]
     /// The ring that each node came from, keyed first by the new ring and then by the node. `reporter` is the node
     /// whose membership change provided this information.
-    var origins: [RingID: [NodeID: (ring: RingID, said: NodeID)]] = [:]
+    var origins: [RingID: [NodeID: (ring: RingID, reporter: NodeID)]] = [:]
     /// The highest ring sequence number of each node since it started.
     var highestSequence: [NodeID: UInt64] = [:]
     var violations: [Violation] = []
 
     mutating func nodeStarted(_ node: NodeID) {
-        lives.append(Life(node: node))
-        lifeOfNode[node] = lives.count - 1
+        incarnations.append(Incarnation(node: node))
+        incarnationOfNode[node] = incarnations.count - 1
         highestSequence[node] = nil
     }
 
     /// Records that the node is down. Messages that it sent but no other node received are lost.
-    mutating func nodeStopped(_ node: NodeID) { lifeOfNode[node] = nil }
+    mutating func nodeStopped(_ node: NodeID) { incarnationOfNode[node] = nil }
 
     /// Records that the node's disk was replaced, so its ring sequence numbers start over and old ring IDs may be
     /// reused. Forgets the rings that this node was the representative of, except those that other nodes are still in.
     mutating func nodeForgotten(_ node: NodeID) {
-        let present = Set(lifeOfNode.values.compactMap { lives[$0].configuration?.ring })
+        let present = Set(incarnationOfNode.values.compactMap { incarnations[$0].configuration?.ring })
         func isKept(_ ring: RingID) -> Bool { ring.representative != node || present.contains(ring) }
         rings = rings.filter { isKept($0.key) }
         origins = origins.filter { isKept($0.key) }
@@ -127,22 +127,22 @@ struct RingChecker {
     }
 
     mutating func observed(_ observation: RingObservation, on node: NodeID, at time: Instant) {
-        guard let life = lifeOfNode[node] else { return }
+        guard let incarnation = incarnationOfNode[node] else { return }
         switch observation {
         case .sent(let digest, let guarantee, let lane):
-            let count = lives[life].sent.count
-            lives[life].sent.append(
+            let count = incarnations[incarnation].sent.count
+            incarnations[incarnation].sent.append(
                 Sent(
-                    lane: lane, guarantee: guarantee, time: time, ring: lives[life].configuration?.ring,
-                    position: lives[life].position + lives[life].tail.count))
-            lives[life].sentByDigest[digest, default: []].append(count)
-            lives[life].awaited.insert(count)
+                    lane: lane, guarantee: guarantee, time: time, ring: incarnations[incarnation].configuration?.ring,
+                    position: incarnations[incarnation].position + incarnations[incarnation].tail.count))
+            incarnations[incarnation].sentByDigest[digest, default: []].append(count)
+            incarnations[incarnation].awaited.insert(count)
         case .delivered(let digest, let sender):
-            delivered(Message(digest: digest, sender: sender), to: life, at: time)
+            delivered(Message(digest: digest, sender: sender), to: incarnation, at: time)
         case .configurationChanged(let change):
             switch change.kind {
-            case .transitional: enterTransitional(change, life, at: time)
-            case .regular: enterRegular(change, life, at: time)
+            case .transitional: enterTransitional(change, incarnation, at: time)
+            case .regular: enterRegular(change, incarnation, at: time)
             }
         }
     }
@@ -153,26 +153,26 @@ struct RingChecker {
 
     // MARK: Messages
 
-    private mutating func delivered(_ message: Message, to life: Int, at time: Instant) {
-        let node = lives[life].node
-        guard let ring = lives[life].configuration?.ring else {
+    private mutating func delivered(_ message: Message, to incarnation: Int, at time: Instant) {
+        let node = incarnations[incarnation].node
+        guard let ring = incarnations[incarnation].configuration?.ring else {
             return report(
                 .configurationChanges, at: time, "\(node) received a message from \(message.sender) outside any ring")
         }
-        guard let origin = origin(of: message, for: life, in: ring, at: time) else { return }
-        if origin.life == life { lives[life].awaited.remove(origin.index) }
-        let sent = lives[origin.life].sent[origin.index]
-        let count = lives[life].position + lives[life].tail.count
+        guard let origin = origin(of: message, for: incarnation, in: ring, at: time) else { return }
+        if origin.incarnation == incarnation { incarnations[incarnation].awaited.remove(origin.index) }
+        let sent = incarnations[origin.incarnation].sent[origin.index]
+        let count = incarnations[incarnation].position + incarnations[incarnation].tail.count
         if sent.ring == ring, count < sent.position {
             report(
                 .causalOrder, at: time,
                 "\(node) received a message from \(message.sender) in ring \(ring) after only \(count) messages, but it "
                     + "may depend on the first \(sent.position)")
         }
-        if lives[life].transitional == nil {
-            place(message, life, ring, isSafe: sent.guarantee == .safe, at: time)
+        if incarnations[incarnation].transitional == nil {
+            place(message, incarnation, ring, isSafe: sent.guarantee == .safe, at: time)
         } else {
-            lives[life].tail.append(message)
+            incarnations[incarnation].tail.append(message)
         }
     }
 
@@ -183,7 +183,7 @@ struct RingChecker {
     /// the synchronisation has finished.
     private func inOrder(_ candidates: [Int], of sender: Int, in ring: RingID) -> [Int] {
         let overtaking = candidates.filter { index in
-            let sent = lives[sender].sent[index]
+            let sent = incarnations[sender].sent[index]
             return sent.lane == .synchronisation && (sent.ring?.sequence ?? 0) <= ring.sequence
         }
         return overtaking.count < candidates.count ? overtaking + candidates : candidates
@@ -192,20 +192,20 @@ struct RingChecker {
     /// Finds the record of the send that a delivered message came from. Reports a violation and returns `nil` if the
     /// message was never sent, or was delivered twice or out of order.
     private mutating func origin(
-        of message: Message, for life: Int, in ring: RingID, at time: Instant
-    ) -> (life: Int, index: Int)? {
-        let node = lives[life].node
-        guard let sender = rings[ring]?.lives[message.sender] else {
+        of message: Message, for incarnation: Int, in ring: RingID, at time: Instant
+    ) -> (incarnation: Int, index: Int)? {
+        let node = incarnations[incarnation].node
+        guard let sender = rings[ring]?.incarnations[message.sender] else {
             report(
                 .basicDelivery, at: time,
                 "\(node) received a message from \(message.sender), which is not in ring \(ring)")
             return nil
         }
-        let candidates = lives[sender].sentByDigest[message.digest] ?? []
+        let candidates = incarnations[sender].sentByDigest[message.digest] ?? []
         for index in candidates.count > 1 ? inOrder(candidates, of: sender, in: ring) : candidates {
-            let key = SenderLane(life: sender, isSynchronisation: lives[sender].sent[index].lane == .synchronisation)
-            if lives[life].lastOfSender[key] ?? -1 < index {
-                lives[life].lastOfSender[key] = index
+            let key = SenderLane(incarnation: sender, isSynchronisation: incarnations[sender].sent[index].lane == .synchronisation)
+            if incarnations[incarnation].lastOfSender[key] ?? -1 < index {
+                incarnations[incarnation].lastOfSender[key] = index
                 return (sender, index)
             }
         }
@@ -217,18 +217,18 @@ struct RingChecker {
 
     /// Records that a node has delivered its next message in a ring, and checks that other nodes delivered the same
     /// message at that position.
-    private mutating func place(_ message: Message, _ life: Int, _ ring: RingID, isSafe: Bool, at time: Instant) {
-        let place = lives[life].position
-        lives[life].position += 1
+    private mutating func place(_ message: Message, _ incarnation: Int, _ ring: RingID, isSafe: Bool, at time: Instant) {
+        let place = incarnations[incarnation].position
+        incarnations[incarnation].position += 1
         guard let known = rings[ring]?.order.count else { return }
         if place == known {
             rings[ring]?.order.append(message)
         } else if place > known || rings[ring]?.order[place] != message {
-            if lives[life].hasDiverged { return }
-            lives[life].hasDiverged = true
+            if incarnations[incarnation].hasDiverged { return }
+            incarnations[incarnation].hasDiverged = true
             report(
                 .agreedOrder, at: time,
-                "message \(place + 1) of ring \(ring) on \(lives[life].node), sent by \(message.sender), differs on other nodes"
+                "message \(place + 1) of ring \(ring) on \(incarnations[incarnation].node), sent by \(message.sender), differs on other nodes"
             )
             return
         }
@@ -257,21 +257,21 @@ struct RingChecker {
     ///   - isStill: Whether all nodes have stopped sending. If so, they must all have delivered the same number of
     ///     messages.
     mutating func finish(at time: Instant, calmSince calm: Instant, isStill: Bool) {
-        for (node, life) in lifeOfNode.sorted(by: { $0.key < $1.key }) {
-            let lost = lives[life].awaited.filter { lives[life].sent[$0].time < calm }
+        for (node, incarnation) in incarnationOfNode.sorted(by: { $0.key < $1.key }) {
+            let lost = incarnations[incarnation].awaited.filter { incarnations[incarnation].sent[$0].time < calm }
             if !lost.isEmpty {
                 report(.selfDelivery, at: time, "\(node) never received \(lost.count) of its own messages")
             }
-            if let transitional = lives[life].transitional {
+            if let transitional = incarnations[incarnation].transitional {
                 report(.configurationChanges, at: time, "\(node) never completed its move to ring \(transitional.ring)")
             }
-            guard isStill, let ring = lives[life].configuration?.ring, let known = rings[ring]?.order.count else {
+            guard isStill, let ring = incarnations[incarnation].configuration?.ring, let known = rings[ring]?.order.count else {
                 continue
             }
-            if lives[life].position != known {
+            if incarnations[incarnation].position != known {
                 report(
                     .virtualSynchrony, at: time,
-                    "\(node) received \(lives[life].position) messages in ring \(ring), but other nodes received \(known)"
+                    "\(node) received \(incarnations[incarnation].position) messages in ring \(ring), but other nodes received \(known)"
                 )
             }
         }

@@ -32,8 +32,8 @@ struct FaultInjection {
     }
 
     /// Chooses the faults at random. If `isDisabled` is true, none are chosen.
-    init(isCalm: Bool, _ generator: inout SeededGenerator) {
-        if isCalm { return }
+    init(isDisabled: Bool, _ generator: inout SeededGenerator) {
+        if isDisabled { return }
         sendsProbes = generator.chance(0.5)
         if generator.chance(0.25) { longMessages = LongMessages(limit: 200_000, share: 0.05) }
         repeatsOldPackets = generator.chance(0.4)

@@ -20,7 +20,7 @@ extension SimulatedCluster {
 
     func scheduleClient(_ node: Int) {
         schedule(
-            .clientActs(node: node, life: nodes[node].life),
+            .clientActs(node: node, incarnation: nodes[node].incarnation),
             after: generator.duration(in: .milliseconds(20)...(.milliseconds(400))))
     }
 

@@ -25,7 +25,7 @@ extension SimulatedCluster {
         }
         outcome.convergenceTime = now - start
         if hasManagers {
-            settle()
+            checkRecovery()
             return
         }
         advance(to: now + .milliseconds(1000))

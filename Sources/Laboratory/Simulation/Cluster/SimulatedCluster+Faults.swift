@@ -6,7 +6,7 @@ extension SimulatedCluster {
     func scheduleFault() { schedule(.faultIsDue, after: generator.duration(in: faultInterval)) }
 
     /// Injects a random fault and schedules its repair.
-    func strike() {
+    func injectRandomFault() {
         outcome.faultCount += 1
         let node = generator.below(nodes.count)
         let duration = generator.duration(in: token / 5...token * 5)

@@ -111,7 +111,7 @@ extension SimulatedCluster {
         nodes[node].storedDocument = nil
         nodes[node].storedLineage = .none
         // A real node chooses a random number. Collisions are so rare that the simulation avoids them.
-        nodes[node].storedRingSequence = UInt64(nodes[node].life) % RingSettings.newNodeSequences.upperBound
+        nodes[node].storedRingSequence = UInt64(nodes[node].incarnation) % RingSettings.newNodeSequences.upperBound
         nodes[node].storedExpectedVotes = 0
         nodes[node].hasNewDisk = true
         let absence = token * 3 + adversary.duration(in: .milliseconds(100)...(.seconds(2)))

@@ -32,7 +32,7 @@ extension SimulatedCluster {
         let generation = nextGeneration()
         nodes[node].timers[timer] = generation
         schedule(
-            .timerExpires(node: node, life: nodes[node].life, timer, generation: generation),
+            .timerExpires(node: node, incarnation: nodes[node].incarnation, timer, generation: generation),
             after: nodes[node].simulatedDuration(duration))
     }
 
@@ -43,7 +43,7 @@ extension SimulatedCluster {
         case .report(let report): trace(node, "logs \(report)")
         case .daemon(.watchdog(let request)): operateWatchdog(request, on: node)
         case .daemon(.reload):
-            schedule(.configurationRead(node: node, life: nodes[node].life), after: .milliseconds(5))
+            schedule(.configurationRead(node: node, incarnation: nodes[node].incarnation), after: .milliseconds(5))
         case .daemon, .messaging, .respond, .sendEvent, .sendEvents, .disconnect, .holdRequests, .shareBuffer,
             .unshareBuffer, .readBuffer:
             break  // IPC clients and system monitoring are not simulated.
@@ -68,7 +68,7 @@ extension SimulatedCluster {
             // The disk completes writes sequentially.
             nodes[node].diskIsFreeAt = max(now, nodes[node].diskIsFreeAt) + diskDelay()
             schedule(
-                .ringSequenceStored(node: node, life: nodes[node].life, sequence),
+                .ringSequenceStored(node: node, incarnation: nodes[node].incarnation, sequence),
                 after: nodes[node].diskIsFreeAt - now)
         case .deliver(let event, let processID): deliver(event, to: processID, on: node)
         case .synchronised(let membership):
@@ -93,7 +93,7 @@ extension SimulatedCluster {
         outcome.packetCount += 1
         guard nodes[from].trustedLinks[to] else { return false }
         if faultProfile.isPresent, rejectsPackets(to, from: from) {
-            let answer = SimulationEvent.packetRejected(node: from, life: nodes[from].life, by: to)
+            let answer = SimulationEvent.packetRejected(node: from, incarnation: nodes[from].incarnation, by: to)
             schedule(answer, after: .microseconds(200))
             return false
         }

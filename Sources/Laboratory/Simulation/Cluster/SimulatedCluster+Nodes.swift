@@ -6,7 +6,7 @@ internal import Totem
 extension SimulatedCluster {
     func start(_ node: Int) {
         guard !nodes[node].isUp else { return }
-        nodes[node].life += 1
+        nodes[node].incarnation += 1
         nodes[node].timers = [:]
         nodes[node].pausedUntil = now
         nodes[node].daemonSuspendedUntil = now
@@ -20,7 +20,7 @@ extension SimulatedCluster {
             MessagingNode(ring: ringSettings(node), quorum: quorumRules(node)), localNode: nodes[node].id,
             daemonProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
             lease: watchdogLease(node))
-        arbiter?.programs[node].restart()
+        qnetd?.clients[node].restart()
         nodes[node].messaging?.observeRing()
         nodes[node].withheld = WithheldObservation()
         if nodes[node].hasNewDisk {
@@ -35,8 +35,8 @@ extension SimulatedCluster {
         feed(node, .started)
         feed(node, .clientConnected(processID: Self.observer))
         updateLinks()
-        if arbiter != nil {
-            schedule(.quorumDevicePolls(node: node, life: nodes[node].life, repeats: true), after: token / 4)
+        if qnetd != nil {
+            schedule(.quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: true), after: token / 4)
         }
         if hasManagers {
             startManager(node)
@@ -109,7 +109,7 @@ extension SimulatedCluster {
                 let delay = isUp ? token / 8...token / 2 : token...token * 5 / 4
                 schedule(
                     .linkChanges(
-                        node: node, life: nodes[node].life, peer: peer, isUp: isUp,
+                        node: node, incarnation: nodes[node].incarnation, peer: peer, isUp: isUp,
                         generation: nodes[node].linkGeneration[peer]),
                     after: generator.duration(in: delay))
             }

@@ -100,22 +100,22 @@ extension SimulatedCluster {
 
     private func surviveHungMember() -> Bool {
         let node = protocolFaults.drawNode(of: nodes.count)
-        let life = nodes[node].life
+        let incarnation = nodes[node].incarnation
         hangManager(node, for: .seconds(3600))
         fencingChecker.expectFencing(nodes[node].id)
         for other in nodes.indices where other != node { breakResource(other) }
         defer { groundTruth.allRepaired(at: now) }
-        return expect("a hung member is not fenced and replaced") { nodes[node].life != life && isSettled }
+        return expect("a hung member is not fenced and replaced") { nodes[node].incarnation != incarnation && isSettled }
     }
 
     private func surviveIncompatibleMember() -> Bool {
         let node = protocolFaults.drawNode(of: nodes.count)
         let others = nodes.indices.filter { $0 != node }
-        let life = nodes[node].life
+        let incarnation = nodes[node].incarnation
         protocolFaults.incompatibleNode = node
         stopCleanly(node, .zero)
         // The daemon restarts repeatedly and must be rejected each time.
-        guard expect("an incompatible member is not rejected", until: { nodes[node].life > life + 1 }) else {
+        guard expect("an incompatible member is not rejected", until: { nodes[node].incarnation > incarnation + 1 }) else {
             return false
         }
         for other in others { breakResource(other) }

@@ -13,12 +13,12 @@ struct SimulatedQnetd {
     var rings: [RingID?]
 
     /// The corosync-qdevice process of each node, by node index.
-    var programs: [Program]
+    var clients: [Client]
     /// Whether the server has timed out a node that was alive, as qnetd does when heartbeats stop.
     var hasTimedOutLiveNode = false
 
     /// The state of the corosync-qdevice process on one node, which is a client of the qnetd server.
-    struct Program {
+    struct Client {
         /// The period during which this client cannot reach the server, if any.
         var cutOff: Range<Instant>?
         /// The period during which this client is stalled, if any.
@@ -37,7 +37,7 @@ struct SimulatedQnetd {
 
     init(nodeCount: Int) {
         rings = Array(repeating: nil, count: nodeCount)
-        programs = Array(repeating: Program(), count: nodeCount)
+        clients = Array(repeating: Client(), count: nodeCount)
     }
 
     /// Returns the ring that gets the votes: the largest one or, in a tie, the one with the lowest node ID.
@@ -59,23 +59,23 @@ extension SimulatedCluster {
 
     /// Notifies the node's quorum device of a new ring.
     func votingBegan(_ ring: RingID, on node: Int) {
-        guard arbiter != nil else { return }
-        arbiter?.rings[node] = ring
+        guard qnetd != nil else { return }
+        qnetd?.rings[node] = ring
         schedule(
-            .quorumDevicePolls(node: node, life: nodes[node].life, repeats: false),
+            .quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: false),
             after: adversary.duration(in: .milliseconds(1)...(.milliseconds(60))))
     }
 
     func quorumDevicePolls(_ node: Int, repeats: Bool) {
-        guard let arbiter else { return }
-        if repeats { schedule(.quorumDevicePolls(node: node, life: nodes[node].life, repeats: true), after: token / 2) }
-        if isInFaultPhase, arbiter.isGoneUntil <= now, adversary.chance(0.01) {
-            self.arbiter?.isGoneUntil = now + adversary.duration(in: token...token * 20)
+        guard let qnetd else { return }
+        if repeats { schedule(.quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: true), after: token / 2) }
+        if isInFaultPhase, qnetd.isGoneUntil <= now, adversary.chance(0.01) {
+            self.qnetd?.isGoneUntil = now + adversary.duration(in: token...token * 20)
             traceCluster("the quorum device's server is temporarily unavailable")
         }
-        guard arbiter.isGoneUntil <= now || !isInFaultPhase, let ring = arbiter.rings[node] else { return }
-        guard let castsVote = vote(for: ring, on: node, arbiter) else { return }
-        self.arbiter?.programs[node].lastVote = (ring, castsVote)
+        guard qnetd.isGoneUntil <= now || !isInFaultPhase, let ring = qnetd.rings[node] else { return }
+        guard let castsVote = vote(for: ring, on: node, qnetd) else { return }
+        self.qnetd?.clients[node].lastVote = (ring, castsVote)
         if !isRegistered(node) { feed(node, .quorumDeviceRequested(.register(name: Self.quorumDevice))) }
         feed(node, .quorumDeviceRequested(.poll(name: Self.quorumDevice, castsVote: castsVote, ring: ring)))
     }
@@ -84,22 +84,22 @@ extension SimulatedCluster {
     ///
     /// - Source: corosync-qdevice(8) and corosync-qnetd(8): the heartbeat interval is 0.8 times the timeout. qnetd
     ///   drops a client after 1.5 intervals, and the client gives up on qnetd after at most 2.
-    private func vote(for ring: RingID, on node: Int, _ arbiter: SimulatedQnetd) -> Bool? {
+    private func vote(for ring: RingID, on node: Int, _ qnetd: SimulatedQnetd) -> Bool? {
         let heartbeat = (votes.device?.timeout ?? .zero) * 8 / 10
-        func silence(_ node: Int) -> Duration? { isInFaultPhase ? arbiter.programs[node].silence(at: now) : nil }
+        func silence(_ node: Int) -> Duration? { isInFaultPhase ? qnetd.clients[node].silence(at: now) : nil }
         if let silence = silence(node) {
-            let program = arbiter.programs[node]
-            if program.stalled?.contains(now) == true { return nil }
+            let client = qnetd.clients[node]
+            if client.stalled?.contains(now) == true { return nil }
             if silence >= heartbeat * 2 { return false }
-            return program.lastVote?.ring == ring ? program.lastVote?.isCast : nil
+            return client.lastVote?.ring == ring ? client.lastVote?.isCast : nil
         }
         let alive = nodes.indices.filter { nodes[$0].isUp }
-        let heard = alive.filter { silence($0) ?? .zero < heartbeat * 3 / 2 }
+        let responsive = alive.filter { silence($0) ?? .zero < heartbeat * 3 / 2 }
         // The server decides on a new ring only after every client has reported or timed out.
-        if arbiter.programs[node].lastVote?.ring != ring, heard.contains(where: { silence($0) != nil }) { return nil }
-        if heard != alive { self.arbiter?.hasTimedOutLiveNode = true }
-        let chosen = arbiter.chosen(among: heard)
-        return ring == chosen && !heard.contains { arbiter.rings[$0] != chosen && countsDeviceVote($0) }
+        if qnetd.clients[node].lastVote?.ring != ring, responsive.contains(where: { silence($0) != nil }) { return nil }
+        if responsive != alive { self.qnetd?.hasTimedOutLiveNode = true }
+        let chosen = qnetd.chosen(among: responsive)
+        return ring == chosen && !responsive.contains { qnetd.rings[$0] != chosen && countsDeviceVote($0) }
     }
 
     /// Makes the node's quorum device lose its server, stall, or both, either now or after a short delay.
@@ -109,14 +109,14 @@ extension SimulatedCluster {
             return now + delay..<now + duration
         }
         let (cutOff, stalled) = (generator.chance(0.7) ? period() : nil, generator.chance(0.5) ? period() : nil)
-        arbiter?.programs[node].cutOff = cutOff
-        arbiter?.programs[node].stalled = stalled
+        qnetd?.clients[node].cutOff = cutOff
+        qnetd?.clients[node].stalled = stalled
         trace(
             node,
             "its quorum device is cut off \(cutOff?.description ?? "never"), stalls \(stalled?.description ?? "never")")
     }
 
-    private func word(_ node: Int) -> QuorumDevice.Word {
+    private func word(_ node: Int) -> QuorumDevice.StatusFlags {
         nodes[node].messaging?.node.quorumStatus.nodes.first { $0.id == nodes[node].id }?.device ?? []
     }
 

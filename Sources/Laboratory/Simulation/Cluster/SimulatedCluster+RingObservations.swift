@@ -8,7 +8,7 @@ internal import Totem
 struct WithheldObservation {
     var heldBack: RingObservation?
     /// How many more messages must be delivered before the checker is told about the hidden delivery.
-    var patience = 0
+    var remainingDeliveries = 0
 }
 
 // Passes each node's ring events to the checker. In a checker self-test, one of them is falsified.
@@ -45,8 +45,8 @@ extension SimulatedCluster {
                 return
             }
             tell(observation, of: node)
-            nodes[node].withheld.patience -= 1
-            if nodes[node].withheld.patience <= 0 { release(node) }
+            nodes[node].withheld.remainingDeliveries -= 1
+            if nodes[node].withheld.remainingDeliveries <= 0 { release(node) }
             return
         }
         let isOwn = sender == nodes[node].id
@@ -60,11 +60,11 @@ extension SimulatedCluster {
             return
         case .swapRingDeliveries where !isOwn:
             selfTestIsDue = false
-            nodes[node].withheld = WithheldObservation(heldBack: observation, patience: 1)
+            nodes[node].withheld = WithheldObservation(heldBack: observation, remainingDeliveries: 1)
             return
         case .delayCause where !isOwn:
             selfTestIsDue = false
-            nodes[node].withheld = WithheldObservation(heldBack: observation, patience: 40)
+            nodes[node].withheld = WithheldObservation(heldBack: observation, remainingDeliveries: 40)
             return
         case .shortenRing where node == 0:
             nodes[node].withheld.heldBack = observation

@@ -93,7 +93,7 @@ extension SimulatedCluster {
         let node = generator.below(nodes.count)
         let duration = generator.duration(in: wait / 2...wait * 3 / 2)
         isolate(node, duration)
-        if arbiter != nil { disturbQuorumDevice(of: node, for: duration) }
+        if qnetd != nil { disturbQuorumDevice(of: node, for: duration) }
         if generator.chance(0.2) {
             // The service manager restarts the daemon right away.
             stopDaemon(node)

@@ -4,7 +4,7 @@ internal import Messaging
 // The `wide-area` scope: a poor network with no other faults, so any ring change is a false failure detection.
 extension SimulatedCluster {
     /// Waits for all nodes to form a ring, and then checks for an hour that the ring does not change.
-    func endure() {
+    func runWideArea() {
         isInFaultPhase = false
         network.conditions = .wideArea(lossPercent: options.lossPercent)
         let bound = token * 30

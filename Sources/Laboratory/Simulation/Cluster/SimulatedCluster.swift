@@ -60,7 +60,7 @@ final class SimulatedCluster {
     let waitsForAll: Bool
     let votes: SimulatedVotes
     /// The simulated qnetd server, or `nil` if the cluster has no quorum device.
-    var arbiter: SimulatedQnetd?
+    var qnetd: SimulatedQnetd?
     let firstSequence: UInt32
     /// Whether unnecessary retransmissions are checked, which is the case in all scopes except `cluster`.
     let checksRetransmissions: Bool
@@ -75,10 +75,10 @@ final class SimulatedCluster {
         // watchdog fencing only with a quorum device.
         let fewest = options.hasWatchdogs && !options.hasQuorumDevice ? 3 : 2
         let count = max(fewest, min(128, options.hasQuorumDevice ? drawnNodes / 2 * 2 : drawnNodes))
-        if options.hasQuorumDevice { arbiter = SimulatedQnetd(nodeCount: count) }
+        if options.hasQuorumDevice { qnetd = SimulatedQnetd(nodeCount: count) }
         adversary = SeededGenerator(seed: options.seed ^ 0x6164_7665_7273)
         diskFaultGenerator = SeededGenerator(seed: options.seed ^ 0x6469_736B)
-        faultInjection = FaultInjection(isCalm: options.scope != .messaging, &adversary)
+        faultInjection = FaultInjection(isDisabled: options.scope != .messaging, &adversary)
         faultProfile = options.scope == .cluster && !options.isMild ? FaultProfile(&adversary) : FaultProfile()
         protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
         // With watchdogs, the token timeout must be long enough for a stalled quorum device to outlast two watchdog
@@ -144,7 +144,7 @@ final class SimulatedCluster {
                 nodes[index].storedDocument = document
                 // Act as if all nodes had run with this CIB before, so that a node that loses its disk is behind the
                 // others.
-                nodes[index].storedLineage = CIBLineage(1, drawn: 1)
+                nodes[index].storedLineage = CIBLineage(1, reserved: 1)
             }
             scheduleOperator()
             if faultProfile.hasBusyOperators {
@@ -152,7 +152,7 @@ final class SimulatedCluster {
             }
         }
         if options.scope == .wideArea {
-            endure()
+            runWideArea()
         } else {
             if !faultProfile.isQuiet { scheduleFault() }
             scheduleHardFault()
@@ -165,7 +165,7 @@ final class SimulatedCluster {
         orderChecker.finish(at: now, present: present)
         ringChecker.finish(at: now, calmSince: now + .seconds(-2), isStill: !hasManagers)
         outcome.violations = foundSoFar + viewChecker.violations(at: now) + retransmissionChecker.violations(at: now)
-        if arbiter?.hasTimedOutLiveNode == true {
+        if qnetd?.hasTimedOutLiveNode == true {
             // One partition may then have the device's vote before another has noticed losing it.
             outcome.violations.removeAll { $0.promise == .oneQuorum }
         }
@@ -218,33 +218,33 @@ final class SimulatedCluster {
             if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
             guard !isPaused(node, event) else { return }
             feed(node, .packetReceived(packet, from: nodes[from].id))
-        case .timerExpires(let node, let life, let timer, let generation):
-            guard isAlive(node, life), !isPaused(node, event), nodes[node].timers[timer] == generation else { return }
+        case .timerExpires(let node, let incarnation, let timer, let generation):
+            guard isAlive(node, incarnation), !isPaused(node, event), nodes[node].timers[timer] == generation else { return }
             nodes[node].timers[timer] = nil
             feedDaemon(node, timer.event)
-        case .linkChanges(let node, let life, let peer, let isUp, let generation):
-            guard isAlive(node, life), nodes[node].linkGeneration[peer] == generation, !isPaused(node, event) else {
+        case .linkChanges(let node, let incarnation, let peer, let isUp, let generation):
+            guard isAlive(node, incarnation), nodes[node].linkGeneration[peer] == generation, !isPaused(node, event) else {
                 return
             }
             nodes[node].trustedLinks[peer] = isUp
             feed(node, .reachabilityChanged(nodes[peer].id, isReachable: isUp))
-        case .ringSequenceStored(let node, let life, let sequence):
-            guard isAlive(node, life), !isWaitingForDisk(node, event) else { return }
+        case .ringSequenceStored(let node, let incarnation, let sequence):
+            guard isAlive(node, incarnation), !isWaitingForDisk(node, event) else { return }
             // The disk keeps working while the node's processes are paused.
             if options.selfTest != .forgetRingSequence { nodes[node].storedRingSequence = sequence }
             guard !isPaused(node, event) else { return }
             feed(node, .ringSequenceStored(sequence))
         case .machineStarts(let node): start(node)
-        case .clientActs(let node, let life):
-            guard isAlive(node, life), !isPaused(node, event) else { return }
+        case .clientActs(let node, let incarnation):
+            guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             actAsClient(node)
-        case .packetRejected(let node, let life, let peer):
-            guard isAlive(node, life), !isPaused(node, event) else { return }
+        case .packetRejected(let node, let incarnation, let peer):
+            guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             feed(node, .daemonMissing(nodes[peer].id))
-        case .configurationRead(let node, let life):
-            guard isAlive(node, life), !isPaused(node, event) else { return }
+        case .configurationRead(let node, let incarnation):
+            guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             leaveAddress(node)
-        case .manager(let node, let life, let happening):
+        case .manager(let node, let incarnation, let happening):
             if case .documentStored = happening, isWaitingForDisk(node, event) { return }
             if case .scheduleDone = happening, options.selfTest == .waitForDisk, isWaitingForDisk(node, event) {
                 return
@@ -254,24 +254,24 @@ final class SimulatedCluster {
             } else if isPaused(node, event) {
                 return
             }
-            handleManagerEvent(node, life, happening)
+            handleManagerEvent(node, incarnation, happening)
         case .operatorActs: actAsOperator()
         case .busyOperatorActs(let number): actAsBusyOperator(number)
         case .hostileUserActs(let users): act(as: users)
-        case .powerSwitched(let action, let target, let node, let life, let powerCycle, let sight):
+        case .powerSwitched(let action, let target, let node, let incarnation, let powerCycle, let targetView):
             if nodes[node].machine.powerCycle == powerCycle {
-                switchPower(action, target, by: node, life: life, sight)
+                switchPower(action, target, by: node, incarnation: incarnation, targetView)
             }
         case .failCountCheckIsDue: checkFailCounts()
         case .adversaryActs: actAsAdversary()
-        case .quorumDevicePolls(let node, let life, let repeats):
-            guard isAlive(node, life), !isPaused(node, event) else { return }
+        case .quorumDevicePolls(let node, let incarnation, let repeats):
+            guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             quorumDevicePolls(node, repeats: repeats)
         case .watchdogExpires(let node, let generation): watchdogExpires(node, generation: generation)
         case .faultIsDue:
             guard isInFaultPhase else { return }
             if let calm = injectLongIsolation() { return schedule(.faultIsDue, after: calm) }
-            strike()
+            injectRandomFault()
             scheduleFault()
         case .hardFaultIsDue:
             guard isInFaultPhase else { return }
@@ -282,7 +282,7 @@ final class SimulatedCluster {
         }
     }
 
-    private func isAlive(_ node: Int, _ life: UInt32) -> Bool { nodes[node].isUp && nodes[node].life == life }
+    private func isAlive(_ node: Int, _ incarnation: UInt32) -> Bool { nodes[node].isUp && nodes[node].incarnation == incarnation }
 
     func isAwake(_ node: Int) -> Bool { max(nodes[node].pausedUntil, nodes[node].daemonSuspendedUntil) <= now }
 

@@ -12,7 +12,7 @@ final class SimulatedNode {
     var messaging: MessagingDaemon?
     /// The number of times that the node's daemon has started. Scheduled events carry this number, so that events meant
     /// for an earlier run of the daemon can be ignored.
-    var life: UInt32 = 0
+    var incarnation: UInt32 = 0
     /// A unique number for each running timer, which changes whenever the timer is restarted. An expiry event with a
     /// different number is out of date and is ignored.
     var timers: [DaemonTimer: UInt32] = [:]

@@ -5,18 +5,18 @@ internal import Messaging
 /// A scheduled event in the simulation. Nodes are identified by index.
 enum SimulationEvent {
     case packetArrives(node: Int, from: Int, [UInt8])
-    case timerExpires(node: Int, life: UInt32, DaemonTimer, generation: UInt32)
-    case linkChanges(node: Int, life: UInt32, peer: Int, isUp: Bool, generation: UInt32)
-    case ringSequenceStored(node: Int, life: UInt32, UInt64)
+    case timerExpires(node: Int, incarnation: UInt32, DaemonTimer, generation: UInt32)
+    case linkChanges(node: Int, incarnation: UInt32, peer: Int, isUp: Bool, generation: UInt32)
+    case ringSequenceStored(node: Int, incarnation: UInt32, UInt64)
     /// `node` receives a "port unreachable" error from the peer `by`, because no daemon is listening there.
-    case packetRejected(node: Int, life: UInt32, by: Int)
+    case packetRejected(node: Int, incarnation: UInt32, by: Int)
     /// The configuration has been reloaded.
-    case configurationRead(node: Int, life: UInt32)
+    case configurationRead(node: Int, incarnation: UInt32)
     case machineStarts(node: Int)
-    case clientActs(node: Int, life: UInt32)
+    case clientActs(node: Int, incarnation: UInt32)
     /// An event for a node's resource manager. The case is indirect because its large payload would otherwise make
     /// every queued event that large.
-    indirect case manager(node: Int, life: UInt32, ManagerEvent)
+    indirect case manager(node: Int, incarnation: UInt32, ManagerEvent)
     case operatorActs
     case busyOperatorActs(number: Int)
     /// A user without write access sends a hostile request. The case is indirect because it carries the users' random
@@ -26,13 +26,13 @@ enum SimulationEvent {
     ///
     /// The other values describe the node `by` at the time when it ran the fence agent: the run of its daemon, its
     /// power cycle, and what it knew about the target.
-    case powerSwitched(action: String, target: Int, by: Int, life: UInt32, powerCycle: UInt32, sight: AgentTask.Sight)
+    case powerSwitched(action: String, target: Int, by: Int, incarnation: UInt32, powerCycle: UInt32, targetView: AgentTask.TargetView)
     case failCountCheckIsDue
     case faultIsDue
     case hardFaultIsDue
     case adversaryActs
     /// A node's quorum device polls its server and reports the vote to the daemon, periodically if `repeats` is set.
-    case quorumDevicePolls(node: Int, life: UInt32, repeats: Bool)
+    case quorumDevicePolls(node: Int, incarnation: UInt32, repeats: Bool)
     /// A watchdog resets its node, unless it has been pinged or disarmed in the meantime.
     case watchdogExpires(node: Int, generation: UInt32)
     case repaired(Repair)

@@ -27,14 +27,14 @@ struct TransportFuzz {
         outcome = SimulationOutcome(seed: seed)
         outcome.nodeCount = 2
         cipher = Self.drawnCipher(&generator)
-        let envelope =
+        let cryptoOverhead =
             cipher.map { CryptoOverhead(blockSize: $0.blockSize, saltSize: $0.saltSize, digestSize: $0.digestSize) }
             ?? .plain
         let mode = TotemSettings.LinkMode.allCases[generator.below(TotemSettings.LinkMode.allCases.count)]
         let start = now
         nodes = (UInt16(1)...2).map { node in
             var settings = KronosnetProtocol.Settings(node: node)
-            settings.envelope = envelope
+            settings.cryptoOverhead = cryptoOverhead
             settings.linkMode = mode
             let peer = 3 - node
             let links = (0..<Self.linkCount).map { link in

@@ -13,9 +13,9 @@ struct MergeExploration: Sendable {
     ///     trace may be inconsistent.
     ///   - limit: the maximum number of states. If it is reached, the exploration is incomplete.
     init(of model: MergeModel, usesSymmetryReduction: Bool = true, limit: Int = .max) {
-        var states = [model.beginning]
+        var states = [model.initialState]
         var origins: [(parent: UInt32, event: MergeEvent)] = [(0, .met(.none, winnerHasChange: nil))]
-        var known: Set<MergeState> = [model.beginning]
+        var known: Set<MergeState> = [model.initialState]
         var next = 0
         while next < states.count, states.count < limit {
             for (event, found) in model.steps(from: states[next]) {

@@ -20,7 +20,7 @@ struct MergeModel: Sendable {
     /// Whether a quorum device decides which of two nodes may continue alone.
     var hasDevice = false
     /// The initial state. By default, all nodes are off and have the same CIB, without the change under test.
-    var beginning = MergeState()
+    var initialState = MergeState()
 
     /// An event and the state that results from it.
     typealias Step = (event: MergeEvent, state: MergeState)
@@ -55,7 +55,7 @@ struct MergeModel: Sendable {
             else { return false }
             let isStill = (0..<nodeCount).allSatisfy { member in
                 !members.contains(member)
-                    || state[member].disk == state[member].memory && takeLineage(member, in: state) == nil
+                    || state[member].disk == state[member].memory && adoptLineage(member, in: state) == nil
             }
             return isStill && acknowledge(at: node, in: state) == nil
         }
@@ -68,7 +68,7 @@ struct MergeModel: Sendable {
             case .off:  // The node starts as part of forming a ring, possibly alone.
                 if replacesDisk, !state.hasNewDisk {
                     var replaced = state
-                    replaced[node].disk = MergeState.Copy(isHearsay: true)
+                    replaced[node].disk = MergeState.Copy(isSecondHand: true)
                     replaced.hasNewDisk = true
                     steps.append((.diskReplaced(node), replaced))
                 }
@@ -81,7 +81,7 @@ struct MergeModel: Sendable {
                 if hasDevice, state[node].ring != all { steps += askDevice(about: node, in: state) }
                 steps += leave(node, in: state)
                 if !state.isMade { steps += change(at: node, in: state) }
-                if let taken = takeLineage(node, in: state) { steps.append(taken) }
+                if let taken = adoptLineage(node, in: state) { steps.append(taken) }
                 if let answered = acknowledge(at: node, in: state) { steps.append(answered) }
             }
         }
@@ -126,7 +126,7 @@ struct MergeModel: Sendable {
         }
         for node in 0..<nodeCount {
             if !rule.dependsOnInstallRing { state[node].isInstalledHere = false }
-            if nodeCount > 2, state[node].members.count * 2 <= nodeCount { state[node].mayDraw = false }
+            if nodeCount > 2, state[node].members.count * 2 <= nodeCount { state[node].mayReserve = false }
         }
     }
 
@@ -154,9 +154,9 @@ extension MergeModel {
     /// Returns the members that remember the cluster's history, meaning those whose disks have not been replaced. In a
     /// new cluster, which has no history yet, it returns all members.
     private func remembering(_ members: NodeSet, in state: MergeState) -> NodeSet {
-        if (0..<nodeCount).allSatisfy({ !members.contains($0) || state[$0].memory.drawn == 0 }) { return members }
+        if (0..<nodeCount).allSatisfy({ !members.contains($0) || state[$0].memory.reserved == 0 }) { return members }
         var remembering = members
-        for node in 0..<nodeCount where state[node].memory.isHearsay {
+        for node in 0..<nodeCount where state[node].memory.isSecondHand {
             remembering = remembering.subtracting(NodeSet(node: node))
         }
         return remembering
@@ -168,7 +168,7 @@ extension MergeModel {
             own.members, remembering: remembering(own.members, in: state), on: own.ring,
             isInstalledOnIt: own.isInstalledHere,
             isQuorate: isQuorate(node, in: state),
-            othersAreOff: all.subtracting(own.members).isSubset(of: own.knownOff))
+            othersAreDown: all.subtracting(own.members).isSubset(of: own.knownOff))
     }
 
     /// Models how a partition that may act for the cluster reserves a new lineage number (the generation number of its
@@ -176,43 +176,43 @@ extension MergeModel {
     ///
     /// - Returns: The possible next states. There are two if a node outside the partition already has a higher number
     ///   than the members know: the new number may be equal to that node's number or lower.
-    private func draw(_ members: NodeSet, in state: MergeState) -> [MergeState] {
+    private func reserve(_ members: NodeSet, in state: MergeState) -> [MergeState] {
         let drawing = (0..<nodeCount).filter {
-            members.contains($0) && state[$0].mayDraw && rule.raisesLineage && isPrimary($0, in: state)
+            members.contains($0) && state[$0].mayReserve && rule.raisesLineage && isPrimary($0, in: state)
         }
         if drawing.isEmpty { return [state] }
         var (known, highest): (UInt8, UInt8) = (0, 0)
         for node in 0..<nodeCount {
             let own = state[node]
-            if members.contains(node) { known = max(known, own.memory.drawn) }
-            highest = max(highest, own.memory.drawn, own.disk.drawn)
+            if members.contains(node) { known = max(known, own.memory.reserved) }
+            highest = max(highest, own.memory.reserved, own.disk.reserved)
         }
         return (known + 1...(known < highest ? known + 2 : known + 1)).map { number in
-            var drawn = state
+            var reserved = state
             for node in drawing {
-                drawn[node].mayDraw = false
-                drawn[node].memory.drawn = number
-                drawn[node].memory.isHearsay = false
-                if !rule.waitsForDisks { drawn[node].memory.lineage = number }
+                reserved[node].mayReserve = false
+                reserved[node].memory.reserved = number
+                reserved[node].memory.isSecondHand = false
+                if !rule.waitsForDisks { reserved[node].memory.lineage = number }
             }
-            return drawn
+            return reserved
         }
     }
 
     /// Models how a partition starts using its reserved lineage number (the generation number of its CIB). Returns
     /// `nil` unless all members have that number on disk.
-    private func takeLineage(_ node: Int, in state: MergeState) -> Step? {
+    private func adoptLineage(_ node: Int, in state: MergeState) -> Step? {
         let own = state[node]
-        guard own.memory.lineage < own.memory.drawn, !own.mayDraw, isPrimary(node, in: state) else { return nil }
+        guard own.memory.lineage < own.memory.reserved, !own.mayReserve, isPrimary(node, in: state) else { return nil }
         let isEverywhere = (0..<nodeCount).allSatisfy {
-            !own.members.contains($0) || state[$0].disk.drawn >= own.memory.drawn
+            !own.members.contains($0) || state[$0].disk.reserved >= own.memory.reserved
         }
         guard isEverywhere else { return nil }
         var state = state
         // The message that announces the lineage reaches all members.
-        for member in 0..<nodeCount where own.members.contains(member) && state[member].memory.drawn == own.memory.drawn
+        for member in 0..<nodeCount where own.members.contains(member) && state[member].memory.reserved == own.memory.reserved
         {
-            state[member].memory.lineage = own.memory.drawn
+            state[member].memory.lineage = own.memory.reserved
         }
         return (.lineageTaken(own.members), state)
     }
@@ -244,7 +244,7 @@ extension MergeModel {
 
     private func change(at node: Int, in state: MergeState) -> [Step] {
         let members = state[node].members
-        return draw(members, in: state).map { state in
+        return reserve(members, in: state).map { state in
             var state = state
             for member in 0..<nodeCount where members.contains(member) { state[member].memory.hasChange = true }
             state.isMade = true
@@ -257,7 +257,7 @@ extension MergeModel {
         guard state.isMade, !state.isAcknowledged, own.memory.hasChange, isPrimary(node, in: state),
             rule.promises(own.members, own.ring)
         else { return nil }
-        guard !rule.raisesLineage || !own.mayDraw && own.memory.lineage == own.memory.drawn else { return nil }
+        guard !rule.raisesLineage || !own.mayReserve && own.memory.lineage == own.memory.reserved else { return nil }
         let isEverywhere = (0..<nodeCount).allSatisfy { member in
             !own.members.contains(member)
                 || state[member].disk.hasChange && state[member].disk.lineage >= own.memory.lineage
@@ -275,7 +275,7 @@ extension MergeModel {
         changed[node].hasDeviceVote.toggle()
         if state[node].hasDeviceVote { return [(.deserted(node), changed)] }
         if state[1 - node].hasDeviceVote { return [] }
-        return draw(state[node].members, in: changed).map { (.chosen(node), $0) }
+        return reserve(state[node].members, in: changed).map { (.chosen(node), $0) }
     }
 
     /// Models a clean shutdown: the resource manager leaves its group first, and the daemon leaves the ring later.
@@ -284,13 +284,13 @@ extension MergeModel {
         let others = state[node].members.subtracting(NodeSet(node: node))
         for other in 0..<nodeCount where others.contains(other) {
             state[other].members = others
-            state[other].mayDraw = true
+            state[other].mayReserve = true
             state[other].isInstalledHere = true
             if nodeCount == 2 { state[other].knownOff = NodeSet(node: node) }
         }
         state[node].power = .leaving
         state[node].members = .none
-        return draw(others, in: state).map { (.stopped(node), $0) }
+        return reserve(others, in: state).map { (.stopped(node), $0) }
     }
 
     /// Lets a quorate node fence its missing peer. The result arrives in a later step, possibly after the peer has
@@ -305,7 +305,7 @@ extension MergeModel {
             if !state[node].members.contains(other) {
                 state[node].knownOff = NodeSet(node: other)
             }
-            steps += draw(state[node].members, in: state).map { (.fencingLearned(by: node), $0) }
+            steps += reserve(state[node].members, in: state).map { (.fencingLearned(by: node), $0) }
         }
         if isQuorate(node, in: state), !state[node].members.contains(other), !state[node].knownOff.contains(other) {
             var state = powerOff(other, in: state)
@@ -353,10 +353,10 @@ extension MergeModel {
             if nodeCount == 2, nodes == all { formed[node].hasMetAll = true }
             if state[node].members != nodes { staysTogether = false }
             if best.isWorse(than: state[node].memory) { best = state[node].memory }
-            highestDrawn = max(highestDrawn, state[node].memory.drawn)
+            highestDrawn = max(highestDrawn, state[node].memory.reserved)
         }
         if staysTogether {
-            steps += draw(nodes, in: formed).map { (.met(nodes, winnerHasChange: nil), $0) }
+            steps += reserve(nodes, in: formed).map { (.met(nodes, winnerHasChange: nil), $0) }
             return
         }
         // Among copies with the same lineage numbers, any one may have the highest version.
@@ -366,17 +366,17 @@ extension MergeModel {
             var merged = formed
             for node in 0..<nodeCount where nodes.contains(node) {
                 merged[node].members = nodes
-                merged[node].mayDraw = true
+                merged[node].mayReserve = true
                 merged[node].isInstalledHere = true
                 merged[node].memory.hasChange = hasChange
                 merged[node].memory.lineage = best.lineage
-                merged[node].memory.drawn = highestDrawn
+                merged[node].memory.reserved = highestDrawn
                 merged[node].knownOff = state[node].knownOff.subtracting(nodes)
                 // Fencing a node before it rejoined proves nothing about its current incarnation.
                 merged[node].unconfirmedFencing = state[node].unconfirmedFencing.subtracting(nodes)
             }
             let winner = outcomes.count > 1 ? hasChange : nil
-            steps += draw(nodes, in: merged).map { (.met(nodes, winnerHasChange: winner), $0) }
+            steps += reserve(nodes, in: merged).map { (.met(nodes, winnerHasChange: winner), $0) }
         }
     }
 }

@@ -12,11 +12,11 @@ struct MergeRule: Sendable {
     /// - `ring`: the nodes in the Totem ring.
     /// - `isInstalledOnIt`: whether the membership was formed in this ring and not in an earlier one.
     /// - `isQuorate`: whether the ring has quorum.
-    /// - `othersAreOff`: whether all other nodes are known to be off.
+    /// - `othersAreDown`: whether all other nodes are known to be off.
     typealias Primacy =
         @Sendable (
             _ members: NodeSet, _ remembering: NodeSet, _ ring: NodeSet, _ isInstalledOnIt: Bool, _ isQuorate: Bool,
-            _ othersAreOff: Bool
+            _ othersAreDown: Bool
         ) -> Bool
 
     /// A lookup table with the result of the `Primacy` function for every combination of arguments. The index is the
@@ -57,9 +57,9 @@ struct MergeRule: Sendable {
 
     func isPrimary(
         _ members: NodeSet, remembering: NodeSet, on ring: NodeSet, isInstalledOnIt: Bool, isQuorate: Bool,
-        othersAreOff: Bool
+        othersAreDown: Bool
     ) -> Bool {
-        let flags = (isInstalledOnIt ? 64 : 0) | (isQuorate ? 128 : 0) | (othersAreOff ? 256 : 0)
+        let flags = (isInstalledOnIt ? 64 : 0) | (isQuorate ? 128 : 0) | (othersAreDown ? 256 : 0)
         return table[Int(members.bits) | Int(ring.bits) << 3 | flags | Int(remembering.bits) << 9]
     }
 
@@ -74,13 +74,13 @@ struct MergeRule: Sendable {
         nodeCount: Int, waitsForDisks: Bool = true, waitsForComparison: Bool = true, discountsNewDisks: Bool = true
     ) -> MergeRule {
         MergeRule(nodeCount: nodeCount, waitsForDisks: waitsForDisks, waitsForComparison: waitsForComparison) {
-            members, remembering, ring, _, isQuorate, othersAreOff in
+            members, remembering, ring, _, isQuorate, othersAreDown in
             let view = QuorumView(
                 isQuorate: isQuorate, ring: RingID(representative: NodeID(1), sequence: 1), members: ring.ids,
                 votes: ring.count, expectedVotes: nodeCount, quorum: nodeCount == 2 ? 1 : nodeCount / 2 + 1)
             return PrimaryMembership(
                 nodes: members.ids, remembering: discountsNewDisks ? remembering.count : members.count, view: view,
-                othersAreOff: othersAreOff
+                othersAreDown: othersAreDown
             ).isPrimary
         }
     }
@@ -99,7 +99,7 @@ struct MergeRule: Sendable {
                 votes: ring.count + deviceVotes, expectedVotes: 3, quorum: 2)
             (view.deviceVotes, view.expectedDeviceVotes) = (deviceVotes, 1)
             return PrimaryMembership(
-                nodes: members.ids, remembering: remembering.count, view: view, othersAreOff: false)
+                nodes: members.ids, remembering: remembering.count, view: view, othersAreDown: false)
         }
         return MergeRule(
             nodeCount: 2,

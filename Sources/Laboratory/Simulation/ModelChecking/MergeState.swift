@@ -21,17 +21,17 @@ struct MergeState: Equatable, Sendable {
     struct Copy: Hashable, Sendable {
         var hasChange = false
         var lineage: UInt8 = 0
-        var drawn: UInt8 = 0
+        var reserved: UInt8 = 0
         /// Whether the node's disk was replaced, so that it knows `lineage` and `reserved` only from other nodes.
-        var isHearsay = false
+        var isSecondHand = false
 
-        func isWorse(than other: Copy) -> Bool { (lineage, drawn) < (other.lineage, other.drawn) }
+        func isWorse(than other: Copy) -> Bool { (lineage, reserved) < (other.lineage, other.reserved) }
 
-        fileprivate var numbers: [UInt8] { [lineage, drawn] }
+        fileprivate var numbers: [UInt8] { [lineage, reserved] }
 
         fileprivate mutating func renumber(_ change: (UInt8) -> UInt8) {
             lineage = change(lineage)
-            drawn = change(drawn)
+            reserved = change(reserved)
         }
     }
 
@@ -45,7 +45,7 @@ struct MergeState: Equatable, Sendable {
         var isInstalledHere = false
         /// Whether the node has yet to reserve a new lineage number (CIB generation number) since its last membership
         /// change.
-        var mayDraw = false
+        var mayReserve = false
         var memory = Copy()
         var disk = Copy()
         /// Whether the node has seen all nodes since it started, as `wait_for_all` requires.
@@ -68,9 +68,9 @@ struct MergeState: Equatable, Sendable {
 
     /// An initial state for a cluster that has run before: all nodes are off, and their disks have the same nonzero
     /// lineage number (CIB generation number).
-    static var lived: MergeState {
+    static var afterPreviousRun: MergeState {
         var state = MergeState()
-        for node in 0..<3 { state[node].disk = Copy(lineage: 2, drawn: 2) }
+        for node in 0..<3 { state[node].disk = Copy(lineage: 2, reserved: 2) }
         return state
     }
 
@@ -167,11 +167,11 @@ extension MergeState.Node {
         for copy in [memory, disk] {
             add(copy.hasChange ? 1 : 0, bits: 1)
             add(copy.lineage, bits: 6)
-            add(copy.drawn, bits: 6)
-            add(copy.isHearsay ? 1 : 0, bits: 1)
+            add(copy.reserved, bits: 6)
+            add(copy.isSecondHand ? 1 : 0, bits: 1)
         }
         add(isInstalledHere ? 1 : 0, bits: 1)
-        add(mayDraw ? 1 : 0, bits: 1)
+        add(mayReserve ? 1 : 0, bits: 1)
         add(hasMetAll ? 1 : 0, bits: 1)
         add(hasDeviceVote ? 1 : 0, bits: 1)
         add(knownOff.bits, bits: 3)

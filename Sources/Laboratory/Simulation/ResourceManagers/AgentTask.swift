@@ -7,17 +7,17 @@ enum AgentTask {
     case operation(resource: String, name: String)
     /// A fencing action (`reboot`, `off` or `on`) on the node `target`. `targetView` is what the node that ran the
     /// fence agent knew about the target at that time.
-    case power(action: String, target: String, sight: Sight = Sight())
+    case power(action: String, target: String, targetView: TargetView = TargetView())
     /// A call that succeeds and has no effect.
     case query
 
     /// What a node that runs a fence agent knows about the target: whether the target is a member, and which run of the
     /// target's daemon it saw last.
-    struct Sight {
+    struct TargetView {
         var isMember = false
         /// The node ID and process ID of the target's daemon when the fencing node last saw it, or `nil` if it never
         /// has.
-        var life: GroupMember?
+        var incarnation: GroupMember?
     }
 
     static let resourceMetadata = """

@@ -32,10 +32,10 @@ extension SimulatedCluster {
         if case .power(let action, let target, _) = task, ending == .exited(0),
             let victim = nodes.indices.first(where: { name($0) == target })
         {
-            let sight = AgentTask.Sight(
-                isMember: counts(victim, asMemberOn: node), life: nodes[node].manager?.met[nodes[victim].id])
-            task = .power(action: action, target: target, sight: sight)
-            if faultProfile.isPresent { task = beginPowerSwitch(action, victim, by: node, sight, duration) }
+            let targetView = AgentTask.TargetView(
+                isMember: counts(victim, asMemberOn: node), incarnation: nodes[node].manager?.met[nodes[victim].id])
+            task = .power(action: action, target: target, targetView: targetView)
+            if faultProfile.isPresent { task = beginPowerSwitch(action, victim, by: node, targetView, duration) }
         }
         scheduleForManager(
             node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
@@ -44,13 +44,13 @@ extension SimulatedCluster {
     /// Schedules the power change of a fencing action for a random time before the fence agent reports success. Between
     /// the two, the target may reboot and rejoin, and the daemon that ran the agent may be suspended.
     private func beginPowerSwitch(
-        _ action: String, _ victim: Int, by node: Int, _ sight: AgentTask.Sight, _ duration: Duration
+        _ action: String, _ victim: Int, by node: Int, _ targetView: AgentTask.TargetView, _ duration: Duration
     ) -> AgentTask {
         let moment = adversary.duration(in: .zero...duration)
         schedule(
             .powerSwitched(
-                action: action, target: victim, by: node, life: nodes[node].life,
-                powerCycle: nodes[node].machine.powerCycle, sight: sight),
+                action: action, target: victim, by: node, incarnation: nodes[node].incarnation,
+                powerCycle: nodes[node].machine.powerCycle, targetView: targetView),
             after: moment)
         if faultProfile.delaysFencingResults, isInFaultPhase, adversary.chance(0.5) {
             suspendDaemon(node, duration + adversary.duration(in: .milliseconds(1)...token * 3 / 2))
@@ -72,7 +72,7 @@ extension SimulatedCluster {
     ///
     /// - Parameter incarnation: identifies the run of the daemon that started the agent.
     func finish(
-        _ task: AgentTask, on node: Int, life: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
+        _ task: AgentTask, on node: Int, incarnation: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
     ) -> AgentOutcome {
         guard nodes[node].machine.powerCycle == powerCycle else { return AgentOutcome(ending) }
         guard ending == .exited(0) else {
@@ -82,9 +82,9 @@ extension SimulatedCluster {
         switch task {
         case .metadata(let text): return AgentOutcome(.exited(0), output: text)
         case .query: return AgentOutcome(.exited(0))
-        case .power(let action, let target, let sight):
+        case .power(let action, let target, let targetView):
             if let victim = nodes.indices.first(where: { name($0) == target }) {
-                switchPower(action, victim, by: node, life: life, sight)
+                switchPower(action, victim, by: node, incarnation: incarnation, targetView)
             }
             return AgentOutcome(.exited(0))
         case .operation(let resource, "monitor"):
@@ -108,17 +108,17 @@ extension SimulatedCluster {
     /// Carries out a fencing action on `victim` and checks that it was justified.
     ///
     /// - Parameter targetView: what `node` knew about the victim when it ran the fence agent.
-    func switchPower(_ action: String, _ victim: Int, by node: Int, life: UInt32, _ sight: AgentTask.Sight) {
+    func switchPower(_ action: String, _ victim: Int, by node: Int, incarnation: UInt32, _ targetView: AgentTask.TargetView) {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")
         if options.selfTest == .fenceNothing { return }
         if action != "on" {
             // If the target has rejoined before a slow device acts, the other nodes see a new failure.
-            let isBelated = !sight.isMember && counts(victim, asMemberOn: node)
+            let isBelated = !targetView.isMember && counts(victim, asMemberOn: node)
             // If the caller had not seen the target's current incarnation, the result confirms only that an earlier one
             // is gone.
-            let hasMet = sight.life == nodes[victim].lastMember
-            let isReported = nodes[node].life == life && nodes[node].manager != nil && hasMet && !isBelated
+            let hasMet = targetView.incarnation == nodes[victim].lastMember
+            let isReported = nodes[node].incarnation == incarnation && nodes[node].manager != nil && hasMet && !isBelated
             fencingChecker.fenced(
                 nodes[victim].id, by: nodes[node].id, isForCurrentIncarnation: hasMet, isReported: isReported,
                 groundTruth, at: now)

@@ -47,16 +47,16 @@ extension SimulatedCluster {
 
     /// Schedules an event for the node's current daemon. Events that are due at the same time keep their order.
     func scheduleForManager(_ node: Int, _ event: ManagerEvent, after delay: Duration = .zero) {
-        schedule(.manager(node: node, life: nodes[node].life, event), after: delay)
+        schedule(.manager(node: node, incarnation: nodes[node].incarnation, event), after: delay)
     }
 
-    func handleManagerEvent(_ node: Int, _ life: UInt32, _ event: ManagerEvent) {
-        let isAlive = nodes[node].life == life && nodes[node].manager != nil
+    func handleManagerEvent(_ node: Int, _ incarnation: UInt32, _ event: ManagerEvent) {
+        let isAlive = nodes[node].incarnation == incarnation && nodes[node].manager != nil
         switch event {
         case .agentDone(let run, let task, let ending, let powerCycle):
-            let outcome = finish(task, on: node, life: life, powerCycle: powerCycle, ending: ending)
+            let outcome = finish(task, on: node, incarnation: incarnation, powerCycle: powerCycle, ending: ending)
             if isAwake(node) {
-                handleManagerEvent(node, life, .agentReported(run, outcome))
+                handleManagerEvent(node, incarnation, .agentReported(run, outcome))
             } else {
                 scheduleForManager(node, .agentReported(run, outcome))
             }

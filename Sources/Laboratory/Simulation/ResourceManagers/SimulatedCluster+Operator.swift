@@ -73,7 +73,7 @@ extension SimulatedCluster {
             if isLasting {
                 // Without `wait_for_all`, either node of a two-node cluster can run alone, unaware of the other's
                 // changes.
-                if nodes.count > 2 || (waitsForAll && !options.isMild) || arbiter != nil {
+                if nodes.count > 2 || (waitsForAll && !options.isMild) || qnetd != nil {
                     cibChecker.changeAcknowledged("change-\(request)", at: now)
                 }
             } else if diskFailures.isEmpty, mustBeDurable(by: node) {
@@ -120,12 +120,12 @@ extension SimulatedCluster {
     /// Checks that the cluster recovers after all faults have been repaired: all resources must be running within a
     /// time limit, and stay running. It then runs any extra scenarios, stops the simulated operators, and checks that
     /// all nodes have the same CIB.
-    func settle() {
+    func checkRecovery() {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
         guard surviveFrozenDisk() else { return }
-        if let outage = faultProfile.outage, !options.hasWatchdogs, !outlast(outage) { return }
+        if let outage = faultProfile.outage, !options.hasWatchdogs, !surviveOutage(outage) { return }
         guard surviveFaultyMembers() else { return }
         isSending = false
         // A slow fence device may still fence a node.
@@ -135,7 +135,7 @@ extension SimulatedCluster {
     }
 
     /// Powers off a node while the fence device is broken. The cluster must recover fully once the device works again.
-    private func outlast(_ outage: FaultProfile.Outage) -> Bool {
+    private func surviveOutage(_ outage: FaultProfile.Outage) -> Bool {
         let repairTime = now + outage.duration
         deviceIsBrokenUntil = repairTime
         let victim = adversary.below(nodes.count)

@@ -71,10 +71,10 @@ package enum ClientRequest: Sendable, Equatable {
     /// Changes corosync.conf or the cluster key on all members, or on none if one of them cannot make the change. Only
     /// root and `hacluster` may do this.
     case changeFiles(ClusterFileChange)
-    /// Fences a node. `isTrial` marks a fencing test, and `timeout` overrides `stonith-timeout`. `delay` is added to
+    /// Fences a node. `isFencingTest` marks a fencing test, and `timeout` overrides `stonith-timeout`. `delay` is added to
     /// the fence device's own delay; if it is `nil`, there is no delay at all.
     case fence(
-        node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
+        node: String, action: FencingAction, isFencingTest: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
     /// Checks that a fence device works, without fencing anything. The first value is the device's ID. The node named
     /// `from` asks the device for the power status of the node `target`. If the check fails, the answer is `.refused`
     /// with the reason.
@@ -143,8 +143,8 @@ extension ClientRequest {
         case .setAttribute(var change):
             change.node = spelled(change.node)
             return .setAttribute(change)
-        case .fence(let node, let action, let isTrial, let timeout, let delay):
-            return .fence(node: spelled(node), action: action, isTrial: isTrial, timeout: timeout, delay: delay)
+        case .fence(let node, let action, let isFencingTest, let timeout, let delay):
+            return .fence(node: spelled(node), action: action, isFencingTest: isFencingTest, timeout: timeout, delay: delay)
         case .checkDevice(let device, let target, let member):
             return .checkDevice(device, target: spelled(target), from: spelled(member))
         case .forgetFencing(let node): return .forgetFencing(node: node.map(spelled))

@@ -43,9 +43,9 @@ package struct EncodedRequest: Sendable, Equatable {
         case .changeFiles(let change):
             let (verb, body) = ClusterFileBody.request(for: change)
             self.init(change.node.map { ["nodes", $0.name, verb] } ?? ["cluster", verb], post: body)
-        case .fence(let node, let action, let isTrial, let timeout, let delay):
+        case .fence(let node, let action, let isFencingTest, let timeout, let delay):
             let query: KeyValuePairs<String, String?> = [
-                "action": action.rawValue, "trial": isTrial ? "true" : nil,
+                "action": action.rawValue, "trial": isFencingTest ? "true" : nil,
                 "timeout": timeout.map { String($0.components.seconds) },
                 "delay": delay == .zero ? nil : String(delay?.components.seconds ?? -1),
             ]

@@ -124,7 +124,7 @@ extension Route {
             }
             return .request(
                 .fence(
-                    node: name, action: action, isTrial: target.query["trial"] == "true",
+                    node: name, action: action, isFencingTest: target.query["trial"] == "true",
                     timeout: FencingRequest.time(seconds: try seconds("timeout")),
                     delay: FencingRequest.delay(seconds: try seconds("delay"))))
         case "check-device":

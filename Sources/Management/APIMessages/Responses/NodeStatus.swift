@@ -42,7 +42,7 @@ package struct NodeStatus: Sendable, Equatable {
     /// The members that cannot write the CIB at present.
     package var diskFailures: [DiskFailure] = []
     /// The names of the nodes that cannot join because they use a different cluster key.
-    package var unreadableNodes: [String]
+    package var nodesWithOtherKey: [String]
     /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
     package var pacemakerNodes: [String] = []
     /// The nodes that are reachable but were excluded from the cluster. Maps each node name to the reason and the
@@ -60,7 +60,7 @@ package struct NodeStatus: Sendable, Equatable {
     /// The nodes that are being fenced, or are waiting for another fencing attempt.
     package var fencing: [FencingProgress]
     /// The version of this node's CIB.
-    package var documentVersion: CIBVersion
+    package var cibVersion: CIBVersion
 
     /// The name of the node that reported this status.
     package var node: String { localNode.name }
@@ -69,21 +69,21 @@ package struct NodeStatus: Sendable, Equatable {
 
     package init(
         node: NamedNode, phase: Phase, members: [NamedNode] = [], isQuorate: Bool = false,
-        isWaitingForAll: Bool = false, unreadableNodes: [String] = [], controller: String? = nil,
+        isWaitingForAll: Bool = false, nodesWithOtherKey: [String] = [], controller: String? = nil,
         activity: ControllerActivity = .computing, pendingActions: [PendingAction] = [],
         fencing: [FencingProgress] = [],
-        documentVersion: CIBVersion = .initial
+        cibVersion: CIBVersion = .initial
     ) {
         self.localNode = node
         self.phase = phase
         self.memberNodes = members
         self.isQuorate = isQuorate
         self.isWaitingForAll = isWaitingForAll
-        self.unreadableNodes = unreadableNodes
+        self.nodesWithOtherKey = nodesWithOtherKey
         self.controller = controller
         self.activity = activity
         self.pendingActions = pendingActions
         self.fencing = fencing
-        self.documentVersion = documentVersion
+        self.cibVersion = cibVersion
     }
 }

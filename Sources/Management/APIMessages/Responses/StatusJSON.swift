@@ -27,7 +27,7 @@ extension NodeStatus {
             "node": json(localNode), "phase": .string(phase.rawValue),
             "members": .array(memberNodes.map(json)), "quorate": .bool(isQuorate),
             "waits_for_all": .bool(isWaitingForAll), "lacks_device_votes": .bool(lacksDeviceVotes),
-            "unreadable": .array(unreadableNodes.map(JSON.string)),
+            "unreadable": .array(nodesWithOtherKey.map(JSON.string)),
             "pacemaker_nodes": .array(pacemakerNodes.map(JSON.string)),
             "excluded": .object(
                 excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
@@ -37,7 +37,7 @@ extension NodeStatus {
                 clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
             "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
-            "cib": .string(documentVersion.description),
+            "cib": .string(cibVersion.description),
         ])
     }
 
@@ -53,9 +53,9 @@ extension NodeStatus {
         else { return nil }
         self.init(
             node: node, phase: phase, members: (json["members"]?.array ?? []).compactMap(member), isQuorate: isQuorate,
-            isWaitingForAll: json["waits_for_all"]?.bool ?? false, unreadableNodes: json.strings("unreadable"),
+            isWaitingForAll: json["waits_for_all"]?.bool ?? false, nodesWithOtherKey: json.strings("unreadable"),
             controller: json["controller"]?.string,
-            fencing: (json["fencing"]?.array ?? []).compactMap(FencingProgress.init), documentVersion: version)
+            fencing: (json["fencing"]?.array ?? []).compactMap(FencingProgress.init), cibVersion: version)
         switch work["state"]?.string {
         case "idle": activity = .idle
         case "computing": activity = .computing

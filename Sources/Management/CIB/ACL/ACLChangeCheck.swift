@@ -22,16 +22,16 @@ extension ACLPermissions {
         let raisesEpoch = change.operations.contains(.bump)
         guard old != new || raisesEpoch else { return }
         let comparison = CIBComparison(
-            user: subject.user, checksResult: !change.operations.allSatisfy(\.mergesValues))
+            user: subject.user, checksResult: !change.operations.allSatisfy(\.usesOldPermissions))
         if raisesEpoch { try comparison.permit(before, to: "change", old, near: nil) }
-        try comparison.compare(old, before, new, try access(to: new), near: nil, isRule: false)
+        try comparison.compare(old, before, new, try access(to: new), near: nil, isInACLs: false)
     }
 }
 
 extension CIBOperation {
     /// Whether this edit is checked against the access that the user had before the change, rather than after it. This
     /// follows Pacemaker.
-    fileprivate var mergesValues: Bool {
+    fileprivate var usesOldPermissions: Bool {
         switch self {
         case .create, .modify, .delete, .deleteMatching, .bump: true
         case .replace, .erase, .upgrade, .patch: false
@@ -50,7 +50,7 @@ private struct CIBComparison {
     ///   - isRule: Whether the elements are in the `acls` section.
     func compare(
         _ old: XMLElement, _ oldAccess: AccessTree, _ new: XMLElement, _ newAccess: AccessTree, near place: XMLElement?,
-        isRule: Bool
+        isInACLs: Bool
     ) throws(CIBFailure) {
         guard old != new else { return }
         let access = checksResult ? newAccess : oldAccess
@@ -58,23 +58,23 @@ private struct CIBComparison {
             try permit(access, to: "change", new, near: place)
             // Otherwise a user could rename any nvpair so that it matches a permission like
             // `//nvpair[@name='target-role']`, or stops matching it.
-            if old.meaning != new.meaning {
+            if old.identifyingAttributes != new.identifyingAttributes {
                 for access in [oldAccess, newAccess] { try permit(access, to: "change", new, near: place) }
             }
         }
         if old.comments != new.comments { try permit(access, to: "change", new, near: place) }
         let place = oldAccess.level > .none ? old : place
-        let isRule = isRule || old.isACLSection
+        let isInACLs = isInACLs || old.isACLSection
         var rest = Dictionary(grouping: old.children.indices.reversed()) { ElementKey(old.children[$0]) }
         var kept: [Int] = []
         for (child, childAccess) in zip(new.children, newAccess.children) {
             guard let index = rest[ElementKey(child)]?.popLast() else {
-                try create(child, childAccess, near: place, isRule: isRule)
+                try create(child, childAccess, near: place, isInACLs: isInACLs)
                 continue
             }
             kept.append(index)
             try compare(
-                old.children[index], oldAccess.children[index], child, childAccess, near: place, isRule: isRule)
+                old.children[index], oldAccess.children[index], child, childAccess, near: place, isInACLs: isInACLs)
         }
         for index in rest.values.joined().sorted() {
             try permit(oldAccess.children[index], to: "delete", old.children[index], near: place)
@@ -86,14 +86,14 @@ private struct CIBComparison {
     }
 
     private func create(
-        _ element: XMLElement, _ access: AccessTree, near place: XMLElement?, isRule: Bool
+        _ element: XMLElement, _ access: AccessTree, near place: XMLElement?, isInACLs: Bool
     ) throws(CIBFailure) {
         // An empty element such as a `resource_ref` can be meaningful. A container needs no permission itself, because
         // its children are checked next.
         let isContainer = element.isBare && !element.children.isEmpty
-        if !isContainer || isRule { try permit(access, to: "create", element, near: place, isNew: true) }
+        if !isContainer || isInACLs { try permit(access, to: "create", element, near: place, isNew: true) }
         for (child, childAccess) in zip(element.children, access.children) {
-            try create(child, childAccess, near: place, isRule: isRule || element.isACLSection)
+            try create(child, childAccess, near: place, isInACLs: isInACLs || element.isACLSection)
         }
     }
 
@@ -110,7 +110,7 @@ private struct CIBComparison {
 
 extension XMLElement {
     /// The attributes that identify the element, which are all except `value`.
-    fileprivate var meaning: Set<Attribute> { Set(attributes.filter { $0.name != "value" }) }
+    fileprivate var identifyingAttributes: Set<Attribute> { Set(attributes.filter { $0.name != "value" }) }
 
     fileprivate var isACLSection: Bool { name == CIBSection.accessRules.rawValue }
 }

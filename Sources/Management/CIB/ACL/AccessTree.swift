@@ -10,13 +10,13 @@ package struct AccessTree: Sendable {
     /// Whether the element appears in query results, because it or one of its descendants is readable.
     let isVisible: Bool
     /// Whether the element and all its descendants are readable.
-    let isWhole: Bool
+    let isFullyReadable: Bool
 
     fileprivate init(_ level: AccessLevel, _ children: [AccessTree]) {
         self.level = level
         self.children = children
         isVisible = level > .none || children.contains(where: \.isVisible)
-        isWhole = level > .none && children.allSatisfy(\.isWhole)
+        isFullyReadable = level > .none && children.allSatisfy(\.isFullyReadable)
     }
 }
 

@@ -33,7 +33,7 @@ struct HiddenContent {
     /// - Parameter access: The user's access to `root`.
     /// - Returns: `nil` if the user may read everything.
     init?(takenFrom root: inout XMLElement, by access: AccessTree) {
-        if access.isWhole { return nil }
+        if access.isFullyReadable { return nil }
         before = root
         take(from: &root, access, keeping: Self.keptRootNames)
         if ParameterDigests.areHidden(in: root, by: access) { digests = ParameterDigests(takenFrom: &root) }
@@ -51,7 +51,7 @@ struct HiddenContent {
                 return Self.commentMark + String(comments.count - 1)
             }
         }
-        for (index, child) in access.children.enumerated() where !child.isWhole {
+        for (index, child) in access.children.enumerated() where !child.isFullyReadable {
             take(from: &element.children[index], child, keeping: Self.keptNames)
         }
     }

@@ -13,10 +13,10 @@ struct ParameterDigests {
     /// Whether the parameter digests in the status section must be hidden from a user. They must if `access` does not
     /// cover the whole `resources` section of the CIB `root`.
     static func areHidden(in root: XMLElement, by access: AccessTree) -> Bool {
-        guard !access.isWhole, let configuration = root.childIndex("configuration"),
+        guard !access.isFullyReadable, let configuration = root.childIndex("configuration"),
             let resources = root.children[configuration].childIndex("resources")
         else { return false }
-        return !access.children[configuration].children[resources].isWhole
+        return !access.children[configuration].children[resources].isFullyReadable
     }
 
     @discardableResult

@@ -28,7 +28,7 @@ extension AccessTree {
     ///
     /// - Precondition: This access tree was computed for `element`.
     func visiblePart(of element: XMLElement) -> XMLElement {
-        if isWhole { return element }
+        if isFullyReadable { return element }
         var part = element
         if level == .none {
             part.attributes.removeAll { $0.name != "id" }

@@ -7,7 +7,7 @@ package import XMLTree
 /// A lookup returns the same result as a linear search, so the nodes' CIBs stay equal whatever their caches contain.
 struct SiblingIndex: Sendable, Equatable {
     /// The minimum number of siblings for which the cache is used. With fewer, a linear search is faster.
-    private static let leastCount = 16
+    private static let minimumCount = 16
 
     /// The cached positions of one element's children.
     private struct Siblings {
@@ -25,7 +25,7 @@ struct SiblingIndex: Sendable, Equatable {
 
     /// Returns the index of the first child that has the name and ID in `key`, and updates the cache.
     mutating func first(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
-        if children.count < Self.leastCount { return children.firstIndex(where: key.matches) }
+        if children.count < Self.minimumCount { return children.firstIndex(where: key.matches) }
         if known[parent]?.count != children.count { learn(children, of: parent) }
         return known[parent]?.places[key]
     }
@@ -33,7 +33,7 @@ struct SiblingIndex: Sendable, Equatable {
     /// Returns the index of the first child that has the name and ID in `key`, without updating the cache. Children
     /// that are not indexed yet are searched linearly.
     func peek(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
-        guard children.count >= Self.leastCount, let siblings = known[parent] else {
+        guard children.count >= Self.minimumCount, let siblings = known[parent] else {
             return children.firstIndex(where: key.matches)
         }
         return siblings.places[key] ?? children.dropFirst(siblings.count).firstIndex(where: key.matches)

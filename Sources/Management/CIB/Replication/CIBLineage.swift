@@ -16,7 +16,7 @@ package struct CIBLineage: Hashable, Sendable, Comparable {
     package var number: UInt64
     /// The highest generation number that any partition has reserved for its CIB, as far as this node knows. A number
     /// is reserved first and adopted later, so this is at least `number`.
-    package private(set) var drawn: UInt64
+    package private(set) var reserved: UInt64
     /// Whether this node has itself taken part in reserving a generation number, according to its disk.
     ///
     /// This is false for a node with a new disk, which has only learned the numbers from other nodes. Before it lost
@@ -25,10 +25,10 @@ package struct CIBLineage: Hashable, Sendable, Comparable {
 
     /// Creates a lineage from its adopted and its reserved generation number. `reserved` is raised to at least
     /// `number`. If both are 0, `isRemembered` is ignored.
-    package init(_ number: UInt64, drawn: UInt64 = 0, isRemembered: Bool = true) {
+    package init(_ number: UInt64, reserved: UInt64 = 0, isRemembered: Bool = true) {
         self.number = number
-        self.drawn = max(number, drawn)
-        self.isRemembered = isRemembered && self.drawn > 0
+        self.reserved = max(number, reserved)
+        self.isRemembered = isRemembered && self.reserved > 0
     }
 
     /// The lineage of a CIB that has never belonged to a primary partition, as in a new cluster. It is lower than all
@@ -37,34 +37,34 @@ package struct CIBLineage: Hashable, Sendable, Comparable {
 
     /// Compares the adopted generation numbers (`number`) and, if they are equal, the reserved ones.
     package static func < (left: CIBLineage, right: CIBLineage) -> Bool {
-        (left.number, left.drawn) < (right.number, right.drawn)
+        (left.number, left.reserved) < (right.number, right.reserved)
     }
 
     /// The lineage to use when this node has lost its copy of the CIB. `number` becomes 0. `reserved` is kept, so that
     /// the same generation number is never reserved twice.
-    package var withoutCopy: CIBLineage { CIBLineage(0, drawn: drawn, isRemembered: isRemembered) }
+    package var withoutCopy: CIBLineage { CIBLineage(0, reserved: reserved, isRemembered: isRemembered) }
 
     /// Records that this node took part in reserving `number` as the CIB's next generation number.
-    mutating func draw(_ number: UInt64) {
-        drawn = number
+    mutating func reserve(_ number: UInt64) {
+        reserved = number
         isRemembered = true
     }
 }
 
 extension CIBLineage: LosslessStringConvertible {
-    private static let hearsay = "heard"
+    private static let learnedSuffix = "heard"
 
     /// The text stored in `cib.lineage`: the adopted and the reserved number, such as `4.5`. The suffix `.heard` is
     /// added if this node only learned the numbers from other nodes (`isRemembered` is false).
-    package var description: String { "\(number).\(drawn)\(isRemembered || drawn == 0 ? "" : ".\(Self.hearsay)")" }
+    package var description: String { "\(number).\(reserved)\(isRemembered || reserved == 0 ? "" : ".\(Self.learnedSuffix)")" }
 
     /// Parses `NUMBER`, `NUMBER.RESERVED` or `NUMBER.RESERVED.heard`, as written by `description`. Returns `nil` for
     /// any other text.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         guard let number = UInt64(parts[0]), parts.count <= 3 else { return nil }
-        guard let drawn = parts.count > 1 ? UInt64(parts[1]) : 0 else { return nil }
-        if parts.count == 3, parts[2] != Self.hearsay { return nil }
-        self.init(number, drawn: drawn, isRemembered: parts.count < 3)
+        guard let reserved = parts.count > 1 ? UInt64(parts[1]) : 0 else { return nil }
+        if parts.count == 3, parts[2] != Self.learnedSuffix { return nil }
+        self.init(number, reserved: reserved, isRemembered: parts.count < 3)
     }
 }

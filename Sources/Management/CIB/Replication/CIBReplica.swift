@@ -24,12 +24,12 @@ package struct CIBReplica: Sendable {
     package enum Event: Sendable, Equatable {
         /// The CPG group's membership changed. The view lists the new members, or is `nil` if this node has left the
         /// group. `othersAreDown` is true if every configured node outside the group was fenced or shut down cleanly.
-        case viewChanged(GroupView?, othersAreOff: Bool)
+        case viewChanged(GroupView?, othersAreDown: Bool)
         /// The quorum state or vote counts changed. After a new Totem ring forms, this event arrives before
         /// `viewChanged`.
         case quorumChanged(QuorumView)
         /// Reports, between membership changes, whether every configured node outside the group is known to be down.
-        case othersAreOff(Bool)
+        case othersAreDown(Bool)
         /// A replica's message (possibly this node's own) has arrived. All members receive the messages in the same
         /// order.
         case messageDelivered(from: GroupMember, ReplicaMessage)
@@ -81,10 +81,10 @@ package struct CIBReplica: Sendable {
     private var transfer = StateTransfer<ReplicaVersion, ReplicaMessage.RequestedChange>()
     private var hasMissedMessage = false
     private var quorum: QuorumView?
-    private var othersAreOff = false
+    private var othersAreDown = false
     /// The members whose copy of the CIB was already synchronized in the previous membership, rather than just loaded
     /// from disk.
-    private var experienced: Set<GroupMember> = []
+    private var previouslySynced: Set<GroupMember> = []
     /// The number of members that have been in a primary partition before and still have that on disk
     /// (`CIBLineage.isRemembered`). In a new cluster, all members count.
     private var remembering = 0
@@ -95,7 +95,7 @@ package struct CIBReplica: Sendable {
     /// The members whose own CIB already equaled the winning copy when the members last compared their copies, in
     /// ascending order.
     package private(set) var holders: [GroupMember] = []
-    private var stability: DiskWriteTracker
+    private var diskWrites: DiskWriteTracker
 
     /// Creates the replica from what this node has on disk.
     ///
@@ -110,7 +110,7 @@ package struct CIBReplica: Sendable {
         self.member = member
         self.document = document
         let isStored = storedVersion?.sameConfiguration(as: document.version) ?? false
-        stability = DiskWriteTracker(isStored: isStored, lineage: storedVersion == nil ? lineage.withoutCopy : lineage)
+        diskWrites = DiskWriteTracker(isStored: isStored, lineage: storedVersion == nil ? lineage.withoutCopy : lineage)
     }
 
     /// Whether all current members are known to have this CIB.
@@ -124,23 +124,23 @@ package struct CIBReplica: Sendable {
     package static let storeTimeout = Duration.seconds(5)
 
     /// The members that currently cannot write the CIB, with the reason.
-    package var diskFailures: [(node: NodeID, reason: String)] { stability.diskFailures }
+    package var diskFailures: [(node: NodeID, reason: String)] { diskWrites.diskFailures }
 
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as sending or storing.
     package mutating func receive(_ event: Event) -> [Effect] {
         var effects: [Effect] = []
         switch event {
-        case .viewChanged(let view, let othersAreOff):
-            self.othersAreOff = othersAreOff
+        case .viewChanged(let view, let othersAreDown):
+            self.othersAreDown = othersAreDown
             change(to: view, &effects)
         case .quorumChanged(let view):
             quorum = view
             // For a new ring, wait for its group view, because the membership may be about to change.
             guard view.ring == transfer.view?.ring else { break }
             advance(&effects)
-        case .othersAreOff(let areOff):
-            guard areOff != othersAreOff else { break }
-            othersAreOff = areOff
+        case .othersAreDown(let areOff):
+            guard areOff != othersAreDown else { break }
+            othersAreDown = areOff
             advance(&effects)
         case .messageDelivered(let sender, let message): process(message, from: sender, &effects)
         case .undelivered(let message, let failure): refuse(message, failure, &effects)
@@ -149,15 +149,15 @@ package struct CIBReplica: Sendable {
             effects.append(
                 .send(.change(.init(request: request, change: change, isForCurrentGroup: isForCurrentGroup))))
         case .stored(let store):
-            if stability.storeEnded(store, failure: nil) { effects.append(.report(.storedAgain)) }
+            if diskWrites.storeEnded(store, failure: nil) { effects.append(.report(.storedAgain)) }
             reportDiskProgress(&effects)
         case .storeFailed(let store, let reason):
-            if stability.storeEnded(store, failure: reason) { effects.append(.report(.notStored(reason))) }
+            if diskWrites.storeEnded(store, failure: reason) { effects.append(.report(.notStored(reason))) }
             reportDiskProgress(&effects)
         case .storeTimedOut:
             let reason = "the write has not completed after \(Self.storeTimeout.components.seconds) s"
-            if stability.markStuck(reason: reason) { effects.append(.report(.notStored(reason))) }
-            stability.retry()
+            if diskWrites.markStuck(reason: reason) { effects.append(.report(.notStored(reason))) }
+            diskWrites.retry()
             reportDiskProgress(&effects)
         }
         return effects
@@ -186,12 +186,12 @@ extension CIBReplica {
         let common =
             isSynchronised && !hasMissedMessage ? transfer.view.map { ReplicaVersion.viewPrefix + "\($0.id)" } : nil
         hasMissedMessage = false
-        experienced = []
+        previouslySynced = []
         let unapplied = transfer.begin(in: view).filter { $0.sender == member }.map { ReplicaMessage.change($0.update) }
         // Resend before any acknowledgment, because an acknowledgment may trigger newer requests.
         effects.append(.resend(unapplied.filter { $0.lifetime == .untilDelivered }))
         if view != nil {
-            stability.membersChanged()
+            diskWrites.membersChanged()
             nextLineage = nil
             multicast(.copy(ownCopy(digest: common ?? document.replicaDigest)), &effects)
         }
@@ -199,24 +199,24 @@ extension CIBReplica {
     }
 
     private func ownCopy(digest: String) -> ReplicaVersion {
-        ReplicaVersion(version: document.version, lineage: stability.lineage, digest: digest)
+        ReplicaVersion(version: document.version, lineage: diskWrites.lineage, digest: digest)
     }
 
     /// Compares the members' CIB summaries once all have arrived. If the CIBs differ, the member with the best one
     /// sends it.
     private mutating func compare(_ effects: inout [Effect]) {
         let reported = transfer.summaries.all.map { ($0.member, $0.report) }
-        guard let best = ReplicaRank.best(of: reported, experienced: experienced) else { return }
+        guard let best = ReplicaRank.best(of: reported, previouslySynced: previouslySynced) else { return }
         holders = reported.filter { $0.1.isSameDocument(as: best.1) }.map(\.0)
         isNew = reported.allSatisfy { $0.1.lineage == .none }
         remembering = reported.count { isNew || $0.1.lineage.isRemembered }
         if holders.count == reported.count {
-            stability.take(commonLineage(best.1))
+            diskWrites.setLineage(commonLineage(best.1))
             synchronise(&effects)
             return
         }
         if reported.contains(where: { $0.1.namesMembership }) {
-            experienced = Set(reported.filter { $0.1.namesMembership }.map(\.0))
+            previouslySynced = Set(reported.filter { $0.1.namesMembership }.map(\.0))
             transfer.discardSummaries()
             multicast(.copy(ownCopy(digest: document.replicaDigest)), &effects)
             return
@@ -227,13 +227,13 @@ extension CIBReplica {
 
     private mutating func adopt(_ best: CIBDocument, from sender: GroupMember, _ effects: inout [Effect]) {
         guard let chosen = transfer.summaries[sender], let own = transfer.summaries[member] else { return }
-        stability.take(commonLineage(chosen))
+        diskWrites.setLineage(commonLineage(chosen))
         if chosen.isSameDocument(as: own) { return }
         effects.append(.report(.adopting(best.version, instead: document.version, from: sender)))
         document = best
-        stability.documentReplaced()
+        diskWrites.documentReplaced()
         effects.append(.adopted(best.version))
-        for request in stability.abandonPending() {
+        for request in diskWrites.abandonPending() {
             let failure = CIBFailure(
                 .superseded,
                 "the change was applied on this node, but was lost when the cluster merged with nodes whose CIB took precedence"
@@ -246,14 +246,14 @@ extension CIBReplica {
     /// CIB's number, and the highest number that any member has reserved. All members get the same result.
     private func commonLineage(_ chosen: ReplicaVersion) -> CIBLineage {
         CIBLineage(
-            chosen.lineage.number, drawn: transfer.summaries.all.map(\.report.lineage.drawn).max() ?? 0,
-            isRemembered: stability.lineage.isRemembered)
+            chosen.lineage.number, reserved: transfer.summaries.all.map(\.report.lineage.reserved).max() ?? 0,
+            isRemembered: diskWrites.lineage.isRemembered)
     }
 
     private mutating func synchronise(_ effects: inout [Effect]) {
         let held = transfer.finish()
-        stability.synchronised(members: members)
-        nextLineage = stability.lineage.drawn < .max ? stability.lineage.drawn + 1 : .max
+        diskWrites.synchronised(members: members)
+        nextLineage = diskWrites.lineage.reserved < .max ? diskWrites.lineage.reserved + 1 : .max
         advanceLineage()
         effects.append(.synchronised)
         for (sender, requested) in held { apply(requested.change, requested.request, from: sender, &effects) }
@@ -266,7 +266,7 @@ extension CIBReplica {
         guard isSynchronised, let quorum else { return nil }
         let nodes = members.map(\.node)
         return PrimaryMembership(
-            nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreOff: othersAreOff)
+            nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreDown: othersAreDown)
     }
 
     /// Whether this partition is the only one that can act for the cluster (see `PrimaryMembership`).
@@ -278,7 +278,7 @@ extension CIBReplica {
 
     /// Whether this partition is primary and every member has written the CIB's new generation number (`CIBLineage`) to
     /// disk. No older copy of the CIB can then win against this one when partitions merge.
-    private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageOnAllDisks }
+    private var isLasting: Bool { nextLineage == nil && isPrimary && diskWrites.isLineageOnAllDisks }
 
     /// Moves the CIB to a new generation number (`CIBLineage`): first reserves the number, and adopts it once every
     /// member has the reservation on disk. This happens if the partition is primary, or to catch up with another
@@ -286,14 +286,14 @@ extension CIBReplica {
     ///
     /// Changes are applied in the meantime, so a hung disk delays only the guarantee that they are durable.
     private mutating func advanceLineage() {
-        guard isSynchronised, nextLineage != nil || stability.hasReservedLineage, isPrimary || stability.isBehind else {
+        guard isSynchronised, nextLineage != nil || diskWrites.hasReservedLineage, isPrimary || diskWrites.isBehind else {
             return
         }
         if let next = nextLineage {
             nextLineage = nil
-            stability.draw(next)
+            diskWrites.reserve(next)
         }
-        if stability.isReservationOnAllDisks { stability.adoptReservedLineage() }
+        if diskWrites.isReservationOnAllDisks { diskWrites.adoptReservedLineage() }
     }
 
     /// Continues after a change, a disk write or a quorum update. Advances the CIB's generation number, starts pending
@@ -302,10 +302,10 @@ extension CIBReplica {
         advanceLineage()
         reportDiskProgress(&effects)
         // In a primary membership, the acknowledgment waits for the lineage so that it can guarantee durability.
-        guard isSynchronised, stability.isAwaited else { return }
+        guard isSynchronised, diskWrites.hasWaitingRequests else { return }
         let disksWork = diskFailures.isEmpty
         guard !isPrimary || isLasting || !disksWork else { return }
-        for (request, summary) in stability.takeStored() {
+        for (request, summary) in diskWrites.takeStored() {
             effects.append(.acknowledge(request, .done(summary, isLasting: promises && disksWork)))
         }
     }
@@ -330,11 +330,11 @@ extension CIBReplica {
         case (.synchronised, .change(let requested)):
             apply(requested.change, requested.request, from: sender, &effects)
             advance(&effects)
-        case (.synchronised, .stable(let index, let lineage)):
-            stability.memberStored(sender, index, lineage)
+        case (.synchronised, .onDisk(let index, let lineage)):
+            diskWrites.memberStored(sender, index, lineage)
             advance(&effects)
         case (.synchronised, .notStored(let index, let reason)):
-            stability.memberFailed(sender, index, reason: reason)
+            diskWrites.memberFailed(sender, index, reason: reason)
             advance(&effects)
         case (.outside, _), (.comparing, _), (.receiving, _), (.synchronised, _):
             break  // A synchronized member sends no other message in this phase.
@@ -347,11 +347,11 @@ extension CIBReplica {
         let isOwn = sender == member
         do {
             let summary = try document.apply(change)
-            if summary.changedConfiguration { stability.configurationChanged() }
+            if summary.changedConfiguration { diskWrites.configurationChanged() }
             if !summary.isEmpty { effects.append(.applied(summary, from: sender)) }
             guard isOwn else { return }
             if summary.changedConfiguration {
-                stability.await(request, summary)
+                diskWrites.await(request, summary)
                 effects.append(.awaitingDisks(request, summary))
             } else {
                 // The status section is never stored, so no disk can bring back an older one. A change with no effect
@@ -367,10 +367,10 @@ extension CIBReplica {
     /// Starts any pending disk write, and reports this node's write progress to the members.
     private mutating func reportDiskProgress(_ effects: inout [Effect]) {
         guard isSynchronised else { return }
-        if let (store, needsDocument) = stability.nextStore() {
-            effects.append(.store(store, needsDocument ? document.withoutStatus : nil, stability.lineage))
+        if let (store, needsDocument) = diskWrites.nextStore() {
+            effects.append(.store(store, needsDocument ? document.withoutStatus : nil, diskWrites.lineage))
         }
-        if let (index, lineage) = stability.nextReport() { multicast(.stable(index, lineage), &effects) }
-        if let (index, reason) = stability.nextFailureReport() { multicast(.notStored(index, reason), &effects) }
+        if let (index, lineage) = diskWrites.nextReport() { multicast(.onDisk(index, lineage), &effects) }
+        if let (index, reason) = diskWrites.nextFailureReport() { multicast(.notStored(index, reason), &effects) }
     }
 }

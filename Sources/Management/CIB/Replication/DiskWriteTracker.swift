@@ -59,14 +59,14 @@ struct DiskWriteTracker: Sendable {
 extension DiskWriteTracker {
     var lineage: CIBLineage { present.lineage }
 
-    mutating func take(_ lineage: CIBLineage) { present.lineage = lineage }
+    mutating func setLineage(_ lineage: CIBLineage) { present.lineage = lineage }
 
     /// Reserves `number` as the CIB's next generation number (see `CIBLineage`). The caller must choose a number that
     /// is higher than every member's reserved number.
-    mutating func draw(_ number: UInt64) { present.lineage.draw(number) }
+    mutating func reserve(_ number: UInt64) { present.lineage.reserve(number) }
 
     /// Makes the reserved generation number the current one for this node's CIB (see `CIBLineage`).
-    mutating func adoptReservedLineage() { present.lineage.number = present.lineage.drawn }
+    mutating func adoptReservedLineage() { present.lineage.number = present.lineage.reserved }
 
     mutating func configurationChanged() { present.generation += 1 }
 
@@ -130,16 +130,16 @@ extension DiskWriteTracker {
     }
 
     /// Whether any request is waiting for disk writes.
-    var isAwaited: Bool { !pending.isEmpty }
+    var hasWaitingRequests: Bool { !pending.isEmpty }
 
     /// Whether a new CIB generation number (`CIBLineage`) has been reserved but not yet adopted.
-    var hasReservedLineage: Bool { present.lineage.number != present.lineage.drawn }
+    var hasReservedLineage: Bool { present.lineage.number != present.lineage.reserved }
 
     /// Whether every member has written the reservation of the latest CIB generation number (`CIBLineage`) to disk.
-    var isReservationOnAllDisks: Bool { members.allSatisfy { $0.lineage.drawn >= present.lineage.drawn } }
+    var isReservationOnAllDisks: Bool { members.allSatisfy { $0.lineage.reserved >= present.lineage.reserved } }
 
     /// Whether every member has adopted the latest CIB generation number (`CIBLineage`) and written it to disk.
-    var isLineageOnAllDisks: Bool { members.allSatisfy { $0.lineage.number >= present.lineage.drawn } }
+    var isLineageOnAllDisks: Bool { members.allSatisfy { $0.lineage.number >= present.lineage.reserved } }
 
     /// Whether another member is ahead of this node in reserving or adopting a CIB generation number (`CIBLineage`).
     var isBehind: Bool { members.contains { $0.lineage > present.lineage } }

@@ -25,14 +25,14 @@ package struct PrimaryMembership {
     /// The quorum state and vote counts of the Totem ring that the members are in.
     private let view: QuorumView
     /// Whether all other configured nodes are known to be down.
-    private let othersAreOff: Bool
+    private let othersAreDown: Bool
 
-    package init(nodes: [NodeID], remembering: Int, isNew: Bool = false, view: QuorumView, othersAreOff: Bool) {
+    package init(nodes: [NodeID], remembering: Int, isNew: Bool = false, view: QuorumView, othersAreDown: Bool) {
         self.isNew = isNew
         self.nodes = nodes
         self.remembering = remembering
         self.view = view
-        self.othersAreOff = othersAreOff
+        self.othersAreDown = othersAreDown
     }
 
     package var isPrimary: Bool {
@@ -40,7 +40,7 @@ package struct PrimaryMembership {
         // The quorum device may have chosen a node with a new disk while the other nodes still have an older CIB.
         if isNew, view.deviceVotes > 0, votesOfNodes * 2 <= expectedOfNodes { return false }
         let isWholeRing = view.members.allSatisfy(nodes.contains)
-        if !isMajority(view.quorum) { return othersAreOff || isWholeRing && isMajority(view.votes) }
+        if !isMajority(view.quorum) { return othersAreDown || isWholeRing && isMajority(view.votes) }
         if isWholeRing && (remembering == nodes.count || votesOfNodes >= expectedOfNodes) { return true }
         // Some nodes in the ring have no resource manager (it just left or has not joined yet) or have a new disk, so
         // count only the others. Their votes are known only if every node has one vote.

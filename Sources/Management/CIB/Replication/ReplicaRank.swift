@@ -28,13 +28,13 @@ struct ReplicaRank: Comparable {
     ///   - previouslySynced: The members whose CIB was already synchronized in the previous membership, rather than
     ///     just loaded from disk.
     static func best(
-        of reported: [(GroupMember, ReplicaVersion)], experienced: Set<GroupMember>
+        of reported: [(GroupMember, ReplicaVersion)], previouslySynced: Set<GroupMember>
     ) -> (GroupMember, ReplicaVersion)? {
         var best: (copy: (GroupMember, ReplicaVersion), rank: ReplicaRank)?
         for (member, copy) in reported {
             let rank = ReplicaRank(
                 adminEpoch: copy.version.adminEpoch, lineage: copy.lineage, version: copy.version,
-                isFromCluster: reported.contains { experienced.contains($0.0) && $0.1.isSameDocument(as: copy) },
+                isFromCluster: reported.contains { previouslySynced.contains($0.0) && $0.1.isSameDocument(as: copy) },
                 holders: reported.count { $0.1.isSameDocument(as: copy) })
             if let best, rank <= best.rank { continue }
             best = ((member, copy), rank)

@@ -32,12 +32,12 @@ extension CIBProblem {
     /// values and unsupported features.
     ///
     /// It needs no other part of the CIB, so it can check a fragment before it is stored.
-    package static func withoutEffect(in part: XMLElement) -> [CIBProblem] {
+    package static func ineffectiveSettings(in part: XMLElement) -> [CIBProblem] {
         OptionCheck(part).problems + UnsupportedSetting.problems(in: part)
     }
 
     /// Finds the fencing problems that prevent the cluster from starting any resources.
-    package static func withoutFencing(in configuration: XMLElement) -> [CIBProblem] {
+    package static func fencingProblems(in configuration: XMLElement) -> [CIBProblem] {
         FencingCheck.problems(in: configuration)
     }
 
@@ -45,9 +45,9 @@ extension CIBProblem {
     /// CIB.
     ///
     /// - Parameter document: The CIB with the edit applied.
-    package static func withoutEffect(of operation: CIBOperation, in document: CIBDocument) -> [CIBProblem] {
+    package static func ineffectiveSettings(of operation: CIBOperation, in document: CIBDocument) -> [CIBProblem] {
         let edited = operation.editedElements
-        return edited.isEmpty ? [] : withoutEffect(in: document.root).filter { edited.contains($0.elementID) }
+        return edited.isEmpty ? [] : ineffectiveSettings(in: document.root).filter { edited.contains($0.elementID) }
     }
 }
 
@@ -98,14 +98,14 @@ extension CIBDocument {
         }
         let ordered = found.enumerated().sorted { ($0.element.line, $0.offset) < ($1.element.line, $1.offset) }
         problems += ordered.map(\.element) + FencingCheck.problems(in: configuration)
-        return problems + objections(besides: problems)
+        return problems + pacemakerWarnings(besides: problems)
     }
 
     /// Returns the additional problems that Pacemaker's `crm_verify` would report. They are returned as warnings,
     /// because the cluster can still run.
     ///
     /// - Parameter problems: The problems found so far. Elements that already have one are skipped.
-    private func objections(besides problems: [CIBProblem]) -> [CIBProblem] {
+    private func pacemakerWarnings(besides problems: [CIBProblem]) -> [CIBProblem] {
         guard !problems.contains(where: { $0.severity == .error }) else { return [] }
         let known = Set(problems.compactMap(\.elementID))
         var configured = root

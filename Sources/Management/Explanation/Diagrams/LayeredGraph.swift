@@ -21,7 +21,7 @@ struct LayeredGraph {
         for vertex in order {
             layer[vertex] = (self.inputs[vertex].map { layer[$0] + 1 }.max()) ?? 0
         }
-        settleLate(order)
+        moveSourcesForward(order)
     }
 
     /// Sorts the vertices topologically. Cycles are broken at the lowest-numbered remaining vertex.
@@ -85,7 +85,7 @@ struct LayeredGraph {
     }
 
     /// Moves each vertex without inputs to the layer just before its first dependent, to keep edges short.
-    private mutating func settleLate(_ order: [Int]) {
+    private mutating func moveSourcesForward(_ order: [Int]) {
         var limit = [Int](repeating: Int.max, count: inputs.count)
         for vertex in order.reversed() {
             if limit[vertex] != Int.max, inputs[vertex].isEmpty {

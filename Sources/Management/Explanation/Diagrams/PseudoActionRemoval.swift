@@ -12,7 +12,7 @@ struct PseudoActionRemoval {
     /// - Parameters:
     ///   - inputs: For each action, the indices of the actions that it waits for.
     ///   - isRemovable: For each action, whether it is a pseudo-action that may be removed.
-    init(inputs: [[Int]], isPoint: [Bool]) {
+    init(inputs: [[Int]], isRemovable: [Bool]) {
         let count = inputs.count
         var before = inputs.map { Set($0.filter { $0 >= 0 && $0 < count }) }
         var after = [Set<Int>](repeating: [], count: count)
@@ -21,7 +21,7 @@ struct PseudoActionRemoval {
             for input in before[vertex] { after[input].insert(vertex) }
         }
         var isGone = [Bool](repeating: false, count: count)
-        for vertex in 0..<count where isPoint[vertex] {
+        for vertex in 0..<count where isRemovable[vertex] {
             let (from, to) = (before[vertex], after[vertex])
             guard from.isEmpty || to.isEmpty || from.count * to.count <= max(6, from.count + to.count) else { continue }
             isGone[vertex] = true

@@ -88,7 +88,7 @@ package struct TransitionDiagram {
             }
         }
         let points = PseudoActionRemoval(
-            inputs: inputs, isPoint: graph.actions.map { $0.kind == .pseudo && !showsPseudoActions })
+            inputs: inputs, isRemovable: graph.actions.map { $0.kind == .pseudo && !showsPseudoActions })
         let actions = points.kept.map { graph.actions[$0] }
         let places = Dictionary(uniqueKeysWithValues: points.kept.enumerated().map { ($1, $0) })
         let layout = LayeredGraph(inputs: points.kept.map { points.inputs[$0].compactMap { places[$0] } })
@@ -206,7 +206,7 @@ package struct TransitionDiagram {
     /// Reduces edge crossings by repeatedly sorting each column by the average position of each box's neighbors.
     private mutating func orderColumns(_ columns: inout [[[Int]]]) {
         var height = [Double](repeating: 0, count: boxes.count)
-        func settle(_ columns: [[[Int]]], _ height: inout [Double]) {
+        func updateHeights(_ columns: [[[Int]]], _ height: inout [Double]) {
             for column in columns {
                 for lane in column.indices {
                     for (position, index) in column[lane].enumerated() {
@@ -217,7 +217,7 @@ package struct TransitionDiagram {
         }
         var outputs = [[Int]](repeating: [], count: boxes.count)
         for (index, list) in inputs.enumerated() { for input in list { outputs[input].append(index) } }
-        settle(columns, &height)
+        updateHeights(columns, &height)
         for round in 0..<6 {
             let neighbours = round % 2 == 0 ? inputs : outputs
             for position in round % 2 == 0 ? Array(columns.indices) : columns.indices.reversed() {
@@ -230,7 +230,7 @@ package struct TransitionDiagram {
                     }
                     columns[position][lane] = keyed.sorted { $0.1 != $1.1 ? $0.1 < $1.1 : $0.0 < $1.0 }.map(\.0)
                 }
-                settle([columns[position]], &height)
+                updateHeights([columns[position]], &height)
             }
         }
     }

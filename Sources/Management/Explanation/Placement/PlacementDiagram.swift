@@ -13,16 +13,16 @@ package struct PlacementDiagram {
     }
 
     private enum Line {
-        case whole(String)
+        case outermostParent(String)
         case row(PlacementTable.Row)
     }
 
     private var lines: [Line] {
         var result: [Line] = []
-        var whole: String?
+        var outermostParent: String?
         for row in table.rows {
-            if row.whole != whole, let next = row.whole { result.append(.whole(next)) }
-            whole = row.whole
+            if row.outermostParent != outermostParent, let next = row.outermostParent { result.append(.outermostParent(next)) }
+            outermostParent = row.outermostParent
             result.append(.row(row))
         }
         return result
@@ -103,12 +103,12 @@ package struct PlacementDiagram {
     private func draw(_ line: Line, _ y: Double, _ nameWidth: Double, _ columns: [Double], _ text: inout SVGText) {
         let baseline = "\(Int(y + 17))"
         switch line {
-        case .whole(let name):
+        case .outermostParent(let name):
             text.add(
                 "text", ["x": "16", "y": baseline, "font-size": "12", "font-style": "italic", "fill": "#4a5563"],
                 content: name)
         case .row(let row):
-            let indent = row.whole == nil ? 16.0 : 30.0
+            let indent = row.outermostParent == nil ? 16.0 : 30.0
             let name = row.resource + (row.isPromoted ? " ★" : "")
             text.add(
                 "text", ["x": "\(Int(indent))", "y": baseline, "font-size": "12", "fill": "#1d2530"],

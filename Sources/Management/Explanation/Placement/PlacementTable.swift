@@ -14,7 +14,7 @@ package struct PlacementTable: Sendable {
         package var resource: String
         /// The ID of the outermost group, clone or bundle that contains the resource, or `nil` for a standalone
         /// primitive.
-        package var whole: String?
+        package var outermostParent: String?
         /// The index in `nodes` of the assigned node, or `nil` if the resource will not run. `active` holds the indices
         /// of the nodes where it is running now.
         package var chosen: Int?
@@ -45,7 +45,7 @@ package struct PlacementTable: Sendable {
             // Omit inactive, unassigned instances of anonymous clones.
             let entry = ledger.resources[index]
             let isSpare = entry.parent != nil && entry.assigned == nil && entry.activeNodes.isEmpty
-            let isClone = cluster.lineage(index).contains { ledger.resources[$0].kind == .clone }
+            let isClone = cluster.selfAndAncestors(index).contains { ledger.resources[$0].kind == .clone }
             return !(isSpare && isClone && !entry.state.contains(.unique))
         }
         let shown = ledger.nodeOrder.filter { node in
@@ -69,12 +69,12 @@ package struct PlacementTable: Sendable {
         rows = leaves.map { index in
             let entry = ledger.resources[index]
             let reasoning = Reasoning(cluster, index)
-            let whole = cluster.lineage(index).last.flatMap { $0 == index ? nil : cluster.name($0) }
+            let outermostParent = cluster.selfAndAncestors(index).last.flatMap { $0 == index ? nil : cluster.name($0) }
             let outcome = reasoning.outcome
             // A resource that is stopping does not reach its assigned node.
             let goal = outcome == .stops ? nil : entry.assigned
             return Row(
-                resource: entry.id, whole: whole, chosen: goal.flatMap { shown.firstIndex(of: $0) },
+                resource: entry.id, outermostParent: outermostParent, chosen: goal.flatMap { shown.firstIndex(of: $0) },
                 active: entry.activeNodes.compactMap { shown.firstIndex(of: $0) },
                 isPromoted: goal != nil && entry.nextRole == .promoted, outcome: outcome,
                 scores: shown.map { reasoning.score($0) })
@@ -87,7 +87,7 @@ package struct PlacementTable: Sendable {
             "resources": .array(
                 rows.map { row in
                     .object([
-                        "resource": .string(row.resource), "in": row.whole.map(JSON.string),
+                        "resource": .string(row.resource), "in": row.outermostParent.map(JSON.string),
                         "node": row.chosen.map { .string(nodes[$0].name) } ?? .null,
                         "active": .array(row.active.map { .string(nodes[$0].name) }),
                         "promoted": row.isPromoted ? .bool(true) : nil, "outcome": .string(row.outcome.rawValue),

@@ -23,10 +23,10 @@ package struct PlacementText {
                 padded("RESOURCE", nameWidth) + "  "
                     + zip(headers, widths).map { leading($0, $1) }.joined(separator: "  "),
                 .heading))
-        var whole: String?
+        var outermostParent: String?
         for row in table.rows {
-            if row.whole != whole, let next = row.whole { lines.append(style(next, .quiet)) }
-            whole = row.whole
+            if row.outermostParent != outermostParent, let next = row.outermostParent { lines.append(style(next, .quiet)) }
+            outermostParent = row.outermostParent
             let cells = table.nodes.indices.map { node -> String in
                 let text = leading(table.cell(row, node), widths[node])
                 if row.chosen == node { return style(text, .chosen) }
@@ -41,7 +41,7 @@ package struct PlacementText {
     }
 
     private func name(_ row: PlacementTable.Row) -> String {
-        (row.whole == nil ? "" : "  ") + row.resource + (row.isPromoted ? "*" : "")
+        (row.outermostParent == nil ? "" : "  ") + row.resource + (row.isPromoted ? "*" : "")
     }
 
     private func padded(_ text: String, _ width: Int) -> String {

@@ -77,7 +77,7 @@ struct ExplainedCluster {
     func actions(of resource: Int) -> [Int] { actions[resource] }
 
     /// Returns the resource and its ancestors, innermost first.
-    func lineage(_ resource: Int) -> [Int] {
+    func selfAndAncestors(_ resource: Int) -> [Int] {
         var result = [resource]
         while let parent = ledger.resources[result[result.count - 1]].parent { result.append(parent) }
         return result
@@ -86,7 +86,7 @@ struct ExplainedCluster {
     /// Returns all IDs by which a constraint could refer to a resource: its own and those of its ancestors, with and
     /// without clone instance numbers.
     func names(_ resource: Int) -> Set<String> {
-        Set(lineage(resource).flatMap { [name($0), ledger.resources[$0].configurationID] })
+        Set(selfAndAncestors(resource).flatMap { [name($0), ledger.resources[$0].configurationID] })
     }
 
     func name(_ resource: Int) -> String { ledger.resources[resource].id }

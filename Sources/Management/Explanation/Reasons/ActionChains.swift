@@ -127,7 +127,7 @@ extension Reasoning {
         if let id = cluster.configuration.constraint("rsc_colocation", my, their) {
             return " (colocation constraint \(id))"
         }
-        let shared = Set(cluster.lineage(mine)).intersection(cluster.lineage(theirs))
+        let shared = Set(cluster.selfAndAncestors(mine)).intersection(cluster.selfAndAncestors(theirs))
         if let whole = shared.min(), cluster.ledger.resources[whole].kind == .group {
             return " (in the same group)"
         }

@@ -9,7 +9,7 @@ extension Reasoning {
         case .stays, .unmanaged: return []
         case .staysStopped: return []
         case .starts: return startReasons()
-        case .cannotStart: return startReasons().dropFirst() + blockReasons(unstarted)
+        case .cannotStart: return startReasons().dropFirst() + blockReasons(blockedStart)
         case .moves, .migrates: return moveReasons(outcome)
         case .completesMigration:
             return ["The last step of a live migration is a stop on the source node."]
@@ -30,12 +30,12 @@ extension Reasoning {
         var result = ["It is not running on any node."]
         for failure in failures.suffix(2) { result.append("Its \(failure.text) on \(failure.node).") }
         if let unpromoted { return result + blockReasons(unpromoted) }
-        return result + waits(planned("start")) + (resource.nextRole == .promoted ? predecessors() : [])
+        return result + fencingWaitReasons(planned("start")) + (resource.nextRole == .promoted ? predecessors() : [])
     }
 
     /// Returns sentences about each node that must be fenced before the resource can start. `action` is the start. The
     /// result is empty if there is no start or the resource does not require fencing.
-    private func waits(_ action: Ledger.Action?) -> [String] {
+    private func fencingWaitReasons(_ action: Ledger.Action?) -> [String] {
         guard resource.state.contains(.needsFencing), action != nil else { return [] }
         let fenced = cluster.ledger.actions.filter { $0.task == "stonith" && $0.isRequired }.compactMap(\.node)
         return fenced.flatMap { node in
@@ -63,7 +63,7 @@ extension Reasoning {
             if score < .zero {
                 result.append("It cannot stay on \(cluster.nodeName(current)): \(plainRejection(current)).")
             } else {
-                result += attraction(current, score, next)
+                result += voluntaryMoveReasons(current, score, next)
             }
         } else {
             result.append("\(cluster.nodeName(current)): \(rejection(of: current)).")
@@ -71,7 +71,7 @@ extension Reasoning {
         if outcome == .moves, resource.state.contains(.migratable) {
             result.append(contentsOf: whyNotLive(current))
         }
-        return result + waits(planned("start"))
+        return result + fencingWaitReasons(planned("start"))
     }
 
     /// Returns why the resource was not assigned to a node. It is the text from `rejection(of:)` without the prefix
@@ -86,7 +86,7 @@ extension Reasoning {
 
     /// Returns sentences that explain why the resource moves to the node `next` although it is allowed on the node
     /// `current`. `score` is its score on `current`.
-    private func attraction(_ current: Int, _ score: Score, _ next: Int) -> [String] {
+    private func voluntaryMoveReasons(_ current: Int, _ score: Score, _ next: Int) -> [String] {
         let (here, there) = (cluster.nodeName(current), cluster.nodeName(next))
         let hold = "its resource-stickiness is \(resource.stickiness)"
         guard let best = self.score(next), best != score else {
@@ -178,7 +178,7 @@ extension Reasoning {
             let place = agent.node.map { " on \(cluster.nodeName($0))" } ?? ""
             return ["Its resource agent has changed since it was started\(place)."]
         }
-        if let contained = failedContent { return [contained] }
+        if let contained = containedFailureReason { return [contained] }
         for task in ["start", "stop", "reload-agent", "demote", "promote"] {
             guard let action = planned(task), action.requiredBy != nil || action.reason != nil else { continue }
             let reasons = chain(action)
@@ -198,7 +198,7 @@ extension Reasoning {
 
     /// If this resource is a container and a resource inside it has failed, a sentence that gives that failure as the
     /// reason for restarting the container. Otherwise `nil`.
-    private var failedContent: String? {
+    private var containedFailureReason: String? {
         for content in resource.launched where cluster.ledger.resources[content].state.contains(.failed) {
             let name = cluster.name(content)
             let failures = cluster.ledger.nodeOrder.flatMap {

@@ -13,7 +13,7 @@ extension Reasoning {
         case .noNode: return noNodeReasons()
         case .onlyNode, .score, .stays, .preferred, .capacity, .load, .name:
             guard let chosen = choice.chosen else { return noNodeReasons() }
-            return chosenReasons(choice, chosen) + idleConstraints
+            return chosenReasons(choice, chosen) + unmatchedRuleReasons
         }
     }
 
@@ -37,7 +37,7 @@ extension Reasoning {
         if cluster.ledger.cluster.isFencingEnabled, !cluster.ledger.cluster.hasFencing {
             return "No fence device is configured, so the cluster does not start or stop any resources."
         }
-        for member in cluster.lineage(index) {
+        for member in cluster.selfAndAncestors(index) {
             for name in ["maintenance", "is-managed"] {
                 guard let (value, owner) = cluster.metaAttribute(name, of: member) else { continue }
                 let isOn = Bool(flagText: value) ?? false
@@ -126,10 +126,10 @@ extension Reasoning {
     }
 
     /// Describes the resource's location constraints whose rules currently match no node.
-    private var idleConstraints: [String] {
+    private var unmatchedRuleReasons: [String] {
         let names = cluster.names(index)
         let counting = Set(
-            cluster.lineage(index).flatMap { cluster.contributions(to: $0) }.compactMap {
+            cluster.selfAndAncestors(index).flatMap { cluster.contributions(to: $0) }.compactMap {
                 cluster.constraint(of: $0.cause)
             })
         return cluster.configuration.constraints(naming: names).compactMap { constraint in
@@ -189,12 +189,12 @@ extension Reasoning {
         case (nil, nil): result.append("It cannot run on any node.")
         }
         if common == nil { result += rest.prefix(5).map(Self.sentence) }
-        return result + unmovedPrimaries
+        return result + noInfluenceReasons
     }
 
     /// Sentences about each resource that this one must be colocated with, but that will not move to accommodate it
     /// because the colocation has `influence=false`.
-    private var unmovedPrimaries: [String] {
+    private var noInfluenceReasons: [String] {
         var seen: Set<String> = []
         return cluster.contributions(to: index).compactMap { contribution in
             guard case .colocation(let colocation) = contribution.cause, colocation.score.isInfinite,

@@ -7,12 +7,12 @@ extension Reasoning {
     /// The indices of the promotable clone that contains the resource and of its clone instance, or `nil` if it is not
     /// in a promotable clone. The instance is the resource itself or, in a cloned group, its group.
     private var promotable: (clone: Int, instance: Int)? {
-        let lineage = cluster.lineage(index)
+        let selfAndAncestors = cluster.selfAndAncestors(index)
         guard
-            let clone = lineage.first(where: { cluster.ledger.resources[$0].kind == .clone }),
+            let clone = selfAndAncestors.first(where: { cluster.ledger.resources[$0].kind == .clone }),
             cluster.ledger.resources[clone].state.contains(.promotable)
         else { return nil }
-        return (clone, lineage.first { cluster.ledger.resources[$0].parent == clone } ?? index)
+        return (clone, selfAndAncestors.first { cluster.ledger.resources[$0].parent == clone } ?? index)
     }
 
     func promotionReasons() -> [String] {
@@ -31,7 +31,7 @@ extension Reasoning {
             }
             return [
                 "It is promoted because its promotion priority (\(priority)) is the highest"
-                    + "\(rivals(clone, instance, than: priority))\(made)."
+                    + "\(tieSuffix(clone, instance, than: priority))\(made)."
             ]
         }
         if let role = configuredRole(clone) {
@@ -45,7 +45,7 @@ extension Reasoning {
         }
         let promoted = siblings(clone).filter { cluster.ledger.resources[$0].nextRole == .promoted }
         let limit = cluster.ledger.resources[clone].promotedMaximum
-        guard promoted.count >= limit else { return [obstacle(made)] }
+        guard promoted.count >= limit else { return [notPromotedReason(made)] }
         let names = promoted.prefix(3).map { sibling in
             let entry = cluster.ledger.resources[sibling]
             let place = entry.assigned.map { " on \(cluster.nodeName($0))" } ?? ""
@@ -90,7 +90,7 @@ extension Reasoning {
 
     /// Returns a sentence suffix such as ", tied with db:1" if an unpromoted instance has the same promotion priority,
     /// or else an empty string.
-    private func rivals(_ clone: Int, _ instance: Int, than priority: Score) -> String {
+    private func tieSuffix(_ clone: Int, _ instance: Int, than priority: Score) -> String {
         let equal = siblings(clone).filter {
             $0 != instance && cluster.ledger.resources[$0].promotionPriority == priority
                 && cluster.ledger.resources[$0].assigned != nil && cluster.ledger.resources[$0].nextRole != .promoted
@@ -102,7 +102,7 @@ extension Reasoning {
 
     /// Explains why an instance is not promoted although its priority is sufficient and `promoted-max` has not been
     /// reached. `made` is a suffix that lists the scores that make up the priority.
-    private func obstacle(_ made: String) -> String {
+    private func notPromotedReason(_ made: String) -> String {
         if !cluster.ledger.cluster.isQuorate { return "It is not promoted because this partition has no quorum." }
         if let promote = cluster.actions(of: index, "promote").first.map({ cluster.ledger.actions[$0] }),
             let reason = promote.reason
@@ -116,7 +116,7 @@ extension Reasoning {
     /// Returns the `target-role` value that keeps the resource unpromoted and where it is set (such as "on db"), or
     /// `nil` if there is no such setting.
     private func configuredRole(_ clone: Int) -> (owner: String, value: String)? {
-        for member in cluster.lineage(index) {
+        for member in cluster.selfAndAncestors(index) {
             guard let (value, owner) = cluster.metaAttribute("target-role", of: member) else { continue }
             if ["unpromoted", "slave"].contains(value.lowercased()) { return (owner, value) }
         }

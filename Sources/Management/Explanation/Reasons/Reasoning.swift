@@ -24,7 +24,7 @@ struct Reasoning {
         let promotion = outcome == .promotes || outcome == .demotes ? [] : promotionReasons()
         return SubjectExplanation(
             name: resource.id, agent: resource.agent, outcome: outcome, headline: headline(outcome),
-            place: place + promotion, actions: actions, besides: requiredActionReasons(),
+            place: place + promotion, actions: actions, otherActions: requiredActionReasons(),
             brief: brief(outcome, place, actions),
             candidates: candidates(), follows: follows)
     }
@@ -51,12 +51,12 @@ struct Reasoning {
     /// If the resource's node is dictated by the previous member of its group, the ID of that member; otherwise `nil`.
     private var follows: String? {
         guard next != nil, choice?.rule == .onlyNode else { return nil }
-        return tie.flatMap { $0.id == "#group-members" ? cluster.name($0.primary) : nil }
+        return decidingColocation.flatMap { $0.id == "#group-members" ? cluster.name($0.primary) : nil }
     }
 
     /// The mandatory colocation that bans the resource from the nodes other than its assigned one, or `nil` if there is
     /// none.
-    var tie: ColocationCause? {
+    var decidingColocation: ColocationCause? {
         guard let next else { return nil }
         for contribution in cluster.contributions(to: index) where contribution.node != next {
             guard contribution.amount.isMinusInfinite, case .colocation(let colocation) = contribution.cause,
@@ -81,7 +81,7 @@ struct Reasoning {
 
     /// The resource's start action on its assigned node if that action is not in the transition graph, for example
     /// because it is blocked; otherwise `nil`.
-    var unstarted: Ledger.Action? {
+    var blockedStart: Ledger.Action? {
         cluster.actions(of: index, "start", on: next).map { cluster.ledger.actions[$0] }.first { !$0.isInGraph }
     }
 
@@ -102,7 +102,7 @@ struct Reasoning {
         if !resource.state.contains(.managed) { return .unmanaged }
         guard current != nil else {
             if done("start") { return .starts }
-            return next != nil && resource.nextRole > .stopped && unstarted != nil ? .cannotStart : .staysStopped
+            return next != nil && resource.nextRole > .stopped && blockedStart != nil ? .cannotStart : .staysStopped
         }
         if done("migrate_from") || done("migrate_to") { return .migrates }
         let stop = planned("stop")

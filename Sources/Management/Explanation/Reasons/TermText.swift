@@ -186,7 +186,7 @@ extension ExplainedCluster {
     // MARK: - Failures
 
     private func thresholdText(_ resource: Int, _ node: Int) -> String {
-        for member in failing(resource) {
+        for member in banningPrimitives(resource) {
             guard let count = history.failCount(of: name(member), on: nodeName(node)) else { continue }
             let owner = member == resource ? "it" : name(member)
             let reason = history.failures(of: name(member), on: nodeName(node)).last { $0.reason != nil }?.reason
@@ -199,12 +199,12 @@ extension ExplainedCluster {
 
     /// Returns the primitives whose failures can get a resource banned from a node. The resource's own primitives come
     /// first, followed by all primitives in its outermost group, clone or bundle.
-    private func failing(_ resource: Int) -> [Int] {
-        leaves(of: resource) + (lineage(resource).last.map { leaves(of: $0) } ?? [])
+    private func banningPrimitives(_ resource: Int) -> [Int] {
+        leaves(of: resource) + (selfAndAncestors(resource).last.map { leaves(of: $0) } ?? [])
     }
 
     private func failureText(_ kind: ScoreCause.Failure, _ resource: Int, _ node: Int) -> String {
-        let failures = failing(resource).flatMap { history.failures(of: name($0), on: nodeName(node)) }
+        let failures = banningPrimitives(resource).flatMap { history.failures(of: name($0), on: nodeName(node)) }
         let operation = failures.last { kind != .stop || $0.operation == "stop" }
         let what = operation.map { failure -> String in
             let owner = FailureHistory.isSame(failure.resource, name(resource)) ? "its" : "\(failure.resource)'s"
@@ -214,16 +214,16 @@ extension ExplainedCluster {
         case .stop: return what ?? "its stop failed there"
         case .hardError: return "\(what ?? "an operation failed there"), a hard error that bans it from that node"
         case .fatalError:
-            return anywhere(resource) ?? "an operation failed with a fatal error, which bans it from all nodes"
+            return lastFailureText(resource) ?? "an operation failed with a fatal error, which bans it from all nodes"
         case .maskedProbe: return what ?? "its probe failed there"
         case .banned: return "\(what ?? "an operation failed there"), and on-fail bans it from that node"
-        case .stopped: return (anywhere(resource) ?? "an operation failed") + " (on-fail=stop)"
+        case .stopped: return (lastFailureText(resource) ?? "an operation failed") + " (on-fail=stop)"
         }
     }
 
     /// Describes a resource's most recent failure on any node.
-    private func anywhere(_ resource: Int) -> String? {
-        for member in failing(resource) {
+    private func lastFailureText(_ resource: Int) -> String? {
+        for member in banningPrimitives(resource) {
             if let failure = history.failures.last(where: { FailureHistory.isSame($0.resource, name(member)) }) {
                 return "\(failure.resource)'s \(failure.text) on \(failure.node)"
             }
@@ -234,7 +234,7 @@ extension ExplainedCluster {
     // MARK: - Other contributions
 
     private func targetRoleText(_ resource: Int) -> String {
-        for member in lineage(resource) {
+        for member in selfAndAncestors(resource) {
             if let (value, owner) = metaAttribute("target-role", of: member), value.lowercased() == "stopped" {
                 return "target-role=Stopped is set \(owner)"
             }
@@ -242,7 +242,7 @@ extension ExplainedCluster {
         if let node = node(named: name(resource)), ledger.nodes[node].state.contains(.shutdown) {
             return "its remote node \(name(resource)) is shutting down"
         }
-        return anywhere(resource).map { "it must be stopped because \($0)" } ?? "it must be stopped"
+        return lastFailureText(resource).map { "it must be stopped because \($0)" } ?? "it must be stopped"
     }
 
     /// Returns the configured value of a meta-attribute, ignoring rules, and where it is set (such as `on web`).
@@ -271,7 +271,7 @@ extension ExplainedCluster {
 
     private func utilizationText(_ shortages: [ScoreCause.Shortage], _ resource: Int, _ node: Int) -> String {
         let details = shortages.map { shortage in
-            "\(shortage.name): \(shortage.needed) needed\(shortage.isTogether ? " including colocated resources" : ""), "
+            "\(shortage.name): \(shortage.needed) needed\(shortage.includesColocated ? " including colocated resources" : ""), "
                 + "\(shortage.left) free"
         }
         let names = Set(shortages.map(\.name))

@@ -5,7 +5,7 @@ extension Explanation {
     /// The explanation as JSON. Scores are numbers, or the strings INFINITY and -INFINITY.
     package var json: JSON {
         .object([
-            "resource": .string(resource), "why-not": absentFrom.map(JSON.string),
+            "resource": .string(resource), "why-not": whyNotNode.map(JSON.string),
             "subjects": .array(subjects.map(\.json)), "alterations": .array(alterations.map(\.json)),
             "combination": combination?.json, "needed-preference": neededPreference?.json,
             "remarks": .array(remarks.map(JSON.string)),
@@ -19,7 +19,7 @@ extension SubjectExplanation {
             "name": .string(name), "agent": agent.map(JSON.string), "outcome": .string(outcome.rawValue),
             "headline": .string(headline), "place": .array(place.map(JSON.string)),
             "actions": .array(actions.map(JSON.string)),
-            "besides": .array(besides.map(JSON.string)), "nodes": .array(candidates.map(\.json)),
+            "besides": .array(otherActions.map(JSON.string)), "nodes": .array(candidates.map(\.json)),
         ])
     }
 }

@@ -63,9 +63,9 @@ package struct ExplanationText {
             lines.append("")
             lines += section("Why now", subject.actions)
         }
-        if !subject.besides.isEmpty {
+        if !subject.otherActions.isEmpty {
             lines.append("")
-            lines += section("Other actions", subject.besides)
+            lines += section("Other actions", subject.otherActions)
         }
         let table = isFollower ? [] : candidateTable(subject)
         if !table.isEmpty {
@@ -101,7 +101,7 @@ package struct ExplanationText {
             lines += rows
             if like != nil { continue }
             let terms =
-                candidate.isUsable || candidate.isChosen || candidate.node == explanation.absentFrom
+                candidate.isUsable || candidate.isChosen || candidate.node == explanation.whyNotNode
                 ? candidate.terms : []
             guard terms.count > 1 || (terms.count == 1 && !text.contains(terms[0].text)) else { continue }
             let amountWidth = terms.map { amount($0).count }.max() ?? 0
@@ -134,7 +134,7 @@ package struct ExplanationText {
         func title(_ text: String) {
             if lines.isEmpty { lines += ["", style(text, .heading)] }
         }
-        let heading = explanation.absentFrom.map { "What would make it run on \($0)" } ?? "What would change this"
+        let heading = explanation.whyNotNode.map { "What would make it run on \($0)" } ?? "What would change this"
         for alteration in explanation.alterations {
             title(heading)
             var text = "• \(capitalised(alteration.text)), \(alteration.result)."

@@ -17,7 +17,7 @@ struct WhatIfCandidates {
         self.leaves = leaves
         var own: Set<String> = []
         for leaf in leaves {
-            for member in cluster.lineage(leaf) { own.insert(cluster.ledger.resources[member].configurationID) }
+            for member in cluster.selfAndAncestors(leaf) { own.insert(cluster.ledger.resources[member].configurationID) }
         }
         var reach = own
         for _ in 0..<3 {
@@ -27,7 +27,7 @@ struct WhatIfCandidates {
         names = reach
         var recorded: Set<String> = []
         for leaf in leaves {
-            for member in cluster.lineage(leaf) {
+            for member in cluster.selfAndAncestors(leaf) {
                 for contribution in cluster.contributions(to: member) {
                     if let id = cluster.constraint(of: contribution.cause) { recorded.insert(id) }
                     if case .dependent(_, let source, _) = contribution.cause {
@@ -45,7 +45,7 @@ struct WhatIfCandidates {
         var result: Set<String> = []
         for index in cluster.ledger.resources.indices
         where names.contains(cluster.ledger.resources[index].configurationID) {
-            for member in cluster.lineage(index) + cluster.leaves(of: index) {
+            for member in cluster.selfAndAncestors(index) + cluster.leaves(of: index) {
                 result.insert(cluster.ledger.resources[member].configurationID)
             }
         }

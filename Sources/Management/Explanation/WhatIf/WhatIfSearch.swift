@@ -124,7 +124,7 @@ struct WhatIfSearch {
         case .stops, .staysStopped: (place, role) = (nil, .stopped)
         case .unmanaged: (place, role) = (reasoning.current, .unknown)
         // The resource cannot stop. Its new node matters only if the start there is runnable.
-        case .cannotStop where reasoning.unstarted?.isRunnable == false: (place, role) = (nil, .stopped)
+        case .cannotStop where reasoning.blockedStart?.isRunnable == false: (place, role) = (nil, .stopped)
         case .stays, .starts, .moves, .migrates, .completesMigration, .restarts, .recovers, .reloads, .promotes,
             .demotes, .cannotStart, .cannotStop:
             (place, role) = (reasoning.next, reasoning.unpromoted == nil ? resource.nextRole : .unpromoted)
@@ -185,7 +185,7 @@ struct WhatIfSearch {
     private mutating func neededPreference() -> NeededPreference? {
         guard let leaf = leaves.first, let target = preferenceTarget(leaf) else { return nil }
         let name = cluster.nodeName(target)
-        var subjects = [preferred(leaf)]
+        var subjects = [constraintSubject(leaf)]
         for primary in primaries(of: leaf) where !subjects.contains(primary) { subjects.append(primary) }
         for subject in subjects.prefix(4) {
             let id = cluster.ledger.resources[subject].configurationID
@@ -202,15 +202,15 @@ struct WhatIfSearch {
 
     /// Returns the resource that a suggested location constraint should name in order to move `resource`. This is its
     /// outermost group or clone, or the resource itself if it has neither.
-    private func preferred(_ resource: Int) -> Int {
-        cluster.lineage(resource).last { cluster.ledger.resources[$0].kind != .bundle } ?? resource
+    private func constraintSubject(_ resource: Int) -> Int {
+        cluster.selfAndAncestors(resource).last { cluster.ledger.resources[$0].kind != .bundle } ?? resource
     }
 
     /// Returns the resources that `resource` or one of its ancestors must be colocated with, followed by the resources
     /// that those must be colocated with, and so on.
     private func primaries(of resource: Int) -> [Int] {
         var result: [Int] = []
-        var pending = cluster.lineage(resource)
+        var pending = cluster.selfAndAncestors(resource)
         var seen = Set(pending)
         while let next = pending.first, result.count < 8 {
             pending.removeFirst()
@@ -218,8 +218,8 @@ struct WhatIfSearch {
                 guard case .colocation(let colocation) = contribution.cause, colocation.score.isInfinite,
                     seen.insert(colocation.primary).inserted
                 else { continue }
-                result.append(preferred(colocation.primary))
-                pending += cluster.lineage(colocation.primary).filter {
+                result.append(constraintSubject(colocation.primary))
+                pending += cluster.selfAndAncestors(colocation.primary).filter {
                     $0 == colocation.primary || seen.insert($0).inserted
                 }
             }
@@ -254,9 +254,9 @@ struct WhatIfSearch {
         if case .runs(let node) = goal {
             return cluster.ledger.nodes[node].state.contains(.available) ? node : nil
         }
-        guard leaves.count == 1 || cluster.lineage(leaf).count == 2, cluster.ledger.resources[leaf].assigned != nil,
+        guard leaves.count == 1 || cluster.selfAndAncestors(leaf).count == 2, cluster.ledger.resources[leaf].assigned != nil,
             let choice = cluster.ledger.choices[leaf],
-            !cluster.lineage(leaf).contains(where: { cluster.ledger.resources[$0].kind == .clone })
+            !cluster.selfAndAncestors(leaf).contains(where: { cluster.ledger.resources[$0].kind == .clone })
         else { return nil }
         guard choice.rule == .onlyNode else { return choice.runnerUp }
         // The resource may be able to follow its colocation primary to another node.

@@ -15,7 +15,7 @@ internal import SystemAccess
 /// response must be read within a minute. Bodies are limited in size, and a subscriber that stops reading is dropped.
 final class Connection {
     /// How long a client may take to send a request or to read a response.
-    private static let patience = Duration.seconds(60)
+    private static let clientTimeout = Duration.seconds(60)
 
     /// A request that is being received and is valid so far.
     private struct Request {
@@ -60,9 +60,9 @@ final class Connection {
 
     /// The client's identity if it has subscribed to the event stream and ACLs apply to it, and otherwise `nil`. It is
     /// kept so that the client's access can be checked again when the configuration changes.
-    private var follower: ClientIdentity?
+    private var restrictedSubscriber: ClientIdentity?
     /// The ID of the request that is waiting for the resource manager's response, or `nil` if there is none.
-    private(set) var question: RequestID?
+    private(set) var pendingRequest: RequestID?
 
     /// Creates a connection for an accepted client.
     ///
@@ -92,7 +92,7 @@ final class Connection {
 
     private func armDeadline() {
         if let deadline { loop.cancel(deadline) }
-        deadline = loop.schedule(after: Self.patience) { [unowned self] in close() }
+        deadline = loop.schedule(after: Self.clientTimeout) { [unowned self] in close() }
     }
 }
 
@@ -191,12 +191,12 @@ extension Connection {
         let size = announced ?? (request.body.count + step - 1) / step * step
         self.request?.permittedSize = size
         state = .checkingSize
-        question = table.ask(.checkSize(bytes: size), by: request.identity, for: self)
+        pendingRequest = table.ask(.checkSize(bytes: size), by: request.identity, for: self)
     }
 
     /// Handles the result of the ACL check on the body size: continues reading, or rejects the request.
     func sizeChecked(_ response: ClientResponse) {
-        question = nil
+        pendingRequest = nil
         if case .refused(let failure) = response {
             refuse(failure.code == .invalid ? RouteFailure(413, "invalid", failure.message) : RouteFailure(failure))
         } else {
@@ -231,10 +231,10 @@ extension Connection {
             let line = request.head.start
             let method = wantsHeadOnly ? "GET" : line.method
             switch try Route(method: method, target: line.target, body: request.body) {
-            case .request(let question): self.question = table.ask(question, by: request.identity, for: self)
+            case .request(let pendingRequest): self.pendingRequest = table.ask(pendingRequest, by: request.identity, for: self)
             case .events:
                 guard request.identity.subject != nil else { return beginStream() }
-                follower = request.identity
+                restrictedSubscriber = request.identity
                 checkEventStreamAccess()
             }
         } catch { send(EncodedResponse(error)) }
@@ -268,7 +268,7 @@ extension Connection {
 
     /// Sends the resource manager's response to the client.
     func answer(_ answer: EncodedResponse) {
-        question = nil
+        pendingRequest = nil
         let text =
             "this user has more than \(ConnectionTable.unreadLimit) bytes of unread responses; read them or close those connections"
         send(
@@ -287,18 +287,18 @@ extension Connection {
 
     /// Checks whether the ACLs let the client read the event stream. This is repeated after each configuration change.
     func checkEventStreamAccess() {
-        guard let follower, question == nil else { return }
-        question = table.ask(.followEvents, by: follower, for: self)
+        guard let restrictedSubscriber, pendingRequest == nil else { return }
+        pendingRequest = table.ask(.followEvents, by: restrictedSubscriber, for: self)
     }
 
     /// Resubmits a request because the resource manager needs the user's groups.
     func ask(again request: ClientRequest, by identity: ClientIdentity) {
-        question = table.ask(request, by: identity, for: self)
+        pendingRequest = table.ask(request, by: identity, for: self)
     }
 
     /// Handles the result of the ACL check for the event stream: starts or continues the stream, or denies it.
     func decide(_ response: ClientResponse) {
-        question = nil
+        pendingRequest = nil
         switch (state, response) {
         case (.waiting, .done): beginStream()
         case (.streaming, .done): break

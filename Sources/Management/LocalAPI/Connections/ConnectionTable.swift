@@ -78,7 +78,7 @@ final class ConnectionTable {
         connections[ObjectIdentifier(connection)] = nil
         readers[ObjectIdentifier(connection)] = nil
         if let place = places.removeValue(forKey: ObjectIdentifier(connection)) { quota.release(place) }
-        if let question = connection.question { waiting[question] = nil }
+        if let pendingRequest = connection.pendingRequest { waiting[pendingRequest] = nil }
     }
 
     func receive(_ message: LocalServer.Message) {

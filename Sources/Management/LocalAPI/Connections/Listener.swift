@@ -8,7 +8,7 @@ internal import SystemAccess
 final class Listener {
     private let loop: EventLoop
     private let descriptor: Int32
-    private var welcome: (Int32) -> Void = { _ in }
+    private var onAccept: (Int32) -> Void = { _ in }
 
     /// Creates the socket, replacing a stale one. Clients can connect at once, and wait in the backlog until accepted.
     init(path: String, loop: EventLoop) throws(LocalServerFailure) {
@@ -31,18 +31,18 @@ final class Listener {
     /// Starts accepting clients.
     ///
     /// - Parameter welcome: Receives each client's non-blocking descriptor and takes ownership of it.
-    func serve(_ welcome: @escaping (Int32) -> Void) throws(SystemCallFailure) {
-        self.welcome = welcome
+    func serve(_ onAccept: @escaping (Int32) -> Void) throws(SystemCallFailure) {
+        self.onAccept = onAccept
         try loop.watch(descriptor, for: .readable) { [unowned self] _ in accept() }
     }
 
     private func accept() {
         let client = lockstep_accept(descriptor)
-        if client >= 0 { return welcome(client) }
+        if client >= 0 { return onAccept(client) }
         // Without free descriptors or memory, accept fails while the socket stays readable. Pause to avoid a busy loop.
         guard errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS else { return }
         loop.unwatch(descriptor)
-        pause = loop.schedule(after: .seconds(1)) { [unowned self] in try? serve(welcome) }
+        pause = loop.schedule(after: .seconds(1)) { [unowned self] in try? serve(onAccept) }
     }
 
     private var pause: TimerID?

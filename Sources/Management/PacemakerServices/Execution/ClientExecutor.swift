@@ -28,7 +28,7 @@ struct ClientExecutor: Sendable {
         var order: ExecutorCommand.Order
         var request: OperationRequest
         var key: OperationKey
-        var program: UInt64
+        var ipcClient: UInt64
         /// The last result of a recurring operation.
         var lastResult: OperationResult?
         var isOrphan = false
@@ -55,7 +55,7 @@ struct ClientExecutor: Sendable {
 
     init(executor settings: ExecutorSettings, fencer fencerSettings: FencerSettings) {
         var settings = settings
-        settings.isLiteral = true
+        settings.servesIPCClients = true
         executor = OperationExecutor(settings: settings)
         // Randomness is only used for fencing delays, and this fencer never fences.
         fencer = Fencer(settings: fencerSettings, generator: SeededGenerator(seed: 0))
@@ -64,7 +64,7 @@ struct ClientExecutor: Sendable {
     // MARK: - Commands
 
     /// Performs a command from the client with the connection ID `ipcClient`, and returns the reply.
-    mutating func take(_ command: ExecutorCommand, by program: UInt64) -> XMLElement {
+    mutating func handle(_ command: ExecutorCommand, by ipcClient: UInt64) -> XMLElement {
         switch command {
         case .register(let name, let agent, let dropsRecurring):
             guard resources.count < Self.limit else { return ExecutorMessage.reply(.noSpace) }
@@ -84,7 +84,7 @@ struct ClientExecutor: Sendable {
             guard let agent = resources[name]?.agent else { return ExecutorMessage.reply(.noDevice) }
             return ExecutorMessage.description(
                 of: name, standard: agent.standard.rawValue, provider: agent.provider, type: agent.type)
-        case .execute(let order): return execute(order, for: program)
+        case .execute(let order): return execute(order, for: ipcClient)
         case .cancel(let order):
             guard let agent = resources[order.resource]?.agent else { return ExecutorMessage.reply(.noDevice) }
             let before = calls.count
@@ -97,8 +97,8 @@ struct ClientExecutor: Sendable {
         }
     }
 
-    mutating func pacemakerClientLeft(_ program: UInt64) {
-        for (_, call) in calls.sorted(by: { $0.key < $1.key }) where call.program == program {
+    mutating func pacemakerClientLeft(_ ipcClient: UInt64) {
+        for (_, call) in calls.sorted(by: { $0.key < $1.key }) where call.ipcClient == ipcClient {
             if call.order.interval > 0, resources[call.order.resource]?.dropsRecurring == true {
                 cancel(call.key)
             }
@@ -109,7 +109,7 @@ struct ClientExecutor: Sendable {
         calls.filter { $0.value.order.resource == resource }.keys.sorted()
     }
 
-    private mutating func execute(_ order: ExecutorCommand.Order, for program: UInt64) -> XMLElement {
+    private mutating func execute(_ order: ExecutorCommand.Order, for ipcClient: UInt64) -> XMLElement {
         guard let agent = resources[order.resource]?.agent else { return ExecutorMessage.reply(.noDevice) }
         guard calls.count < Self.limit else { return ExecutorMessage.reply(.noSpace) }
         lastCall = lastCall == .max ? 1 : lastCall + 1
@@ -117,7 +117,7 @@ struct ClientExecutor: Sendable {
         let key = request.key
         // A recurring operation that is requested again continues under the new call ID.
         if order.interval > 0 { calls = calls.filter { $0.value.key != key } }
-        calls[lastCall] = Call(order: order, request: request, key: key, program: program)
+        calls[lastCall] = Call(order: order, request: request, key: key, ipcClient: ipcClient)
         tellExecutor(.executionRequested(request))
         return ExecutorMessage.reply(number: Int(lastCall))
     }
@@ -220,7 +220,7 @@ struct ClientExecutor: Sendable {
 
     private mutating func tell(_ result: OperationResult, of call: Call, _ number: Int32) {
         let notice = ExecutorMessage.notice(of: result, call.order, call: number, isOrphan: call.isOrphan)
-        effects.append(.tell(notice, to: call.order.isPrivate ? call.program : nil))
+        effects.append(.tell(notice, to: call.order.isPrivate ? call.ipcClient : nil))
     }
 
     // MARK: - Fence devices

@@ -26,9 +26,9 @@ enum CIBManagerCalls {
         switch operation {
         case "register":
             return .introduce(
-                name: call["cib_clientname"] ?? call.program.identity.client,
+                name: call["cib_clientname"] ?? call.ipcClient.identity.client,
                 then: .answer(
-                    XMLElement("cib_common_callback_worker", ["cib_op": operation, "cib_clientid": call.program.uuid])))
+                    XMLElement("cib_common_callback_worker", ["cib_op": operation, "cib_clientid": call.ipcClient.uuid])))
         case "cib_notify":
             let isWanted = call["cib_notify_activate"] == "1"
             return .follow(
@@ -50,7 +50,7 @@ enum CIBManagerCalls {
     /// Returns the identity to use for a request. A client running as root or the cluster user may act on behalf of
     /// another user.
     static func identity(of call: ClientCall, _ identity: ClientIdentity) -> ClientIdentity {
-        guard identity.subject == nil, call.program.service.returnsWholeCIB, let user = call["cib_user"],
+        guard identity.subject == nil, call.ipcClient.service.returnsWholeCIB, let user = call["cib_user"],
             let subject = ACLSubject(restricted: user, groups: [])
         else { return identity }
         return ClientIdentity(user: user, client: identity.client, subject: subject)
@@ -127,7 +127,7 @@ enum CIBManagerCalls {
     // MARK: Changes
 
     private static func change(_ call: ClientCall, _ operation: String) -> Step {
-        guard call.program.service == .configuration else { return reply(call, ReplyCode.notPermitted) }
+        guard call.ipcClient.service == .configuration else { return reply(call, ReplyCode.notPermitted) }
         guard !options(call).contains(.rehearsal) else { return reply(call, ReplyCode.notSupported) }
         let edits: [CIBOperation]
         do { edits = try self.edits(call, operation) } catch { return reply(call, error) }
@@ -185,7 +185,7 @@ enum CIBManagerCalls {
     }
 
     private static func upgrade(_ call: ClientCall) -> Step {
-        guard call.program.service == .configuration else { return reply(call, ReplyCode.notPermitted) }
+        guard call.ipcClient.service == .configuration else { return reply(call, ReplyCode.notPermitted) }
         return .ask(.queryCIB(xpath: nil)) { before in
             .ask(.changeCIB([.upgrade(to: call["cib_schema_max"])], expectedVersion: nil)) { response in
                 guard case .changed = response else { return reply(call, ReplyCode(response)) }
@@ -214,7 +214,7 @@ enum CIBManagerCalls {
             "cib-reply",
             [
                 "t": "cib", "cib_op": call["cib_op"], "cib_callid": call["cib_callid"],
-                "cib_clientid": call.program.uuid, "cib_callopt": call["cib_callopt"],
+                "cib_clientid": call.ipcClient.uuid, "cib_callopt": call["cib_callopt"],
                 "cib_rc": String(code.rawValue),
             ])
     }

@@ -21,7 +21,7 @@ enum ControllerCalls {
         case "lrm_fail": return fail(call)
         case "probe_again":
             return .ask(.refresh(resource: nil, node: call["crm_host_to"])) { _ in
-                .tell(agentReply(call, system: "\(call.program.processID)_lrmd", []))
+                .tell(agentReply(call, system: "\(call.ipcClient.processID)_lrmd", []))
             }
         // `rm_node_cache` and inter-daemon messages need no action. A node is dropped when it is removed from the CIB.
         default: return .end
@@ -35,7 +35,7 @@ enum ControllerCalls {
     {
         .tell(
             ControllerMessage.reply(
-                to: call, from: system, to: call.program.uuid, node: node ?? call.node, content))
+                to: call, from: system, to: call.ipcClient.uuid, node: node ?? call.node, content))
     }
 
     // MARK: Nodes
@@ -46,7 +46,7 @@ enum ControllerCalls {
             let isOwn = (id == nil || id == "0") && name == nil
             guard case .status(let status) = response else {
                 // Agents on a remote node need the node name regardless of its ACLs.
-                guard isOwn, let remote = call.program.remote else { return .end }
+                guard isOwn, let remote = call.ipcClient.remote else { return .end }
                 let node = XMLElement(
                     "node",
                     ["crm_subsystem": "crmd", "id": remote, "uname": remote, "crmd": "member", "remote_node": "true"])
@@ -60,10 +60,10 @@ enum ControllerCalls {
                         [
                             "crm_subsystem": "crmd", "have-quorum": status.isQuorate ? "true" : "false", "id": id,
                             "uname": name, "crmd": isMember ? "member" : "lost",
-                            "remote_node": id == call.program.remote && id != nil ? "true" : "false",
+                            "remote_node": id == call.ipcClient.remote && id != nil ? "true" : "false",
                         ]))
             }
-            if isOwn, let remote = call.program.remote { return answer(remote, remote, isMember: true) }
+            if isOwn, let remote = call.ipcClient.remote { return answer(remote, remote, isMember: true) }
             if isOwn { return answer(status.localNode.id.description, status.node, isMember: status.phase != .joining) }
             if let member = status.memberNodes.first(where: {
                 $0.id.description == id || NodeName($0.name).matches(name)
@@ -174,7 +174,7 @@ enum ControllerCalls {
             "create_request_adv",
             [
                 "origin": "lockstep", "t": "crmd", "version": call["version"], "subt": "request",
-                "reference": call["reference"], "crm_task": "lrm_invoke", "crm_sys_to": call.program.uuid,
+                "reference": call["reference"], "crm_task": "lrm_invoke", "crm_sys_to": call.ipcClient.uuid,
                 "crm_sys_from": system, "crm_host_to": call.node, "src": call["crm_host_to"] ?? call.node,
             ], children: content.isEmpty ? [] : [XMLElement("crm_xml", children: content)])
     }

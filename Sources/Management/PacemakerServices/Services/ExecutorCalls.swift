@@ -11,17 +11,17 @@ enum ExecutorCalls {
 
     static func serve(_ call: ClientCall) -> Step {
         // Running an agent is equivalent to root access, and parameters may be secret.
-        let isTrusted = call.program.identity.subject == nil
+        let isTrusted = call.ipcClient.identity.subject == nil
         let subject = call.content.child("lrmd_calldata")?.child("lrmd_rsc")
         let options = call["lrmd_callopt"].flatMap { Int($0) } ?? 0
         switch call["lrmd_op"] {
         case "register":
             var reply = ExecutorMessage.reply(call["lrmd_is_ipc_provider"] == "true" ? .notSupported : .ok)
             reply["lrmd_op"] = "register"
-            reply["lrmd_clientid"] = call.program.uuid
+            reply["lrmd_clientid"] = call.ipcClient.uuid
             reply["lrmd_protocol_version"] = "1.1"
             return .introduce(
-                name: call["lrmd_clientname"] ?? call.program.identity.client,
+                name: call["lrmd_clientname"] ?? call.ipcClient.identity.client,
                 then: .follow(topic: topic, isTrusted, then: .answer(reply)))
         case "lrmd_rsc_poke": return .execute(.poke)
         case _ where !isTrusted: return refuse(.forbidden)

@@ -26,8 +26,8 @@ enum FencingCalls {
         switch call["st_op"] {
         case "register":
             return .introduce(
-                name: call["st_clientname"] ?? call.program.identity.client,
-                then: .answer(XMLElement("reply", ["st_op": "register", "st_clientid": call.program.uuid])))
+                name: call["st_clientname"] ?? call.ipcClient.identity.client,
+                then: .answer(XMLElement("reply", ["st_op": "register", "st_clientid": call.ipcClient.uuid])))
         case "st_notify":
             let topic = call["st_notify_activate"] ?? call["st_notify_deactivate"] ?? ""
             return .follow(topic: topic, call["st_notify_activate"] != nil, then: .acknowledge(acknowledgement(0)))
@@ -209,13 +209,13 @@ enum FencingCalls {
                 "t": "st_notify", "subt": Topic.history, "st_op": Topic.history, "op-status": "0", "rc-code": "0",
                 "st_rc": "0",
             ])
-        let last: Step = call.program.topics.contains(Topic.history) ? .tell(news) : .end
+        let last: Step = call.ipcClient.topics.contains(Topic.history) ? .tell(news) : .end
         let target: String
         switch event.kind {
         case .fencingSucceeded(let node, _, _), .fencingFailed(let node, _, _): target = node
         default: return last
         }
-        guard call.program.topics.contains(Topic.outcome) else { return last }
+        guard call.ipcClient.topics.contains(Topic.outcome) else { return last }
         return .ask(.fencingHistory) { response in
             guard case .fencingHistory(let outcomes) = response,
                 let outcome = outcomes.last(where: { NodeName($0.target).matches(target) })
@@ -250,8 +250,8 @@ enum FencingCalls {
         var reply = XMLElement("st-reply", ["st_origin": "lockstep", "t": "stonith-ng"])
         result.describe(&reply)
         for name in ["st_op", "st_callid"] { reply[name] = call[name] }
-        reply["st_clientid"] = call.program.uuid
-        reply["st_clientname"] = call.program.title
+        reply["st_clientid"] = call.ipcClient.uuid
+        reply["st_clientname"] = call.ipcClient.title
         reply["st_callopt"] = call["st_callopt"]
         for (name, value) in attributes { reply[name] = value }
         if !content.isEmpty { reply.children = [XMLElement("st_calldata", children: content)] }

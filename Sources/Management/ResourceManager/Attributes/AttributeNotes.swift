@@ -38,7 +38,7 @@ struct AttributeNotes: Sendable, Equatable {
 
     /// Remembers a deleted attribute, or an attribute of a node that has never joined. An existing entry for the same
     /// node and attribute name is replaced. Does nothing if the count or size limit would be exceeded.
-    mutating func take(_ note: Note) {
+    mutating func remember(_ note: Note) {
         guard hasRoom(for: note) else { return }
         let former = index(of: note)
         var note = note
@@ -53,7 +53,7 @@ struct AttributeNotes: Sendable, Equatable {
 
     /// Adds the attributes that another member remembers (deleted ones, and those of nodes that have never joined). If
     /// this node already has an entry for the same node and attribute name, it keeps its own.
-    mutating func learn(_ others: [Note]) { for note in others where index(of: note) == nil { take(note) } }
+    mutating func merge(_ others: [Note]) { for note in others where index(of: note) == nil { remember(note) } }
 
     func of(_ node: String) -> [Note] { all.filter { $0.node == node } }
 
@@ -62,7 +62,7 @@ struct AttributeNotes: Sendable, Equatable {
     /// - The names of deleted attributes are forgotten once their node has left the cluster.
     /// - Attributes that were set before their node first joined are forgotten once it has joined, because the DC then
     ///   writes them to the CIB.
-    mutating func settle(members: [NamedNode]) {
+    mutating func removeObsolete(members: [NamedNode]) {
         all.removeAll { note in
             if let id = UInt32(note.node) { return !members.contains { $0.id.rawValue == id } }
             return members.contains { $0.name == note.node }

@@ -30,7 +30,7 @@ struct AttributeStore: Sendable {
     /// settings, and its value on the sending node.
     struct Entry: Sendable, Equatable {
         var name: String
-        var keeping: DampeningPolicy
+        var policy: DampeningPolicy
         var value: Value?
     }
 
@@ -43,7 +43,7 @@ struct AttributeStore: Sendable {
     }
 
     private struct Attribute: Sendable {
-        var keeping: DampeningPolicy
+        var policy: DampeningPolicy
         var values: [NodeID: Value] = [:]
     }
 
@@ -70,7 +70,7 @@ struct AttributeStore: Sendable {
         if let replaced, added <= replaced { return }
         var bytes = added - (replaced ?? 0)
         for (name, attribute) in attributes {
-            bytes += RequestLimits.size(ofAttribute: name, attribute.keeping.set)
+            bytes += RequestLimits.size(ofAttribute: name, attribute.policy.set)
             for value in attribute.values.values { bytes += value.text?.utf8.count ?? 0 }
         }
         try RequestLimits.check("private and dampened node attributes", bytes: bytes, limit: RequestLimits.attributes)
@@ -90,12 +90,12 @@ struct AttributeStore: Sendable {
         var attribute =
             known
             ?? Attribute(
-                keeping: recorded.isKnown
+                policy: recorded.isKnown
                     ? DampeningPolicy(set: change.set)
                     : DampeningPolicy(delay: change.delay ?? .zero, isPrivate: change.isPrivate, set: change.set))
         var isDelayChanged = false
-        if change.part != .value, let delay = change.delay, delay != attribute.keeping.delay {
-            attribute.keeping.delay = delay
+        if change.part != .value, let delay = change.delay, delay != attribute.policy.delay {
+            attribute.policy.delay = delay
             isDelayChanged = true
         }
         var isChanged = false
@@ -106,16 +106,16 @@ struct AttributeStore: Sendable {
             if isChanged { attribute.values[node] = value.map { .text($0) } ?? .removed }
         }
         attributes[change.name] = attribute
-        if attribute.keeping.isPrivate { return .never }
+        if attribute.policy.isPrivate { return .never }
         // Otherwise a client that keeps changing the delay could keep the value out of the CIB forever.
         let isOverdue = isDelayChanged && waiting.contains(change.name)
         if !isChanged && !isOverdue { return .never }
-        if isOverdue || attribute.keeping.delay == .zero {
+        if isOverdue || attribute.policy.delay == .zero {
             waiting.remove(change.name)
             return .now
         }
         waiting.insert(change.name)
-        return .after(attribute.keeping.delay)
+        return .after(attribute.policy.delay)
     }
 
     /// Ends an attribute's dampening delay, so that its value can be written to the CIB.
@@ -132,10 +132,10 @@ struct AttributeStore: Sendable {
     /// and so are attributes whose dampening delay has not elapsed yet.
     func recordedValues(of node: NodeID) -> [(name: String, value: Value, set: String?)] {
         values(of: node).compactMap { name, value in
-            guard !waiting.contains(name), let keeping = attributes[name]?.keeping, !keeping.isPrivate else {
+            guard !waiting.contains(name), let policy = attributes[name]?.policy, !policy.isPrivate else {
                 return nil
             }
-            return (name, value, keeping.set)
+            return (name, value, policy.set)
         }
     }
 
@@ -144,7 +144,7 @@ struct AttributeStore: Sendable {
     /// Returns all stored attributes with their values on `node`, for that node's `Hello` message.
     func entries(of node: NodeID) -> [Entry] {
         attributes.keys.sorted().compactMap { name in
-            attributes[name].map { Entry(name: name, keeping: $0.keeping, value: $0.values[node]) }
+            attributes[name].map { Entry(name: name, policy: $0.policy, value: $0.values[node]) }
         }
     }
 
@@ -153,7 +153,7 @@ struct AttributeStore: Sendable {
     mutating func announced(_ entries: [Entry], by node: NodeID) {
         for entry in entries {
             // If merging partitions store an attribute differently, the first announcement wins.
-            announced[entry.name, default: Attribute(keeping: entry.keeping)].values[node] = entry.value
+            announced[entry.name, default: Attribute(policy: entry.policy)].values[node] = entry.value
         }
     }
 

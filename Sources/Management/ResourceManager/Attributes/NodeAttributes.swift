@@ -21,15 +21,15 @@ struct NodeAttributes: Sendable {
         hello.notes = notes.all
     }
 
-    mutating func learn(_ hello: Hello, from node: NodeID) {
+    mutating func merge(_ hello: Hello, from node: NodeID) {
         store.announced(hello.attributes, by: node)
-        notes.learn(hello.notes)
+        notes.merge(hello.notes)
     }
 
     mutating func membershipEstablished() { store.established() }
 
     mutating func membershipSettled(in cluster: ClusterView) {
-        notes.settle(members: cluster.members.map { cluster.named($0.node) })
+        notes.removeObsolete(members: cluster.members.map { cluster.named($0.node) })
     }
 
     // MARK: - Updates
@@ -52,7 +52,7 @@ struct NodeAttributes: Sendable {
         }
     }
 
-    mutating func add(_ note: AttributeNotes.Note) { notes.take(note) }
+    mutating func add(_ note: AttributeNotes.Note) { notes.remember(note) }
 
     mutating func deferUpdate(_ order: AttributeUpdate, from sender: GroupMember) { deferred.append((order, sender)) }
 

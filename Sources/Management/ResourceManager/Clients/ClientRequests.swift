@@ -103,12 +103,12 @@ struct ClientRequests: Sendable {
                     .invalid, "registered fence devices and levels would exceed \(RegisteredFencing.limits)")
             }
             return [.send(.fencingRegistered(element, number: awaitMessage(for: id)))]
-        case .fence(let node, let action, let isTrial, let timeout, let delay):
+        case .fence(let node, let action, let isFencingTest, let timeout, let delay):
             try cluster.requireMembership()
             // A device may be able to fence a host that is not a cluster node.
             if fencing.fencer.devices(thatCanFence: node).isEmpty { try cluster.requireNode(node) }
             let request = awaitFencing(
-                of: node, action, purpose: isTrial ? .trial : .order, timeout: timeout, delay: delay, id, access)
+                of: node, action, purpose: isFencingTest ? .trial : .order, timeout: timeout, delay: delay, id, access)
             return [.send(fencing.message(requesting: request, in: cluster))]
         case .confirmFenced(let node):
             try cluster.requireMembership()

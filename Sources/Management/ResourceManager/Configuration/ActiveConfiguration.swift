@@ -48,7 +48,7 @@ struct ActiveConfiguration: Sendable {
 
     /// Logs the parts of the configuration that have no effect, unless they have been logged before.
     mutating func newWarnings(in document: CIBDocument) -> [ComponentEffect] {
-        remarks.news(in: document.root).map { .log(.warning, "configuration warning: \($0)") }
+        remarks.newWarnings(in: document.root).map { .log(.warning, "configuration warning: \($0)") }
     }
 
     // MARK: - corosync.conf

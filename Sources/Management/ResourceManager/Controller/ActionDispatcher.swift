@@ -8,7 +8,7 @@ import XMLTree
 /// Turns the actions of a transition graph into requests to executors, the fencer and the CIB.
 struct ActionDispatcher: Sendable {
     typealias Effect = Controller.Effect
-    typealias Surroundings = Controller.Surroundings
+    typealias Context = Controller.Context
 
     /// The UUID at the end of every transition key. It distinguishes this controller's actions from those of other DCs.
     var transitionUUID = ""
@@ -36,31 +36,31 @@ struct ActionDispatcher: Sendable {
     /// any. They are sent even if the transition was aborted, because a clone's other instances must learn that an
     /// operation has completed or failed.
     mutating func startNotifications(
-        of run: inout TransitionRun, in surroundings: Surroundings, into effects: inout [Effect]
+        of run: inout TransitionRun, in context: Context, into effects: inout [Effect]
     ) -> Bool {
         var hasStarted = false
         while case let actions = run.takeDueNotifications(), !actions.isEmpty {
-            for action in actions { start(action, of: &run, in: surroundings, into: &effects) }
+            for action in actions { start(action, of: &run, in: context, into: &effects) }
             hasStarted = true
         }
         return hasStarted
     }
 
     mutating func start(
-        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in context: Context,
         into effects: inout [Effect]
     ) {
-        if withholds(action, in: surroundings, into: &effects) { return run.fail(action.id) }
+        if withholds(action, in: context, into: &effects) { return run.fail(action.id) }
         switch action.kind {
         case .pseudo:
             if action.operation == "stonith" { effects.append(.markGuestsDown(action.downedNodes)) }
             run.confirm(action.id)
         // Deleting a resource's history changes only the CIB; no agent is involved.
         case .resource where action.operation == "delete", .cluster:
-            startClusterAction(action, of: &run, in: surroundings, into: &effects)
+            startClusterAction(action, of: &run, in: context, into: &effects)
         case .resource:
-            switch takenOver.standing(of: action) {
-            case nil: execute(action, of: &run, in: surroundings, into: &effects)
+            switch takenOver.status(of: action) {
+            case nil: execute(action, of: &run, in: context, into: &effects)
             case .isDone: run.confirm(action.id)
             case .isUnderWay: break  // The result of the running operation will complete this action.
             }
@@ -74,16 +74,16 @@ struct ActionDispatcher: Sendable {
     ///
     /// A new transition is computed when the reason no longer applies.
     private mutating func withholds(
-        _ action: TransitionGraph.Action, in surroundings: Surroundings, into effects: inout [Effect]
+        _ action: TransitionGraph.Action, in context: Context, into effects: inout [Effect]
     ) -> Bool {
         if action.kind == .pseudo { return false }
-        if surroundings.hasPacemakerNodes, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
+        if context.hasPacemakerNodes, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
             effects.append(.report(.warning, "not running \(action.operationKey) while a node is running Pacemaker"))
             return true
         }
         // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.
-        guard action.kind == .resource, takenOver.standing(of: action) == nil,
-            let target = surroundings.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
+        guard action.kind == .resource, takenOver.status(of: action) == nil,
+            let target = context.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
         else { return false }
         if !awaitsEndOfFencing {
             effects.append(.report(.info, "delaying actions on \(target) until its fencing has completed"))
@@ -93,14 +93,14 @@ struct ActionDispatcher: Sendable {
     }
 
     private func execute(
-        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in context: Context,
         into effects: inout [Effect]
     ) {
-        guard let order = order(for: action, of: run, in: surroundings) else {
+        guard let order = order(for: action, of: run, in: context) else {
             return reject(action, of: &run, because: "its node or agent class is unknown", into: &effects)
         }
         effects.append(.execute(order))
-        let deadline = order.request.timeout + order.request.startDelay + surroundings.options.clusterDelay
+        let deadline = order.request.timeout + order.request.startDelay + context.options.clusterDelay
         effects.append(.arm(.action(key: order.request.transitionKey), after: deadline))
     }
 
@@ -113,19 +113,19 @@ struct ActionDispatcher: Sendable {
     }
 
     private func order(
-        for action: TransitionGraph.Action, of run: TransitionRun, in surroundings: Surroundings
+        for action: TransitionGraph.Action, of run: TransitionRun, in context: Context
     ) -> ActionRequest? {
         guard let resource = action.resource, let standard = AgentStandard(rawValue: resource.standard),
             // An action for a remote node goes to the cluster node that hosts the connection.
-            let node = (action.routerNode ?? action.node).flatMap({ surroundings.settings.node(named: $0) })
+            let node = (action.routerNode ?? action.node).flatMap({ context.settings.node(named: $0) })
         else { return nil }
         let remote = action.routerNode == nil ? nil : action.node
         let expected = action["CRM_meta_op_target_rc"].flatMap { Int32($0) } ?? 0
         let place = OperationTarget(member: node, remote: remote)
-        let name = resource.recordedName { surroundings.document.history(of: $0, on: place) != nil }
+        let name = resource.recordedName { context.document.history(of: $0, on: place) != nil }
         var agent = AgentReference(standard, provider: resource.provider, resource.type)
         if ["demote", "stop"].contains(action.operation),
-            let entry = surroundings.document.history(of: name, on: place)
+            let entry = context.document.history(of: name, on: place)
         {
             // The configured agent may have changed. The agent that started the resource must also stop it.
             agent = AgentReference(recordedIn: entry) ?? agent
@@ -148,14 +148,14 @@ struct ActionDispatcher: Sendable {
 
     /// Starts an action that the DC performs itself, without a resource agent.
     private mutating func startClusterAction(
-        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in context: Context,
         into effects: inout [Effect]
     ) {
         let node = action.node ?? ""
-        let owner = surroundings.settings.node(named: node).map { NodeStateID($0) } ?? NodeStateID(node)
-        let name = action.resource?.recordedName { surroundings.document.history(of: $0, on: owner) != nil }
+        let owner = context.settings.node(named: node).map { NodeStateID($0) } ?? NodeStateID(node)
+        let name = action.resource?.recordedName { context.document.history(of: $0, on: owner) != nil }
         switch (action.operation, name) {
-        case ("stonith", _): return startFencing(action, of: &run, in: surroundings, into: &effects)
+        case ("stonith", _): return startFencing(action, of: &run, in: context, into: &effects)
         case ("do_shutdown", _): effects.append(.permitShutdown(node: node))
         case ("clear_failcount", _?):
             if let resource = action.resource { effects.append(.clearFailCount(resource: resource, node: node)) }
@@ -167,28 +167,28 @@ struct ActionDispatcher: Sendable {
     }
 
     private mutating func startFencing(
-        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in context: Context,
         into effects: inout [Effect]
     ) {
         let target = action.node ?? ""
         guard let kind = FencingAction(rawValue: action["CRM_meta_stonith_action"] ?? "reboot") else {
             return reject(action, of: &run, because: "stonith-action has an unknown value", into: &effects)
         }
-        guard surroundings.mayFenceNow(target, kind) else {
+        guard context.mayFenceNow(target, kind) else {
             run.fail(action.id)
-            return surroundings.armFencingRetry(into: &effects)
+            return context.armFencingRetry(into: &effects)
         }
         let delay = action["CRM_meta_priority_fencing_delay"].flatMap { Duration(timeText: $0) }
         let request = FencingRequest(
             id: FencingRequest.ID("\(action.id):\(run.id):\(transitionUUID)"), target: target, action: kind,
-            timeout: surroundings.options.fencingTimeout, delay: delay ?? .zero,
-            origin: surroundings.settings.nodeName, client: FencingRequest.controller)
+            timeout: context.options.fencingTimeout, delay: delay ?? .zero,
+            origin: context.settings.nodeName, client: FencingRequest.controller)
         fencings.append((request.id, action.id))
         effects.append(.fence(request))
     }
 }
 
-extension Controller.Surroundings {
+extension Controller.Context {
     /// Returns whether the target may be fenced now. After a failed attempt, the result is `false` until the backoff
     /// has expired, even if a new transition asks for the fencing again.
     fileprivate func mayFenceNow(_ target: String, _ action: FencingAction) -> Bool {

@@ -9,7 +9,7 @@ import TransitionGraph
 /// handles the results of their actions.
 struct ActiveController: Sendable {
     typealias Effect = Controller.Effect
-    typealias Surroundings = Controller.Surroundings
+    typealias Context = Controller.Context
 
     private(set) var scheduler: SchedulerTrigger
     private(set) var announced: ControllerActivity?
@@ -21,13 +21,13 @@ struct ActiveController: Sendable {
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
 
-    mutating func receive(_ event: Controller.Event, in surroundings: Surroundings, into effects: inout [Effect]) {
+    mutating func receive(_ event: Controller.Event, in context: Context, into effects: inout [Effect]) {
         switch event {
         case .activated(let uuid):
             dispatcher.transitionUUID = uuid
             // From now on, this node enforces the timeouts of the actions that the previous DC started.
-            for entry in surroundings.inFlight.entries {
-                let deadline = entry.timeout + surroundings.options.clusterDelay
+            for entry in context.inFlight.entries {
+                let deadline = entry.timeout + context.options.clusterDelay
                 effects.append(.arm(.action(key: entry.transitionKey), after: deadline))
             }
             reschedule(.urgent, reason: "this node is the DC", into: &effects)
@@ -37,9 +37,9 @@ struct ActiveController: Sendable {
             reschedule(isUrgent ? .urgent : .soft, reason: reason, into: &effects)
         case .computed(let id, let outcome):
             guard let finished = scheduler.finish(id) else { return }
-            take(outcome, of: finished, in: surroundings, into: &effects)
-        case .reported(let report, let entry): take(report, entry: entry, in: surroundings, into: &effects)
-        case .fencingFinished(let outcome): take(outcome, in: surroundings, into: &effects)
+            take(outcome, of: finished, in: context, into: &effects)
+        case .reported(let report, let entry): take(report, entry: entry, in: context, into: &effects)
+        case .fencingFinished(let outcome): take(outcome, in: context, into: &effects)
         case .historyDeleted(let resource, let node):
             reschedule(
                 .urgent, reason: "the agent of \(resource) changed, so it must be probed on \(node)", into: &effects)
@@ -50,8 +50,8 @@ struct ActiveController: Sendable {
         case .timerFired(.transitionDelay): scheduler.delayExpired()
         case .timerFired, .changesSettled: break
         }
-        if surroundings.isSettled { transition?.startActions(with: &dispatcher, in: surroundings, into: &effects) }
-        scheduler.startIfDue(in: surroundings, into: &effects)
+        if context.isSettled { transition?.startActions(with: &dispatcher, in: context, into: &effects) }
+        scheduler.startIfDue(in: context, into: &effects)
         announceActivity(into: &effects)
     }
 
@@ -83,7 +83,7 @@ struct ActiveController: Sendable {
     // MARK: New transitions
 
     private mutating func take(
-        _ outcome: ScheduleOutcome, of finished: SchedulerTrigger.PendingRun, in surroundings: Surroundings,
+        _ outcome: ScheduleOutcome, of finished: SchedulerTrigger.PendingRun, in context: Context,
         into effects: inout [Effect]
     ) {
         switch outcome {
@@ -94,17 +94,17 @@ struct ActiveController: Sendable {
         case .computed(let schedule):
             if scheduler.urgency == .urgent { return }  // The scheduler's input is out of date.
             let id = Int(clamping: finished.id.rawValue)
-            begin(schedule.graph, id: id, after: finished, in: surroundings)
+            begin(schedule.graph, id: id, after: finished, in: context)
             for warning in schedule.warnings { effects.append(.report(.warning, warning)) }
             for line in schedule.summary { effects.append(.report(.info, line)) }
             if case let count = schedule.graph.actions.count, count > 0 {
                 effects.append(.publish(.transitionComputed(id: id, actions: count, summary: schedule.summary)))
             }
-            scheduler.backOff(after: schedule.graph, at: surroundings.now, into: &effects)
+            scheduler.backOff(after: schedule.graph, at: context.now, into: &effects)
             // Even with cluster-recheck-interval=0, rules and failure timeouts need a recheck at certain times.
-            var waits = [surroundings.options.recheckInterval].filter { $0 > .zero }
+            var waits = [context.options.recheckInterval].filter { $0 > .zero }
             if let time = schedule.recheckAt {
-                let (seconds, overflow) = time.seconds.subtractingReportingOverflow(surroundings.wallTime.seconds)
+                let (seconds, overflow) = time.seconds.subtractingReportingOverflow(context.wallTime.seconds)
                 if !overflow { waits.append(.seconds(max(seconds + 1, 1))) }
             }
             if let wait = waits.min() { effects.append(.arm(.recheck, after: wait)) }
@@ -121,14 +121,14 @@ struct ActiveController: Sendable {
     ///
     /// The controller makes no other change to the scheduler's graph.
     private mutating func begin(
-        _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in surroundings: Surroundings
+        _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in context: Context
     ) {
-        func earlier(_ entry: InFlightActions.Entry, _ standing: TakenOverActions.Standing) -> TakenOverActions.Earlier?
+        func earlier(_ entry: InFlightActions.Entry, _ status: TakenOverActions.Status) -> TakenOverActions.EarlierOperation?
         {
-            let member = surroundings.settings.nodes.first { $0.id == entry.node }
-            return (entry.remote ?? member?.name).map { .init(node: $0, request: entry.request, standing: standing) }
+            let member = context.settings.nodes.first { $0.id == entry.node }
+            return (entry.remote ?? member?.name).map { .init(node: $0, request: entry.request, status: status) }
         }
-        let inFlight = surroundings.inFlight.entries(exceptOf: id, from: surroundings.settings.node)
+        let inFlight = context.inFlight.entries(exceptOf: id, from: context.settings.node)
         let takenOver = TakenOverActions(
             inFlight.compactMap { earlier($0, .isUnderWay) } + finished.completed.compactMap { earlier($0, .isDone) },
             in: graph)
@@ -136,16 +136,16 @@ struct ActiveController: Sendable {
         graph.keepOrder(
             after: inFlight.compactMap { entry in
                 takenOver.action(entry.transitionKey).map {
-                    .init(action: $0, later: operationsThatWait(for: entry, surroundings.dependencies))
+                    .init(action: $0, later: operationsThatWait(for: entry, context.dependencies))
                 }
             })
         // A result that the new graph does not account for needs another scheduler run.
         var stale = finished.changedComponents
         for entry in finished.completed where takenOver.action(entry.transitionKey) == nil {
-            stale.insert(surroundings.dependencies.component(of: entry.resource))
+            stale.insert(context.dependencies.component(of: entry.resource))
         }
         if !stale.isEmpty { scheduler.request(.soft, restartsDelay: false) }
-        let run = TransitionRun(id: id, graph: graph, conductor: surroundings.settings.nodeName)
+        let run = TransitionRun(id: id, graph: graph, dcName: context.settings.nodeName)
         transition = ActiveTransition(run, staleComponents: stale, replacing: transition)
         dispatcher.reset(takingOver: takenOver)
     }
@@ -170,10 +170,10 @@ struct ActiveController: Sendable {
 
     /// Handles the result of an action or of a recurring monitor on any node.
     private mutating func take(
-        _ report: ActionReport, entry: InFlightActions.Entry?, in surroundings: Surroundings,
+        _ report: ActionReport, entry: InFlightActions.Entry?, in context: Context,
         into effects: inout [Effect]
     ) {
-        let component = surroundings.dependencies.component(of: report.key.resource)
+        let component = context.dependencies.component(of: report.key.resource)
         scheduler.note(report, entry: entry, component: component, into: &effects)
         if let entry, let action = ownAction(report.transitionKey, entry: entry) {
             transition?.end(action, ofReplaced: entry.transition, isAsExpected: report.isAsExpected)
@@ -197,8 +197,8 @@ struct ActiveController: Sendable {
         // This is a late result of an earlier transition, or a new result of a recurring operation.
         transition?.markStale(component)
         // If another such action of the component is still in flight, its result will trigger the scheduler.
-        let hasOthersInFlight = surroundings.inFlight.entries.contains {
-            !$0.recurs && surroundings.dependencies.component(of: $0.resource) == component
+        let hasOthersInFlight = context.inFlight.entries.contains {
+            !$0.recurs && context.dependencies.component(of: $0.resource) == component
                 && runningAction($0.transitionKey, entry: $0) == nil
         }
         if !hasOthersInFlight {
@@ -219,7 +219,7 @@ struct ActiveController: Sendable {
         return Int(exactly: entry.action).map { TransitionGraph.ActionID($0) }
     }
 
-    private mutating func take(_ outcome: FencingOutcome, in surroundings: Surroundings, into effects: inout [Effect]) {
+    private mutating func take(_ outcome: FencingOutcome, in context: Context, into effects: inout [Effect]) {
         scheduler.resetBackoff(into: &effects)  // Failed fencing has its own backoff and limit.
         let action = dispatcher.takeAction(for: outcome)
         if dispatcher.awaitsEndOfFencing {
@@ -228,9 +228,9 @@ struct ActiveController: Sendable {
         switch outcome.result {
         case .succeeded:
             if let action, let planned = transition?.run.action(action) {
-                if outcome.action == .on { effects.append(unfenced(outcome.target, by: planned, in: surroundings)) }
+                if outcome.action == .on { effects.append(unfenced(outcome.target, by: planned, in: context)) }
                 let guests = planned.downedNodes.filter {
-                    $0 != outcome.target && surroundings.document.knowsRemoteNode($0)
+                    $0 != outcome.target && context.document.knowsRemoteNode($0)
                 }
                 if !guests.isEmpty { effects.append(.markGuestsDown(guests)) }
                 transition?.end(action, isAsExpected: true)
@@ -246,7 +246,7 @@ struct ActiveController: Sendable {
             reschedule(.soft, reason: "\(outcome.target) is reachable again", into: &effects)
         case .noDevice, .timedOut, .failed:
             if let action { transition?.end(action, isAsExpected: false) }
-            surroundings.armFencingRetry(into: &effects)
+            context.armFencingRetry(into: &effects)
         }
     }
 
@@ -254,8 +254,8 @@ struct ActiveController: Sendable {
     /// unfencing and digests of the device parameters, so that the next transition does not unfence the node again.
     ///
     /// - Source: Pacemaker Explained, "Unfencing". The attribute names are those that Pacemaker's scheduler reads.
-    private func unfenced(_ node: String, by action: TransitionGraph.Action, in surroundings: Surroundings) -> Effect {
-        var attributes = [(name: "#node-unfenced", value: String(surroundings.wallTime.seconds))]
+    private func unfenced(_ node: String, by action: TransitionGraph.Action, in context: Context) -> Effect {
+        var attributes = [(name: "#node-unfenced", value: String(context.wallTime.seconds))]
         for kind in ["all", "secure"] {
             if let digests = action["CRM_meta_digests_\(kind)"] { attributes.append(("#digests-\(kind)", digests)) }
         }

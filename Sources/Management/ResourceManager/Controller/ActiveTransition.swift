@@ -50,41 +50,41 @@ struct ActiveTransition: Sendable {
 
     /// Starts the actions that are ready, and the notifications that aborted or replaced transitions must still send.
     mutating func startActions(
-        with dispatcher: inout ActionDispatcher, in surroundings: Controller.Surroundings,
+        with dispatcher: inout ActionDispatcher, in context: Controller.Context,
         into effects: inout [Controller.Effect]
     ) {
-        if !isAborted, run.hasReadyActions { startReadyActions(with: &dispatcher, in: surroundings, into: &effects) }
+        if !isAborted, run.hasReadyActions { startReadyActions(with: &dispatcher, in: context, into: &effects) }
         if isAborted || run.hasFailureNotifications {
-            _ = dispatcher.startNotifications(of: &run, in: surroundings, into: &effects)
+            _ = dispatcher.startNotifications(of: &run, in: context, into: &effects)
         }
         replacedRuns = replacedRuns.compactMap { run in
             var run = run
-            let hasStarted = dispatcher.startNotifications(of: &run, in: surroundings, into: &effects)
+            let hasStarted = dispatcher.startNotifications(of: &run, in: context, into: &effects)
             // An action that was running on a lost node is never reported.
             let isAlive =
-                hasStarted || surroundings.inFlight.contains(transition: run.id, from: surroundings.settings.node)
+                hasStarted || context.inFlight.contains(transition: run.id, from: context.settings.node)
             return run.mayNeedNotifications && isAlive ? run : nil
         }
     }
 
     /// Starts the ready actions in graph order, within the limits for the cluster and for each node.
     private mutating func startReadyActions(
-        with dispatcher: inout ActionDispatcher, in surroundings: Controller.Surroundings,
+        with dispatcher: inout ActionDispatcher, in context: Controller.Context,
         into effects: inout [Controller.Effect]
     ) {
-        let held = blockedComponents(dispatcher.takenOver, in: surroundings)
+        let held = blockedComponents(dispatcher.takenOver, in: context)
         run.release(except: held)
         // After a result that this transition did not expect, no node may shut down before the next scheduler run.
         let isStale = !staleComponents.isEmpty
         let limits = ActionLimits(
-            run: run, options: surroundings.options, loads: surroundings.loads, memberCount: surroundings.memberCount)
+            run: run, options: context.options, loads: context.loads, memberCount: context.memberCount)
         while let action = run.takeNext(
-            within: limits, mayLeave: { !isStale && !surroundings.isBusy($0) },
-            obstacle: { held.isEmpty ? nil : surroundings.components(of: $0).first(where: held.contains) })
+            within: limits, mayLeave: { !isStale && !context.isBusy($0) },
+            obstacle: { held.isEmpty ? nil : context.components(of: $0).first(where: held.contains) })
         {
-            dispatcher.start(action, of: &run, in: surroundings, into: &effects)
+            dispatcher.start(action, of: &run, in: context, into: &effects)
             // The resource's agent has changed. The next transition must probe it before anything starts.
-            if action.operation == "delete", surroundings.dependencies.knows(action.resource?.id ?? "") { break }
+            if action.operation == "delete", context.dependencies.knows(action.resource?.id ?? "") { break }
         }
     }
 
@@ -94,19 +94,19 @@ struct ActiveTransition: Sendable {
     /// - The state of one of its resources has changed since the scheduler ran.
     /// - Another transition's action is still running on one of its resources. Recurring monitors do not count, because
     ///   any operation that changes the resource cancels them.
-    private func blockedComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int>
+    private func blockedComponents(_ takenOver: TakenOverActions, in context: Controller.Context) -> Set<Int>
     {
         var held = staleComponents
-        for entry in surroundings.inFlight.entries(exceptOf: run.id, from: surroundings.settings.node)
+        for entry in context.inFlight.entries(exceptOf: run.id, from: context.settings.node)
         where !entry.recurs && takenOver.action(entry.transitionKey) == nil {
-            held.insert(surroundings.dependencies.component(of: entry.resource))
-            if let remote = entry.remote { held.insert(surroundings.dependencies.component(of: remote)) }
+            held.insert(context.dependencies.component(of: entry.resource))
+            if let remote = entry.remote { held.insert(context.dependencies.component(of: remote)) }
         }
         return held
     }
 }
 
-extension Controller.Surroundings {
+extension Controller.Context {
     /// Returns whether an operation of any transition is running on a node.
     fileprivate func isBusy(_ node: String) -> Bool {
         inFlight.entries.contains { settings.name(of: $0.node) == node }

@@ -58,7 +58,7 @@ struct Controller: Sendable {
     }
 
     /// The controller's read-only input: the state of the other parts of the resource manager at the time of an event.
-    struct Surroundings {
+    struct Context {
         var settings: ManagerSettings
         var document: CIBDocument
         var options: ClusterOptions
@@ -99,10 +99,10 @@ struct Controller: Sendable {
     /// The scheduler run that is in progress, if any.
     var pendingSchedule: ScheduleID? { active?.scheduler.pending?.id }
 
-    mutating func receive(_ event: Event, in surroundings: Surroundings, into effects: inout [Effect]) {
+    mutating func receive(_ event: Event, in context: Context, into effects: inout [Effect]) {
         if case .activated = event, !isActive { active = ActiveController(lastSchedule: lastSchedule) }
         if case .reported(let report, _) = event { effects.append(.cancel(.action(key: report.transitionKey))) }
-        active?.receive(event, in: surroundings, into: &effects)
+        active?.receive(event, in: context, into: &effects)
         if case .deactivated = event {
             lastSchedule = active?.scheduler.lastNumber ?? lastSchedule
             active = nil

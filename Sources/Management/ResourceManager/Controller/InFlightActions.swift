@@ -42,13 +42,13 @@ struct InFlightActions: Sendable {
         var transition: Int64
     }
 
-    private var table: [Key: (turn: Int, entry: Entry)] = [:]
+    private var table: [Key: (sequence: Int, entry: Entry)] = [:]
     private var lastTurn = 0
     /// The number of entries for each transition.
     private var counts: [Graph: Int] = [:]
 
     /// All entries, in the order in which they were requested.
-    var entries: [Entry] { table.values.sorted { $0.turn < $1.turn }.map(\.entry) }
+    var entries: [Entry] { table.values.sorted { $0.sequence < $1.sequence }.map(\.entry) }
 
     /// Returns the in-flight actions that do not belong to a given transition. The transition is identified by its
     /// number and by the DC that runs it. Takes constant time if the result is empty.

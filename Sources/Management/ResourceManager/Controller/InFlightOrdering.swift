@@ -7,7 +7,7 @@ import TransitionGraph
 extension TransitionGraph {
     /// An operation that an earlier transition started and that is still running, together with the actions that must
     /// wait for it.
-    struct Begun {
+    struct RunningOperation {
         /// The ID of the action that represents the running operation in the new transition graph.
         var action: ActionID
         /// The actions that had to wait for the running operation in the previous transition graph.
@@ -16,7 +16,7 @@ extension TransitionGraph {
 
     /// A key for recognizing the same action in two transition graphs. Pacemaker's operation key (such as
     /// `web:0_start_0`) is not suitable, because clone instance numbers can change between graphs.
-    private struct Work: Hashable {
+    private struct ActionKey: Hashable {
         var resource: String?
         var operation: String
         var interval: String?
@@ -32,16 +32,16 @@ extension TransitionGraph {
     /// also waits for it in this graph.
     ///
     /// No ordering is added for an action if this graph already orders it before any of the running operations.
-    mutating func keepOrder(after operations: [Begun]) {
-        var wanted: [Work: [ActionID]] = [:]
+    mutating func keepOrder(after operations: [RunningOperation]) {
+        var wanted: [ActionKey: [ActionID]] = [:]
         for operation in operations {
-            for action in operation.later { wanted[Work(action), default: []].append(operation.action) }
+            for action in operation.later { wanted[ActionKey(action), default: []].append(operation.action) }
         }
         if wanted.isEmpty { return }
         let earlier = GraphAncestry(self).everything(before: operations.map(\.action))
         var awaited: [ActionID: [ActionID]] = [:]
         for action in actions where action.kind == .resource && !earlier.contains(action.id) {
-            awaited[action.id] = wanted[Work(action)]
+            awaited[action.id] = wanted[ActionKey(action)]
         }
         addInputs(awaited)
     }

@@ -25,20 +25,20 @@ enum LoadLevel: UInt8, Sendable {
 struct NodeLoads: Sendable {
     var processors: [String: Int] = [:]
     var levels: [String: LoadLevel] = [:]
-    private var said = LoadLevel.negligible
+    private var lastSent = LoadLevel.negligible
 
     /// Resets the load levels after a membership change, because new members have not received the earlier reports.
     mutating func groupChanged() {
         levels = [:]
-        said = .negligible
+        lastSent = .negligible
     }
 
     /// Records this node's current load level.
     ///
     /// - Returns: The level to send to the other nodes, or `nil` if it has not changed since it was last sent.
     mutating func measured(_ level: LoadLevel) -> LoadLevel? {
-        if level == said { return nil }
-        said = level
+        if level == lastSent { return nil }
+        lastSent = level
         return level
     }
 }

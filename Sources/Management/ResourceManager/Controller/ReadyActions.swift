@@ -21,7 +21,7 @@ struct ReadyActions: Sendable {
 
     private struct Entry {
         /// A sequence number that records the order in which the actions became ready.
-        var turn: Int
+        var sequence: Int
         /// An index into the graph's actions.
         var action: Int
     }
@@ -33,7 +33,7 @@ struct ReadyActions: Sendable {
     /// Adds an action that has become ready.
     mutating func append(_ action: Int, to queue: Queue) {
         lastTurn += 1
-        queues[queue, default: []].append(Entry(turn: lastTurn, action: action))
+        queues[queue, default: []].append(Entry(sequence: lastTurn, action: action))
     }
 
     /// Returns the queue from which to start the next action, or `nil` if no action can start. Of the eligible queues,
@@ -41,10 +41,10 @@ struct ReadyActions: Sendable {
     ///
     /// - Parameter isOpen: Returns whether an action from a queue may start now.
     func next(where isOpen: (Queue) -> Bool) -> Queue? {
-        var next: (queue: Queue, turn: Int)?
+        var next: (queue: Queue, sequence: Int)?
         for (queue, entries) in queues {
-            guard let turn = entries.first?.turn, turn < next?.turn ?? .max, isOpen(queue) else { continue }
-            next = (queue, turn)
+            guard let sequence = entries.first?.sequence, sequence < next?.sequence ?? .max, isOpen(queue) else { continue }
+            next = (queue, sequence)
         }
         return next?.queue
     }
@@ -64,7 +64,7 @@ struct ReadyActions: Sendable {
     /// Moves the first action of a queue to another queue. The action keeps its position in the overall order.
     mutating func moveFirst(of queue: Queue, to other: Queue) {
         guard let entry = takeFirst(of: queue) else { return }
-        let place = queues[other]?.firstIndex { $0.turn > entry.turn }
+        let place = queues[other]?.firstIndex { $0.sequence > entry.sequence }
         queues[other, default: []].insert(entry, at: place ?? queues[other]?.endIndex ?? 0)
     }
 

@@ -43,12 +43,12 @@ struct SchedulerTrigger: Sendable {
     }
 
     /// Starts a scheduler run if one is needed and nothing holds it back.
-    mutating func startIfDue(in surroundings: Controller.Surroundings, into effects: inout [Controller.Effect]) {
-        guard urgency != .none, pending == nil, surroundings.isSettled, !surroundings.awaitsChanges, !isBackingOff,
-            urgency == .urgent || !awaitsProbes(in: surroundings)
+    mutating func startIfDue(in context: Controller.Context, into effects: inout [Controller.Effect]) {
+        guard urgency != .none, pending == nil, context.isSettled, !context.awaitsChanges, !isBackingOff,
+            urgency == .urgent || !awaitsProbes(in: context)
         else { return }
-        if surroundings.options.transitionDelay > .zero, delay != .over {
-            if delay == .needed { effects.append(.arm(.transitionDelay, after: surroundings.options.transitionDelay)) }
+        if context.options.transitionDelay > .zero, delay != .over {
+            if delay == .needed { effects.append(.arm(.transitionDelay, after: context.options.transitionDelay)) }
             delay = .armed
             return
         }
@@ -65,9 +65,9 @@ struct SchedulerTrigger: Sendable {
     /// Returns whether the scheduler should wait for outstanding probes. This is the case if a probe has found a
     /// resource active and its probes on other nodes have not finished, because the right recovery depends on all the
     /// results.
-    private func awaitsProbes(in surroundings: Controller.Surroundings) -> Bool {
+    private func awaitsProbes(in context: Controller.Context) -> Bool {
         !foundResources.isEmpty
-            && surroundings.inFlight.entries.contains { $0.isProbe && foundResources.contains($0.resource) }
+            && context.inFlight.entries.contains { $0.isProbe && foundResources.contains($0.resource) }
     }
 
     /// Records the result of an operation for the next scheduler run.

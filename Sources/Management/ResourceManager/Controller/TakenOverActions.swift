@@ -7,15 +7,15 @@ import TransitionGraph
 /// As a result, a change in the middle of a large transition costs one scheduler run, not one for each running
 /// operation.
 struct TakenOverActions: Sendable {
-    enum Standing: Sendable { case isUnderWay, isDone }
+    enum Status: Sendable { case isUnderWay, isDone }
 
     /// An operation that an earlier transition started, and that had not completed when the scheduler read the CIB for
     /// the new transition.
-    struct Earlier {
+    struct EarlierOperation {
         /// The cluster node or remote node on which the operation runs.
         var node: String
         var request: OperationRequest
-        var standing: Standing
+        var status: Status
     }
 
     private struct Place: Hashable {
@@ -23,7 +23,7 @@ struct TakenOverActions: Sendable {
         var resource: String
     }
 
-    private var standings: [TransitionGraph.ActionID: Standing] = [:]
+    private var standings: [TransitionGraph.ActionID: Status] = [:]
     private var actions: [String: TransitionGraph.ActionID] = [:]
 
     init() {}
@@ -33,7 +33,7 @@ struct TakenOverActions: Sendable {
     ///
     /// An action matches only if the graph's preceding actions for the same resource and node match too. For example,
     /// if the graph plans a stop and then a start, a start that is already running does not count as the planned start.
-    init(_ earlier: [Earlier], in graph: TransitionGraph) {
+    init(_ earlier: [EarlierOperation], in graph: TransitionGraph) {
         if earlier.isEmpty { return }
         let places = Set(earlier.map { Place(node: $0.node, resource: $0.request.resource) })
         var planned: [Place: [TransitionGraph.Action]] = [:]
@@ -46,12 +46,12 @@ struct TakenOverActions: Sendable {
         }
         for (place, actions) in planned {
             let ordered = earlier.filter { $0.node == place.node && $0.request.resource == place.resource }
-            for action in actions.sorted(by: { Self.turn(of: $0) < Self.turn(of: $1) }) {
-                guard Self.turn(of: action) > 0, let same = ordered.first(where: { $0.request.isSame(as: action) })
+            for action in actions.sorted(by: { Self.rank(of: $0) < Self.rank(of: $1) }) {
+                guard Self.rank(of: action) > 0, let same = ordered.first(where: { $0.request.isSame(as: action) })
                 else {
                     break
                 }
-                standings[action.id] = same.standing
+                standings[action.id] = same.status
                 self.actions[same.request.transitionKey] = action.id
             }
         }
@@ -62,7 +62,7 @@ struct TakenOverActions: Sendable {
     ///
     /// Returns 0 if an operation from an earlier transition can never stand in for the action. That includes all
     /// actions of promotable clones and of clones with notifications.
-    private static func turn(of action: TransitionGraph.Action) -> Int {
+    private static func rank(of action: TransitionGraph.Action) -> Int {
         // Its notifications belong either to this transition or to the one that started it.
         if action["CRM_meta_notify"] == "true" { return 0 }
         // The agent sets promotion scores, which the scheduler must see before it plans further.
@@ -85,7 +85,7 @@ struct TakenOverActions: Sendable {
     ///
     /// The result is always `nil` for a notification. A superseded transition still sends its own notifications, and
     /// their action IDs may denote unrelated actions in the current graph.
-    func standing(of action: TransitionGraph.Action) -> Standing? {
+    func status(of action: TransitionGraph.Action) -> Status? {
         action.operation == "notify" ? nil : standings[action.id]
     }
 

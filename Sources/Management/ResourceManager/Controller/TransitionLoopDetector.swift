@@ -13,14 +13,14 @@ import TransitionGraph
 struct TransitionLoopDetector: Sendable {
     /// How many times in a row the scheduler must repeat a recent transition before the backoff begins. Fewer
     /// repetitions may be a coincidence.
-    private static let allowance = 4
+    private static let repeatThreshold = 4
     /// The maximum length, in transitions, of a repeating cycle that is recognized as a loop. For example, A, B, A, B
     /// is a cycle of length 2.
     private static let longestCycle = 4
-    private static let longestPause = Duration.seconds(60)
+    private static let maxBackoff = Duration.seconds(60)
     /// The maximum backoff between scheduler runs if a transition loop involves failed operations. It is shorter than
     /// the usual maximum, because a failing resource may recover at any time.
-    private static let longestPauseAfterFailures = Duration.seconds(8)
+    private static let maxBackoffAfterFailures = Duration.seconds(8)
     private static let rememberedFailures = 16
 
     /// An unexpected result of an operation on a node.
@@ -41,7 +41,7 @@ struct TransitionLoopDetector: Sendable {
     /// Records a new transition, and returns how long the next scheduler run must wait.
     mutating func note(_ graph: TransitionGraph, at now: Instant) -> Duration {
         // A resource that fails once an hour is not in a loop.
-        if now - lastPlan > Self.longestPause * 2 { forget() }
+        if now - lastPlan > Self.maxBackoff * 2 { forget() }
         lastPlan = now
         guard let fingerprint = Self.fingerprint(of: graph) else {
             // An empty transition between two failures does not end the loop.
@@ -50,9 +50,9 @@ struct TransitionLoopDetector: Sendable {
         }
         count = recent.contains(fingerprint) ? count + 1 : 0
         recent = recent.suffix(Self.longestCycle - 1) + [fingerprint]
-        guard count >= Self.allowance else { return .zero }
-        let longest = failures.isEmpty ? Self.longestPause : Self.longestPauseAfterFailures
-        return min(.seconds(1 << min(count - Self.allowance, 6)), longest)
+        guard count >= Self.repeatThreshold else { return .zero }
+        let longest = failures.isEmpty ? Self.maxBackoff : Self.maxBackoffAfterFailures
+        return min(.seconds(1 << min(count - Self.repeatThreshold, 6)), longest)
     }
 
     /// Records a failed operation. Returns `true` if the same failure has not occurred recently. Such a new failure

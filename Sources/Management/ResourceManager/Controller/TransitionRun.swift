@@ -22,7 +22,7 @@ struct TransitionRun: Sendable {
     let graph: TransitionGraph
     /// The name of the DC that executes the graph, if known. If the graph shuts down several nodes, the DC goes last,
     /// so that it can still send the other nodes their actions.
-    private let conductor: String?
+    private let dcName: String?
     /// The state of each action, indexed like the graph's actions.
     private(set) var states: [State]
     private let indices: [TransitionGraph.ActionID: Int]
@@ -35,9 +35,9 @@ struct TransitionRun: Sendable {
     private var readyCount = 0
     /// The IDs of the graph's clone post-notifications. Once the operation that a post-notification reports has
     /// happened, the notification must be sent even if the transition is aborted. Empty if no clone uses notifications.
-    private let owed: Set<TransitionGraph.ActionID>
+    private let postNotifications: Set<TransitionGraph.ActionID>
     /// The indices of the post-notifications that have become ready.
-    private var dueActions: [Int] = []
+    private var dueNotifications: [Int] = []
     /// The clone post-notifications that report a failed operation, as indices into the graph's actions. When one of
     /// them completes, only further post-notifications may start; all other dependent actions stay blocked.
     private var afterFailure: Set<Int> = []
@@ -46,8 +46,8 @@ struct TransitionRun: Sendable {
     private(set) var runningCount = 0
     private(set) var doneCount = 0
 
-    init(id: Int, graph: TransitionGraph, conductor: String? = nil) {
-        self.conductor = conductor
+    init(id: Int, graph: TransitionGraph, dcName: String? = nil) {
+        self.dcName = dcName
         self.id = id
         self.graph = graph
         var indices: [TransitionGraph.ActionID: Int] = [:]
@@ -63,7 +63,7 @@ struct TransitionRun: Sendable {
             }
         }
         self.dependents = dependents
-        owed = Set(graph.synapses.lazy.filter { $0.priority >= Self.postNotifyPriority }.flatMap(\.actions))
+        postNotifications = Set(graph.synapses.lazy.filter { $0.priority >= Self.postNotifyPriority }.flatMap(\.actions))
         synapseActions = graph.synapses.map { $0.actions.compactMap { indices[$0] } }
         for synapse in graph.synapses.indices where openInputs[synapse] == 0 { open(synapse) }
     }
@@ -74,7 +74,7 @@ struct TransitionRun: Sendable {
             states[index] = .ready
             readyCount += 1
             ready.append(index, to: action.queue)
-            if !owed.isEmpty, owed.contains(action.id) { dueActions.append(index) }
+            if !postNotifications.isEmpty, postNotifications.contains(action.id) { dueNotifications.append(index) }
             changeLoad(of: action) { $0.open += 1 }
         }
     }
@@ -114,7 +114,7 @@ struct TransitionRun: Sendable {
     var isFinished: Bool { runningCount == 0 && readyCount == 0 }
 
     /// Whether an action that is still running may lead to further clone post-notifications.
-    var mayNeedNotifications: Bool { !owed.isEmpty && runningCount > 0 }
+    var mayNeedNotifications: Bool { !postNotifications.isEmpty && runningCount > 0 }
 
     /// Whether an operation has failed that clone instances must be notified about. These post-notifications are sent
     /// even though the failure blocks the resource's other actions.
@@ -162,7 +162,7 @@ extension TransitionRun {
             limits.admitOperation(on: node, isMigration: true, besides: load(of: node), runningCount: runningCount)
         case .monitor(let node):
             ready.first(of: .operation(node: node)) == nil && isOpen(.operation(node: node), limits, mayLeave)
-        case .departure(let node) where node == conductor: runningCount == 0 && readyCount == 1 && mayLeave(node)
+        case .departure(let node) where node == dcName: runningCount == 0 && readyCount == 1 && mayLeave(node)
         case .departure(let node): load(of: node).open == 0 && mayLeave(node)
         case .component: false
         }
@@ -182,8 +182,8 @@ extension TransitionRun {
 
     /// Starts and returns the clone post-notifications that are ready.
     mutating func takeDueNotifications() -> [TransitionGraph.Action] {
-        let due = dueActions
-        dueActions = []
+        let due = dueNotifications
+        dueNotifications = []
         return due.filter { states[$0] == .ready }.map { begin($0) }
     }
 

@@ -44,7 +44,7 @@ struct ClusterFencing: Sendable {
     /// Registers or unregisters devices and levels, and returns whether anything changed.
     mutating func register(_ elements: [XMLElement]) -> Bool {
         let previous = registered
-        for element in elements { registered.take(element) }
+        for element in elements { registered.register(element) }
         return registered != previous
     }
 
@@ -87,11 +87,11 @@ struct ClusterFencing: Sendable {
     mutating func addState(to hello: inout Hello, in cluster: ClusterView) {
         let present = Set(cluster.groupMembers.map { cluster.name(of: $0.node) })
         hello.registered = registered.elements
-        hello.fencing = unsettled.tell(fencer.operations, absent: fencer.absent(except: present))
+        hello.fencing = unsettled.makeReport(fencer.operations, absent: fencer.absent(except: present))
     }
 
-    mutating func membershipEstablished(_ accounts: [(name: String, said: DeferredFencing.Account)]) {
-        unsettled.learn(accounts)
+    mutating func membershipEstablished(_ accounts: [(name: String, state: DeferredFencing.Report)]) {
+        unsettled.merge(accounts)
     }
 
     /// Resumes fencing after a membership change, once all members have the same state.
@@ -101,7 +101,7 @@ struct ClusterFencing: Sendable {
     mutating func membershipSettled(
         controller: NodeID, in cluster: ClusterView
     ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
-        let (known, messages) = unsettled.settle()
+        let (known, messages) = unsettled.finish()
         let members = cluster.members.map { FencingMember(cluster.name(of: $0.node), life: $0.incarnation) }
         var effects: [ComponentEffect] = known.map { [.fencer(.operationsSynced($0))] } ?? []
         effects.append(

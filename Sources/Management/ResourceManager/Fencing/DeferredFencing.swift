@@ -7,7 +7,7 @@ import Fencing
 /// progress, so that a joining node can continue them.
 struct DeferredFencing: Sendable {
     /// The fencing state that one member sends to the others after a membership change, as part of its `Hello` message.
-    struct Account: Equatable, Sendable {
+    struct Report: Equatable, Sendable {
         /// The fencing operations in progress, in the order in which they were requested.
         var operations: [FencingOperation] = []
         /// The nodes that were once in the cluster with the sending member and are not members now.
@@ -24,20 +24,20 @@ struct DeferredFencing: Sendable {
     mutating func hold(_ message: ManagerMessage) { messages.append(message) }
 
     /// Returns this node's fencing state, for the `Hello` message that it sends after a membership change.
-    mutating func tell(_ operations: [FencingOperation], absent: [AbsentNode]) -> Account {
+    mutating func makeReport(_ operations: [FencingOperation], absent: [AbsentNode]) -> Report {
         reportedCount = messages.count
         known = nil
-        return Account(operations: operations, absent: absent, messages: messages)
+        return Report(operations: operations, absent: absent, messages: messages)
     }
 
     /// Merges the fencing state that all members have reported.
     ///
     /// - Parameter accounts: Each member's name and state, in the same order on all members.
-    mutating func learn(_ accounts: [(name: String, said: Account)]) {
+    mutating func merge(_ accounts: [(name: String, state: Report)]) {
         var knowledge = FencingSyncState()
         var waiting: [ManagerMessage] = []
         for (name, account) in accounts {
-            knowledge.add(account.operations, absent: account.absent, saidBy: name)
+            knowledge.add(account.operations, absent: account.absent, reportedBy: name)
             waiting += account.messages.filter { !waiting.contains($0) }
         }
         known = knowledge
@@ -49,7 +49,7 @@ struct DeferredFencing: Sendable {
     ///
     /// - Returns: `known` is the fencing state merged from all members' reports, or `nil` if an earlier call has
     ///   already returned it. `messages` are the queued messages, which the caller must now handle.
-    mutating func settle() -> (known: FencingSyncState?, messages: [ManagerMessage]) {
+    mutating func finish() -> (known: FencingSyncState?, messages: [ManagerMessage]) {
         defer { self = DeferredFencing() }
         return (known, messages)
     }

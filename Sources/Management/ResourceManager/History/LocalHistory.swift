@@ -16,7 +16,7 @@ struct LocalHistory: Sendable {
     /// of this node in the CIB are left over from an earlier run of the daemon.
     private var isMember = false
     /// The changes to this node's operation history that have been submitted but are not in the CIB yet, oldest first.
-    private var underWay: [(number: UInt64, edits: [CIBOperation])] = []
+    private var pendingEdits: [(number: UInt64, edits: [CIBOperation])] = []
     private var lastNumber: UInt64 = 0
     /// The data that this node is waiting for the DC to write to the CIB after a membership change. `nil` if there is
     /// none.
@@ -24,7 +24,7 @@ struct LocalHistory: Sendable {
     /// - `reported`: the operation history and transient attributes that this node sent in its `Hello` message.
     /// - `late`: history changes that the message did not include. They may be missing from the cluster's CIB, so they
     ///   are submitted again afterwards.
-    private var unwritten: (told: [XMLElement], late: [CIBOperation])?
+    private var unwritten: (reported: [XMLElement], late: [CIBOperation])?
 
     /// Records a pending change to this node's operation history. Returns a number for the change, which must be passed
     /// to `acknowledged(_:)` once the change has been applied or rejected.
@@ -32,13 +32,13 @@ struct LocalHistory: Sendable {
         resources.insert(resource)
         unwritten?.late.append(contentsOf: edits)
         lastNumber += 1
-        underWay.append((lastNumber, edits))
+        pendingEdits.append((lastNumber, edits))
         return lastNumber
     }
 
     /// Marks a pending change to this node's operation history as finished, whether it was applied to the CIB or
     /// rejected.
-    mutating func settled(_ number: UInt64) { underWay.removeAll { $0.number == number } }
+    mutating func acknowledged(_ number: UInt64) { pendingEdits.removeAll { $0.number == number } }
 
     /// Returns this node's `lrm_resource` and `transient_attributes` elements, to be sent to the other members when a
     /// node joins.
@@ -46,11 +46,11 @@ struct LocalHistory: Sendable {
     /// The first result is cached and returned again until the DC has written it to the CIB. Reading the local CIB
     /// again would be wrong, because it may have been replaced by another partition's CIB in the meantime.
     mutating func tell(from document: CIBDocument, node: NodeID) -> [XMLElement] {
-        if let unwritten { return unwritten.told }
-        let told = read(from: document, node: node)
+        if let unwritten { return unwritten.reported }
+        let reported = read(from: document, node: node)
         // Pending edits are applied before the DC records this state, which would overwrite them.
-        unwritten = (told, underWay.flatMap(\.edits))
-        return told
+        unwritten = (reported, pendingEdits.flatMap(\.edits))
+        return reported
     }
 
     private func read(from document: CIBDocument, node: NodeID) -> [XMLElement] {

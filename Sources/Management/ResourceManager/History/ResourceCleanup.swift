@@ -64,7 +64,7 @@ struct ResourceCleanup {
         of resource: String, node: some NodeStateOwner, in document: CIBDocument
     ) -> [CIBOperation] {
         guard let state = document.nodeState(of: node) else { return [] }
-        return FailCounts.attributeNames(of: resource, on: state).map { NodeStates.removeAttribute($0, of: node) }
+        return FailCountUpdates.attributeNames(of: resource, on: state).map { NodeStates.removeAttribute($0, of: node) }
             + HistoryChanges.deleteLastFailure(of: resource, node: node, in: state)
     }
 
@@ -108,7 +108,7 @@ struct ResourceCleanup {
     }
 
     private func hasFailed(_ resource: String, on state: XMLElement) -> Bool {
-        !FailCounts.attributeNames(of: resource, on: state).isEmpty || hasFailureRecord(resource, on: state)
+        !FailCountUpdates.attributeNames(of: resource, on: state).isEmpty || hasFailureRecord(resource, on: state)
     }
 
     private func hasFailureRecord(_ resource: String, on state: XMLElement) -> Bool {
@@ -125,10 +125,10 @@ struct ResourceCleanup {
         func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {
             entries.filter(isMeant).compactMap { $0["call-id"].flatMap { Int32($0) } }.max()
         }
-        guard let told = lastCall({ $0["interval"] == "0" && !OperationEvaluation(recorded: $0).isFailure }) else {
+        guard let lastSuccess = lastCall({ $0["interval"] == "0" && !OperationEvaluation(recorded: $0).isFailure }) else {
             return false
         }
         let missing = lastCall { $0["rc-code"] == "7" && OperationEvaluation(recorded: $0).isFailure }
-        return missing.map { $0 < told } ?? true
+        return missing.map { $0 < lastSuccess } ?? true
     }
 }

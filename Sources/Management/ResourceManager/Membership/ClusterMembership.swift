@@ -13,12 +13,12 @@ struct ClusterMembership: Sendable {
     /// The DC's wait for absent configured nodes after a cold start (`dc-deadtime`).
     private enum StartWait { case pending, armed, over }
 
-    private var roster: DCElection
+    private var election: DCElection
     private var nodesKnownDown = NodesKnownDown()
     private var startWait = StartWait.pending
     /// The nodes that have left the resource managers' CPG group during the current membership change, including any
     /// that have already rejoined. The list is cleared once every member has sent its `Hello` message.
-    private var parted: [NodeID] = []
+    private var leftNodes: [NodeID] = []
     /// The nodes that asked to join in a particular mode (`startsInStandby`). The value is `true` for standby and
     /// `false` for online.
     private var startStates: [NodeID: Bool] = [:]
@@ -27,22 +27,22 @@ struct ClusterMembership: Sendable {
     /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
     private var unwritten = MembershipChanges()
 
-    init(own: GroupMember) { roster = DCElection(own: own, incarnation: 0) }
+    init(own: GroupMember) { election = DCElection(own: own, incarnation: 0) }
 
-    var members: [DCElection.Member] { roster.members }
-    var controller: NodeID? { roster.controller }
-    var isEstablished: Bool { roster.isEstablished }
+    var members: [DCElection.Member] { election.members }
+    var controller: NodeID? { election.controller }
+    var isEstablished: Bool { election.isEstablished }
     var isStartWaitOver: Bool { startWait == .over }
-    var reportedFencingStates: [(name: String, said: DeferredFencing.Account)] { roster.reportedFencingStates }
+    var reportedFencingStates: [(name: String, state: DeferredFencing.Report)] { election.reportedFencingStates }
 
     /// Returns whether every configured node that is not a member is known to be down. If so, no other partition can be
     /// running resources or changing the CIB.
-    func othersAreOff(in cluster: ClusterView) -> Bool {
+    func othersAreDown(in cluster: ClusterView) -> Bool {
         nodesKnownDown.areAll(of: cluster.settings.nodes, except: cluster.groupMembers)
     }
 
     mutating func start(as own: GroupMember, incarnation: UInt64) {
-        roster = DCElection(own: own, incarnation: incarnation)
+        election = DCElection(own: own, incarnation: incarnation)
     }
 
     mutating func nodeWasFenced(_ node: NodeID) { nodesKnownDown.fenced(node) }
@@ -58,9 +58,9 @@ struct ClusterMembership: Sendable {
     mutating func viewChanged(_ view: GroupView?, settings: ManagerSettings) -> Hello? {
         if let view {
             nodesKnownDown.viewChanged(view)
-            parted += view.left.map(\.member.node)
+            leftNodes += view.left.map(\.member.node)
         }
-        guard case .say(var hello)? = roster.receive(.viewChanged(view)).first else { return nil }
+        guard case .say(var hello)? = election.receive(.viewChanged(view)).first else { return nil }
         hello.name = settings.nodeName
         hello.processors = UInt16(clamping: settings.processors)
         hello.startsInStandby = settings.startsInStandby
@@ -79,7 +79,7 @@ struct ClusterMembership: Sendable {
     ///   caller must pass the new membership to `record`.
     mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> DCElection.Establishment? {
         startStates[sender.node] = hello.startsInStandby
-        guard case .established(let change)? = roster.receive(.helloDelivered(sender, hello)).first else { return nil }
+        guard case .established(let change)? = election.receive(.helloDelivered(sender, hello)).first else { return nil }
         return change
     }
 
@@ -95,9 +95,9 @@ struct ClusterMembership: Sendable {
         // A member that left and came back before a membership was established was never lost. It may have missed
         // action requests, though, so its resources are probed again.
         let changed = change.lost + change.joined + [own]
-        let returned = members.map(\.node).filter { parted.contains($0) && !changed.contains($0) }
+        let returned = members.map(\.node).filter { leftNodes.contains($0) && !changed.contains($0) }
         for node in returned where !unwritten.joined.contains(node) { unwritten.joined.append(node) }
-        parted = []
+        leftNodes = []
         return change.lost + returned
     }
 
@@ -105,7 +105,7 @@ struct ClusterMembership: Sendable {
     ///
     /// - Parameter holders: The candidates: the members that already had the winning copy of the CIB, which all other
     ///   members have adopted.
-    mutating func chooseDC(among holders: [GroupMember]) -> NodeID { roster.chooseDC(among: holders) }
+    mutating func chooseDC(among holders: [GroupMember]) -> NodeID { election.chooseDC(among: holders) }
 
     /// Returns the events, log lines and alerts for the nodes that have joined or left, and for a change of DC, since
     /// the last call.
@@ -187,7 +187,7 @@ struct ClusterMembership: Sendable {
             let isUnknown = isNewDC && document.nodeState(of: node.id)?["crmd"] != "online"
             guard changes.joined.contains(node.id) || changes.documentWasReplaced || isUnknown else { continue }
             operations += NodeStates.member(
-                node, told: roster.history(of: node.id), reserved: cluster.lockedResources(of: node.id),
+                node, reported: election.history(of: node.id), reserved: cluster.lockedResources(of: node.id),
                 origin: "member_joined")
             if let isStandby = startStates.removeValue(forKey: node.id) {
                 let change = NodeAttributeChange(

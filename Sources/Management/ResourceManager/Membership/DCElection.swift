@@ -115,7 +115,7 @@ struct DCElection: Sendable {
     }
 
     /// The fencing state that each member reported, in the same order on all members.
-    var reportedFencingStates: [(name: String, said: DeferredFencing.Account)] {
+    var reportedFencingStates: [(name: String, state: DeferredFencing.Report)] {
         hellos.map { ($0.hello.name, $0.hello.fencing) }
     }
 

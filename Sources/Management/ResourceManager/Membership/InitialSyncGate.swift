@@ -14,9 +14,9 @@ struct InitialSyncGate: Sendable {
         case alone
         /// This node has been in a Totem ring with other nodes, but has not compared CIBs with them yet. `inGroup` is
         /// true if their resource managers had also joined the CPG group.
-        case met(inGroup: Bool)
+        case contacted(inGroup: Bool)
         /// The wait is over: the CIBs have been compared, or this node was allowed to act without comparing them.
-        case made
+        case over
     }
     private var stage = Stage.alone
 
@@ -25,27 +25,27 @@ struct InitialSyncGate: Sendable {
     /// - Parameters:
     ///   - view: The current Totem ring and its quorum state.
     ///   - members: The members of the resource managers' CPG group.
-    mutating func learn(_ view: QuorumView?, _ members: [GroupMember]) {
+    mutating func observe(_ view: QuorumView?, _ members: [GroupMember]) {
         if members.count > 1 {
-            if case .made = stage { return }
-            stage = .met(inGroup: true)
+            if case .over = stage { return }
+            stage = .contacted(inGroup: true)
         } else if case .alone = stage, let view {
             if view.members.count > 1 {
-                stage = .met(inGroup: false)
+                stage = .contacted(inGroup: false)
             } else if view.isQuorate {
-                stage = .made
+                stage = .over
             }
         }
     }
 
     /// Ends the startup wait, so that this node may run resources. Call this when all members have compared their CIBs,
     /// or when the absent nodes are confirmed to be down.
-    mutating func make() { stage = .made }
+    mutating func endWait() { stage = .over }
 
     /// Returns whether this node must behave as if it had no quorum, because its peers left before it could compare its
     /// CIB with theirs.
     func mustWait(in view: QuorumView, with members: [GroupMember]) -> Bool {
-        guard case .met(let inGroup) = stage, members.count < 2 else { return false }
+        guard case .contacted(let inGroup) = stage, members.count < 2 else { return false }
         return view.isQuorate && view.quorum <= view.expectedVotes / 2 && (inGroup || view.members.count < 2)
     }
 }

@@ -9,33 +9,33 @@ struct MemberClocks: Sendable {
     static let tolerance: Int64 = 10
 
     /// The offset of each member's wall clock from this node's monotonic clock, in seconds.
-    private var leads: [NodeID: Int64] = [:]
+    private var offsets: [NodeID: Int64] = [:]
     private var reportedOffset: Int64?
 
     /// Discards the clock reports after a membership change. Every member then reports again, because new members have
     /// missed the earlier reports.
     mutating func groupChanged() {
-        leads = [:]
+        offsets = [:]
         reportedOffset = nil
     }
 
     /// Takes a reading of this node's wall clock. Returns whether it must be sent to the other members, because it has
     /// not been sent yet or the clock has been set since.
     mutating func read(_ time: WallTime, at now: Instant) -> Bool {
-        let lead = Self.lead(time, now)
-        if let reportedOffset, abs(lead - reportedOffset) < Self.tolerance / 2 { return false }
-        reportedOffset = lead
+        let offset = Self.offset(time, now)
+        if let reportedOffset, abs(offset - reportedOffset) < Self.tolerance / 2 { return false }
+        reportedOffset = offset
         return true
     }
 
-    mutating func told(_ time: WallTime, of node: NodeID, at now: Instant) { leads[node] = Self.lead(time, now) }
+    mutating func record(_ time: WallTime, of node: NodeID, at now: Instant) { offsets[node] = Self.offset(time, now) }
 
     /// Returns how many seconds each member's clock is ahead of this node's, if the difference exceeds the tolerance.
     func differences(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
-        leads.mapValues { $0 - Self.lead(time, now) }.filter { abs($0.value) > Self.tolerance }
+        offsets.mapValues { $0 - Self.offset(time, now) }.filter { abs($0.value) > Self.tolerance }
     }
 
-    private static func lead(_ time: WallTime, _ now: Instant) -> Int64 {
+    private static func offset(_ time: WallTime, _ now: Instant) -> Int64 {
         time.seconds - now.nanoseconds / 1_000_000_000
     }
 }

@@ -17,7 +17,7 @@ struct MemberHealth: Sendable {
 
     mutating func setLoad(_ level: LoadLevel, of node: String) { loads.levels[node] = level }
 
-    mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) { clocks.told(time, of: node, at: now) }
+    mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) { clocks.record(time, of: node, at: now) }
 
     mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }
 
@@ -40,7 +40,7 @@ struct MemberHealth: Sendable {
 
     /// Returns the non-member nodes whose packets failed authentication in the last 90 seconds. The messaging layer
     /// reports each such node once a minute.
-    func unreadableNodes(in cluster: ClusterView) -> [String] {
+    func nodesWithOtherKey(in cluster: ClusterView) -> [String] {
         let recent = unreadable.filter { cluster.now - $0.value < .seconds(90) }.keys.sorted()
         return recent.filter { !cluster.isMember($0) }.map { cluster.name(of: $0) }
     }

@@ -10,10 +10,10 @@ enum NodeStates {
     ///   - reported: The operation history and transient attributes that the node reported when it joined.
     ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
     static func member(
-        _ node: NamedNode, told: [XMLElement] = [], reserved: [XMLElement] = [], origin: String
+        _ node: NamedNode, reported: [XMLElement] = [], reserved: [XMLElement] = [], origin: String
     ) -> [CIBOperation] {
-        let attributes = told.filter { $0.name == "transient_attributes" }
-        var history = told.filter { $0.name == "lrm_resource" }
+        let attributes = reported.filter { $0.name == "transient_attributes" }
+        var history = reported.filter { $0.name == "lrm_resource" }
         history += reserved.filter { entry in !history.contains { $0.id == entry.id } }
         var state = element(
             node, inMembership: true, isOnline: true, join: "member", expected: "member", origin: origin)

@@ -17,11 +17,11 @@ struct QuorumTracker: Sendable {
 
     /// Ends the startup wait, during which this node is treated as having no quorum because its CIB may be outdated.
     /// Call this when the members have compared their CIBs, or when all absent nodes are known to be down.
-    mutating func endInitialWait() { initialSync.make() }
+    mutating func endInitialWait() { initialSync.endWait() }
 
     /// Recomputes this node's effective quorum state (`view`) from the ring's quorum and the members of the CPG group.
     mutating func update(in cluster: ClusterView) -> [ComponentEffect] {
-        initialSync.learn(ringView, cluster.groupMembers)
+        initialSync.observe(ringView, cluster.groupMembers)
         guard var current = ringView else { return [] }
         var effects: [ComponentEffect] = []
         if initialSync.mustWait(in: current, with: cluster.groupMembers) {

@@ -39,18 +39,18 @@ extension AttributeUpdate {
 extension AttributeStore.Entry {
     func write(to writer: inout ByteWriter) {
         writer.write(name)
-        writer.write(keeping.delay)
-        writer.write(keeping.isPrivate)
-        writer.write(keeping.set)
+        writer.write(policy.delay)
+        writer.write(policy.isPrivate)
+        writer.write(policy.set)
         writer.write(value != nil)
         writer.write(value?.text)
     }
 
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         name = try reader.readText()
-        keeping = AttributeStore.DampeningPolicy(delay: try reader.readDuration())
-        keeping.isPrivate = try reader.readFlag()
-        keeping.set = try reader.readOptionalText()
+        policy = AttributeStore.DampeningPolicy(delay: try reader.readDuration())
+        policy.isPrivate = try reader.readFlag()
+        policy.set = try reader.readOptionalText()
         let hasValue = try reader.readFlag()
         let text = try reader.readOptionalText()
         value = hasValue ? text.map { .text($0) } ?? .removed : nil

@@ -192,6 +192,6 @@ extension ActivityAnnouncement {
         let adminEpoch = try reader.read(UInt32.self)
         let epoch = try reader.read(UInt32.self)
         version = CIBVersion(adminEpoch: adminEpoch, epoch: epoch, updates: try reader.read())
-        considered = try reader.read()
+        requestCount = try reader.read()
     }
 }

@@ -178,6 +178,6 @@ extension ActivityAnnouncement {
         writer.write(version.adminEpoch)
         writer.write(version.epoch)
         writer.write(version.updates)
-        writer.write(considered)
+        writer.write(requestCount)
     }
 }

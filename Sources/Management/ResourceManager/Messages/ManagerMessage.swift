@@ -79,7 +79,7 @@ struct Hello: Equatable {
     /// The fence devices and levels that are registered outside the configuration.
     var registered: [XMLElement] = []
     /// The fencing operations that the member knows are in progress.
-    var fencing = DeferredFencing.Account()
+    var fencing = DeferredFencing.Report()
 }
 
 /// A change of a private or dampened attribute.
@@ -161,7 +161,7 @@ struct ActivityAnnouncement: Equatable {
     var version: CIBVersion
     /// The number of requests for a new transition (`reconsider` messages) that the DC had received since the last
     /// membership change. A member that has counted more knows that an idle report is out of date.
-    var considered: UInt64
+    var requestCount: UInt64
 
     /// Adds one to the number of completed actions if `entry` belongs to the current transition. The DC reports only
     /// the start and end of a transition, so the other members count its progress themselves.

@@ -99,7 +99,7 @@ struct OperationRunner: Sendable {
         return [.change(edits, for: place.remote == nil ? .ownHistory(history.note(edits, of: resource)) : .unattended)]
     }
 
-    mutating func historyAcknowledged(_ number: UInt64) { history.settled(number) }
+    mutating func historyAcknowledged(_ number: UInt64) { history.acknowledged(number) }
 
     mutating func addHistory(to hello: inout Hello, in cluster: ClusterView) {
         hello.history = history.tell(from: cluster.document, node: cluster.settings.node)

@@ -49,7 +49,7 @@ struct TransitionTracker: Sendable {
     }
 
     func message(announcing activity: ControllerActivity, version: CIBVersion) -> ManagerMessage {
-        .activity(ActivityAnnouncement(activity: activity, version: version, considered: requestCount))
+        .activity(ActivityAnnouncement(activity: activity, version: version, requestCount: requestCount))
     }
 
     /// Records a status report from the DC, and publishes a cluster event if a transition has started or finished.
@@ -79,7 +79,7 @@ struct TransitionTracker: Sendable {
     func activity(at version: CIBVersion, hasUndeliveredRequest: Bool) -> ControllerActivity {
         guard let announcement else { return .computing }
         guard announcement.activity == .idle else { return announcement.activity }
-        let isCurrent = announcement.version.sameConfiguration(as: version) && announcement.considered == requestCount
+        let isCurrent = announcement.version.sameConfiguration(as: version) && announcement.requestCount == requestCount
         return isCurrent && !hasUndeliveredRequest ? .idle : .computing
     }
 
@@ -129,7 +129,7 @@ struct TransitionTracker: Sendable {
             // although it causes no recovery.
             var counted = report
             counted.ignoresFailure = report.ignoresFailure && entry != nil
-            let changes = FailCounts.changes(
+            let changes = FailCountUpdates.changes(
                 for: counted, in: cluster.document, startFailureIsFatal: cluster.options.startFailureIsFatal,
                 wallTime: cluster.wallTime)
             effects.append(.change(changes, for: .controller))

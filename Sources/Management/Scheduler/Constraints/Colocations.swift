@@ -8,7 +8,7 @@ extension ConstraintReader {
         if let expanded = expandSets(original) { element = expanded }
         if element.child("resource_set") == nil, let dependent = element["rsc"], let primary = element["with-rsc"] {
             if isTag(dependent), isTag(primary) {
-                notes.complain("Ignoring constraint \(id) because two templates or tags cannot be colocated")
+                shared.complain("Ignoring constraint \(id) because two templates or tags cannot be colocated")
                 return
             }
             if isTag(dependent) || isTag(primary) {
@@ -24,7 +24,7 @@ extension ConstraintReader {
         var score = Score.zero
         if let text = element["score"] {
             guard let value = TextValue.score(text, health: state.options.health) else {
-                notes.complain("Ignoring colocation \(id) because \(text) is not a valid score")
+                shared.complain("Ignoring colocation \(id) because \(text) is not a valid score")
                 return
             }
             score = value
@@ -42,7 +42,7 @@ extension ConstraintReader {
     private mutating func readSimpleColocation(_ element: XMLElement, _ id: String, _ score: Score) {
         guard let dependent = constraintResource(element["rsc"]), let primary = constraintResource(element["with-rsc"])
         else {
-            notes.complain("Ignoring constraint \(id) because a resource does not exist")
+            shared.complain("Ignoring constraint \(id) because a resource does not exist")
             return
         }
         colocate(
@@ -127,7 +127,7 @@ extension ConstraintReader {
         dependentRole: String?, primaryRole: String?, flags: Colocation.Flags
     ) {
         guard let dependentRole = constraintRole(dependentRole), let primaryRole = constraintRole(primaryRole) else {
-            notes.complain("Ignoring colocation \(id) because of an invalid role")
+            shared.complain("Ignoring colocation \(id) because of an invalid role")
             return
         }
         if score == .zero { return }

@@ -12,7 +12,7 @@ extension ConstraintReader {
             case "rsc_colocation": readColocation(element)
             case "rsc_order": readOrdering(element)
             case "rsc_ticket": readTicketConstraint(element)
-            default: notes.complain("Ignoring constraint \(element.id ?? "") of unknown type \(element.name)")
+            default: shared.complain("Ignoring constraint \(element.id ?? "") of unknown type \(element.name)")
             }
         }
     }
@@ -22,7 +22,7 @@ extension ConstraintReader {
         guard let lifetime = constraint.child("lifetime") else { return true }
         var evaluator = RuleEvaluator(clock: state.clock, references: state.references)
         let holds = lifetime.children("rule").contains { evaluator.passes($0, RuleContext()) }
-        if let change = evaluator.nextChange { notes.recheck(at: change) }
+        if let change = evaluator.nextChange { shared.recheck(at: change) }
         return holds
     }
 
@@ -34,7 +34,7 @@ extension ConstraintReader {
         guard let match = state.resources.indices.first(where: { state.resources[$0].historyID == id }) else {
             return nil
         }
-        return state.resources[match].top
+        return state.resources[match].root
     }
 
     /// Returns the resources that a template or tag stands for, or `nil` if the ID is neither or is an unused template.
@@ -83,7 +83,7 @@ extension ConstraintReader {
             members = [id]
         } else {
             guard let known = self.members(ofTag: id) else {
-                notes.complain(
+                shared.complain(
                     "Ignoring constraint \(constraint.id ?? "") because \(id) is not a resource, template or tag")
                 return nil
             }

@@ -2,20 +2,20 @@ import ClusterTypes
 
 /// The scheduler's second phase: reads the configured constraints, adds the implicit ones of groups, clones and
 /// bundles, and computes the initial scores.
-func readConstraints(_ state: ClusterState, _ notes: inout SharedPhaseState) -> ConstraintSet {
-    var reader = ConstraintReader(state: state, placement: state.present, notes: notes)
+func readConstraints(_ state: ClusterState, _ shared: inout SharedPhaseState) -> ConstraintSet {
+    var reader = ConstraintReader(state: state, placement: state.present, shared: shared)
     reader.readConstraints()
     reader.applyNodeCriteria()
     reader.addInternalConstraints()
-    notes = reader.notes
-    reader.constraints.outset = reader.placement
+    shared = reader.shared
+    reader.constraints.initialPlacement = reader.placement
     return reader.constraints
 }
 
 struct ConstraintReader: OrderingPhase {
     let state: ClusterState
     var placement: Placement
-    var notes: SharedPhaseState
+    var shared: SharedPhaseState
     var constraints = ConstraintSet()
 
     var orderings: [Ordering] {

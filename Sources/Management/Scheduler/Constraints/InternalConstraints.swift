@@ -20,16 +20,16 @@ extension ConstraintReader {
 
     private mutating func addPrimitiveConstraints(_ index: ResourceIndex) {
         let resource = state.resources[index]
-        let standing = placement[index]
-        guard standing.isManaged else { return }
+        let working = placement[index]
+        guard working.isManaged else { return }
         order(index, .stop, index, .start, [.ordered, .firstImpliesThen, .intermediateStop])
-        if state.resources[state.resources[index].top].flags.contains(.promotable) || standing.currentRole > .unpromoted
+        if state.resources[state.resources[index].root].flags.contains(.promotable) || working.currentRole > .unpromoted
         {
             order(index, .demote, index, .stop, .promotedThenImpliesFirst)
             order(index, .start, index, .promote, .unrunnableFirstBlocks)
         }
         order(index, .clearHistory, index, .monitor, [.ifSameNode, .thenCancelsFirst])
-        let allowed = state.nodeOrder.filter { placement[index, $0].isPresent }
+        let allowed = state.nodeOrder.filter { placement[index, $0].isCandidate }
         if !resource.flags.contains(.fenceDevice), state.options.needsUnfencing,
             resource.flags.contains(.needsUnfencing)
         {
@@ -45,15 +45,15 @@ extension ConstraintReader {
     }
 
     private mutating func orderRestartAroundUnfencing(_ index: ResourceIndex, _ node: NodeIndex) {
-        let unfencing = point(RequiredAction.fencingName(of: state.nodes[node].name, "on"), .unfence(node))
+        let unfencing = namedAction(RequiredAction.fencingName(of: state.nodes[node].name, "on"), .unfence(node))
         addOrdering(end(index, .stop), unfencing, [.ordered, .ifSameNode])
         addOrdering(unfencing, end(index, .start), [.firstImpliesSameNodeThen, .ifSameNode])
     }
 
     private mutating func keepOffRemoteNodes(_ index: ResourceIndex) {
-        for node in state.nodeOrder where placement[index, node].isPresent && state.nodes[node].connection != nil {
+        for node in state.nodeOrder where placement[index, node].isCandidate && state.nodes[node].connection != nil {
             placement[index, node].score = .minusInfinity
-            notes.ledger?.record(index, node, .minusInfinity, .remoteNode)
+            shared.ledger?.record(index, node, .minusInfinity, .remoteNode)
         }
     }
 
@@ -73,7 +73,7 @@ extension ConstraintReader {
         if let remote {
             for node in allowed where state.nodes[node].connection != remote {
                 placement[index, node].score = .minusInfinity
-                notes.ledger?.record(index, node, .minusInfinity, .container)
+                shared.ledger?.record(index, node, .minusInfinity, .container)
             }
             return
         }
@@ -87,17 +87,17 @@ extension ConstraintReader {
 
     private mutating func addUtilizationOrderings(_ index: ResourceIndex, _ allowed: [NodeIndex]) {
         for node in state.resources[index].activeNodes {
-            addOrdering(end(index, .stop), relief(of: node), .ifSameNodeOrTarget)
+            addOrdering(end(index, .stop), loadStoppedEnd(of: node), .ifSameNodeOrTarget)
         }
         for node in allowed {
-            let relief = relief(of: node)
-            addOrdering(relief, end(index, .start), .ifSameNodeOrTarget)
-            addOrdering(relief, end(index, .migrateTo), .ifSameNodeOrTarget)
+            let loadStoppedEnd = loadStoppedEnd(of: node)
+            addOrdering(loadStoppedEnd, end(index, .start), .ifSameNodeOrTarget)
+            addOrdering(loadStoppedEnd, end(index, .migrateTo), .ifSameNodeOrTarget)
         }
     }
 
-    private mutating func relief(of node: NodeIndex) -> OrderingEnd {
-        point(RequiredAction.loadStoppedName(of: state.nodes[node].name), .relieve(node))
+    private mutating func loadStoppedEnd(of node: NodeIndex) -> OrderingEnd {
+        namedAction(RequiredAction.loadStoppedName(of: state.nodes[node].name), .loadStopped(node))
     }
 
     // MARK: - Groups
@@ -106,7 +106,7 @@ extension ConstraintReader {
         order(group, .stop, group, .stopped, .unrunnableFirstBlocks)
         order(group, .stopped, group, .start, .ordered)
         order(group, .start, group, .running, .unrunnableFirstBlocks)
-        let isPromotable = state.resources[state.resources[group].top].flags.contains(.promotable)
+        let isPromotable = state.resources[state.resources[group].root].flags.contains(.promotable)
         var previous: ResourceIndex?
         var lastActive: ResourceIndex?
         for member in children(of: group) {

@@ -14,7 +14,7 @@ extension ConstraintReader {
                     element["role"] = nil
                 }
             } else if constraintResource(id) == nil {
-                notes.complain(
+                shared.complain(
                     "Ignoring constraint \(element.id ?? "") because \(id) is not a resource, template or tag")
                 return
             }
@@ -23,7 +23,7 @@ extension ConstraintReader {
         for set in sets {
             for reference in set.children("resource_ref") {
                 guard let resource = constraintResource(reference.id) else {
-                    notes.complain(
+                    shared.complain(
                         "Ignoring the rest of constraint \(element.id ?? ""): \(reference.id ?? "") is not a resource")
                     return
                 }
@@ -39,7 +39,7 @@ extension ConstraintReader {
         }
         guard let text = element["rsc-pattern"] else { return }
         guard let pattern = ResourcePattern(text) else {
-            notes.complain(
+            shared.complain(
                 "Ignoring constraint \(element.id ?? "") because \(text.trimmingPrefix("!")) is not a valid regular expression"
             )
             return
@@ -70,7 +70,7 @@ extension ConstraintReader {
             guard let value = TextValue.score(text, health: state.options.health),
                 let role = locationRole(role ?? element["role"])
             else {
-                notes.complain("Ignoring location constraint \(id) because its score or role is invalid")
+                shared.complain("Ignoring location constraint \(id) because its score or role is invalid")
                 return
             }
             addLocation(
@@ -85,13 +85,13 @@ extension ConstraintReader {
         _ element: XMLElement, _ rule: XMLElement, _ resource: ResourceIndex, _ captures: [String]
     ) {
         guard let ruleID = rule.id, let role = locationRole(rule["role"]) else {
-            notes.complain("Ignoring location constraint \(element.id ?? "") because its rule is invalid")
+            shared.complain("Ignoring location constraint \(element.id ?? "") because its rule is invalid")
             return
         }
         let attribute = rule["score-attribute"].map { expandCaptures($0, captures) }
         let fixed = TextValue.score(rule["score"], health: state.options.health)
         if attribute == nil, fixed == nil {
-            notes.complain("Ignoring location constraint rule \(ruleID) because it has no valid score")
+            shared.complain("Ignoring location constraint rule \(ruleID) because it has no valid score")
             return
         }
         var location = LocationConstraint(id: ruleID, resource: resource, role: role)
@@ -113,7 +113,7 @@ extension ConstraintReader {
             }
             location.nodes.insert((node, score), at: 0)
         }
-        if let change = evaluator.nextChange { notes.recheck(at: change) }
+        if let change = evaluator.nextChange { shared.recheck(at: change) }
         addLocation(location, discovery: element["resource-discovery"])
     }
 
@@ -158,13 +158,13 @@ extension ConstraintReader {
         if isFilteredByRole(location, index) { return }
         for (node, score) in location.nodes {
             let added = counting ? score : .zero
-            notes.ledger?.record(
+            shared.ledger?.record(
                 index, node, added, location.id == "node-health" ? .nodeHealth : .location(location.id))
-            if placement[index, node].isPresent {
+            if placement[index, node].isCandidate {
                 placement[index, node].score += added
             } else {
                 placement[index, node] = NodeScore(
-                    score: added, probeMode: state.nodes[node].probeMode, isPresent: true)
+                    score: added, probeMode: state.nodes[node].probeMode, isCandidate: true)
             }
             if placement[index, node].probeMode < location.probeMode {
                 if location.probeMode == .exclusive { placement[index].flags.insert(.exclusiveProbes) }

@@ -30,10 +30,10 @@ extension ConstraintReader {
             return
         }
         let resource = state.resources[index]
-        let standing = placement[index]
-        guard standing.isManaged, resource.stickiness >= Score(1), resource.activeNodes.count == 1 else { return }
+        let working = placement[index]
+        guard working.isManaged, resource.stickiness >= Score(1), resource.activeNodes.count == 1 else { return }
         let node = resource.activeNodes[0]
-        if !state.options.isSymmetric, !placement[index, node].isPresent { return }
+        if !state.options.isSymmetric, !placement[index, node].isCandidate { return }
         addScore(index, on: node, resource.stickiness, because: .stickiness)
     }
 
@@ -51,12 +51,12 @@ extension ConstraintReader {
     private mutating func applyExclusiveDiscovery(_ index: ResourceIndex, _ node: NodeIndex) {
         guard
             placement[index].flags.contains(.exclusiveProbes)
-                || placement[state.resources[index].top].flags.contains(.exclusiveProbes)
+                || placement[state.resources[index].root].flags.contains(.exclusiveProbes)
         else { return }
         for child in children(of: index) { applyExclusiveDiscovery(child, node) }
-        if placement[index, node].isPresent, placement[index, node].probeMode != .exclusive {
+        if placement[index, node].isCandidate, placement[index, node].probeMode != .exclusive {
             placement[index, node].score = .minusInfinity
-            notes.ledger?.record(index, node, .minusInfinity, .exclusiveDiscovery)
+            shared.ledger?.record(index, node, .minusInfinity, .exclusiveDiscovery)
         }
     }
 
@@ -71,13 +71,13 @@ extension ConstraintReader {
     /// Locks a resource to the node that it was running on when that node shut down cleanly.
     private mutating func lockPrimitive(_ index: ResourceIndex) {
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         if !resource.flags.isDisjoint(with: [.fenceDevice, .remoteConnection]) { return }
-        if let node = standing.lockNode {
+        if let node = working.lockNode {
             // Keep the lock until the resource has started on that node. Pacemaker does not run the scheduler in the
             // meantime.
             let startsThere =
-                resource.activeNodes == [node] && standing.flags.contains(.startPending)
+                resource.activeNodes == [node] && working.flags.contains(.startPending)
                 && !state.input.options.matchesPacemaker
             if !resource.activeNodes.isEmpty, !startsThere {
                 constraints.requiredActions.append(.clearHistory(index, on: node))
@@ -95,7 +95,7 @@ extension ConstraintReader {
         }
         guard let locked = placement[index].lockNode else { return }
         if state.options.shutdownLockLimit > 0 {
-            notes.recheck(at: placement[index].lockTime + seconds(state.options.shutdownLockLimit) + 1)
+            shared.recheck(at: placement[index].lockTime + seconds(state.options.shutdownLockLimit) + 1)
         }
         for node in state.nodeOrder where node != locked {
             addScore(index, on: node, .minusInfinity, because: .shutdownLock)

@@ -60,14 +60,14 @@ extension ConstraintReader {
     /// Returns one side of an ordering that refers to the action called `name`, which belongs to no resource (an
     /// unfencing, for example). That action does not exist yet, so `requiredAction` is recorded as a request for the
     /// planner to create it.
-    mutating func point(_ name: String, _ requiredAction: RequiredAction) -> OrderingEnd {
-        let task = notes.task(named: name)
-        constraints.requiredActions.append(requiredAction, point: task)
+    mutating func namedAction(_ name: String, _ requiredAction: RequiredAction) -> OrderingEnd {
+        let task = shared.task(named: name)
+        constraints.requiredActions.append(requiredAction, namedAction: task)
         return OrderingEnd(key: ActionKey(task), task: task)
     }
 
-    private mutating func point(_ name: String, reachedAfter minimum: Int) -> OrderingEnd {
-        point(name, .reachPoint(notes.task(named: name), minimum: minimum))
+    private mutating func namedAction(_ name: String, reachedAfter minimum: Int) -> OrderingEnd {
+        namedAction(name, .minimumRunnableGate(shared.task(named: name), minimum: minimum))
     }
 
     // MARK: - Reading
@@ -80,7 +80,7 @@ extension ConstraintReader {
         if let expanded = expandSets(original) { element = expanded }
         if element.child("resource_set") == nil, let first = element["first"], let then = element["then"] {
             for name in [first, then] where constraintResource(name) == nil && members(ofTag: name) == nil {
-                notes.complain("Ignoring constraint \(id) because \(name) is not a resource, template or tag")
+                shared.complain("Ignoring constraint \(id) because \(name) is not a resource, template or tag")
                 return
             }
             if isTag(first) || isTag(then) {
@@ -140,11 +140,11 @@ extension ConstraintReader {
         _ element: XMLElement, _ id: String, _ kind: OrderingKind, _ direction: OrderingDirection
     ) {
         guard let first = constraintResource(element["first"]), let then = constraintResource(element["then"]) else {
-            notes.complain("Ignoring constraint \(id) because a resource does not exist")
+            shared.complain("Ignoring constraint \(id) because a resource does not exist")
             return
         }
-        let firstTask = notes.task(named: element["first-action"] ?? "start")
-        let thenTask = element["then-action"].map { notes.task(named: $0) } ?? firstTask
+        let firstTask = shared.task(named: element["first-action"] ?? "start")
+        let thenTask = element["then-action"].map { shared.task(named: $0) } ?? firstTask
         let relation = relation(kind, firstTask, direction)
         let minimum = minimumInstances(of: first, element)
         if minimum > 0 {
@@ -170,7 +170,7 @@ extension ConstraintReader {
         _ id: String, _ first: ResourceIndex, _ firstTask: Task, _ then: ResourceIndex, _ thenTask: Task,
         _ relation: Relation, _ minimum: Int
     ) {
-        let met = point("clone-one-or-more:\(id)", reachedAfter: minimum)
+        let met = namedAction("clone-one-or-more:\(id)", reachedAfter: minimum)
         for instance in children(of: first) {
             addOrdering(end(instance, firstTask), met, [.minimumRunnable, .firstImpliesThenGraphed])
         }
@@ -190,11 +190,11 @@ extension ConstraintReader {
 
     private mutating func orderSet(_ set: XMLElement, _ outer: OrderingKind, _ symmetrical: String?) -> Bool {
         guard let members = resources(of: set) else {
-            notes.complain("Ignoring ordering set \(set.id ?? "") because a resource does not exist")
+            shared.complain("Ignoring ordering set \(set.id ?? "") because a resource does not exist")
             return false
         }
         if members.count == 1 { return true }
-        let task = notes.task(named: set["action"] ?? "start")
+        let task = shared.task(named: set["action"] ?? "start")
         let kind = set["kind"] == nil ? outer : self.kind(of: set)
         let isSequential = set["sequential"].map { TextValue.isTrue($0) } ?? true
         let direction = direction(of: set, outer, inherited: symmetrical)
@@ -216,8 +216,8 @@ extension ConstraintReader {
         _ id: String, _ first: XMLElement, _ second: XMLElement, _ kind: OrderingKind, _ direction: OrderingDirection
     ) -> Bool {
         guard let firstMembers = resources(of: first), let secondMembers = resources(of: second) else { return false }
-        var firstTask = notes.task(named: first["action"] ?? "start")
-        var secondTask = notes.task(named: second["action"] ?? "start")
+        var firstTask = shared.task(named: first["action"] ?? "start")
+        var secondTask = shared.task(named: second["action"] ?? "start")
         if direction == .inverse {
             guard let a = firstTask.inverse, let b = secondTask.inverse else { return true }
             (firstTask, secondTask) = (a, b)
@@ -226,7 +226,7 @@ extension ConstraintReader {
             firstTask == .stop || firstTask == .demote || TextValue.boolean(first["require-all"]) ?? true
         let relation = relation(kind, firstTask, direction)
         if !requiresAll {
-            let met = point("one-or-more:\(first.id ?? id)", reachedAfter: 1)
+            let met = namedAction("one-or-more:\(first.id ?? id)", reachedAfter: 1)
             for member in firstMembers {
                 addOrdering(end(member, firstTask), met, [.minimumRunnable, .firstImpliesThenGraphed])
             }

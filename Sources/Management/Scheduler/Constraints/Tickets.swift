@@ -6,7 +6,7 @@ extension ConstraintReader {
         var element = original
         let id = original.id ?? ""
         guard let name = element["ticket"] else {
-            notes.complain("Ignoring constraint \(id) because it has no ticket")
+            shared.complain("Ignoring constraint \(id) because it has no ticket")
             return
         }
         if constraints.tickets[name] == nil { constraints.tickets[name] = Ticket(id: name) }
@@ -23,7 +23,7 @@ extension ConstraintReader {
             let set = state.references.resolve(child)
             for reference in set.children("resource_ref") {
                 guard let resource = constraintResource(reference.id) else {
-                    notes.complain("Ignoring the rest of constraint \(id): \(reference.id ?? "") is not a resource")
+                    shared.complain("Ignoring the rest of constraint \(id): \(reference.id ?? "") is not a resource")
                     return
                 }
                 addTicket(name, resource, set["role"], element["loss-policy"])
@@ -31,7 +31,7 @@ extension ConstraintReader {
         }
         if sets.isEmpty {
             guard let resource = constraintResource(element["rsc"]) else {
-                notes.complain("Ignoring constraint \(id) because \(element["rsc"] ?? "its resource") does not exist")
+                shared.complain("Ignoring constraint \(id) because \(element["rsc"] ?? "its resource") does not exist")
                 return
             }
             addTicket(name, resource, element["rsc-role"], element["loss-policy"])

@@ -24,7 +24,7 @@ extension SchedulerContext {
         if state.isBundleNode(node), state.isBundled(resource) {
             let bundle = state.outermost(of: resource)
             // A bundled resource is considered to be on its container's host.
-            if state.bundleTraits(bundle).child == state.resources[resource].top { return "host" }
+            if state.bundleTraits(bundle).child == state.resources[resource].root { return "host" }
         }
         return state.resources[resource].meta["container-attribute-target"]
     }
@@ -40,8 +40,8 @@ extension SchedulerContext {
             return state.nodes[node].attributes[name]
         }
         let container = state.resources[launcher]
-        let standing = placement[launcher]
-        guard let host = assigned ? standing.assignedNode : container.activeNodes.first else { return nil }
+        let working = placement[launcher]
+        guard let host = assigned ? working.assignedNode : container.activeNodes.first else { return nil }
         return state.nodes[host].attributes[name]
     }
 }

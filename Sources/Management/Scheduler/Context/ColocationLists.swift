@@ -142,9 +142,9 @@ extension SchedulerContext {
     /// - Parameter resource: The resource to check in place of the primary, such as one of its clone instances.
     func hasInfluence(_ colocation: Colocation, _ resource: ResourceIndex? = nil) -> Bool {
         let subject = state.resources[resource ?? colocation.primary]
-        let standing = placement[resource ?? colocation.primary]
+        let working = placement[resource ?? colocation.primary]
         if state.resources[colocation.dependent].flags.contains(.remoteNestingAllowed),
-            !standing.flags.contains(.failed),
+            !working.flags.contains(.failed),
             subject.activeNodes.count == 1
         {
             return false
@@ -158,7 +158,7 @@ extension SchedulerContext {
     func bundleColocationsApply(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
         if original == bundle || state.resources[original].flags.contains(.replicaContainer) { return true }
         guard let child = state.bundleTraits(bundle).child, state.resources[child].flags.contains(.promotable),
-            state.resources[original].top == child
+            state.resources[original].root == child
         else { return false }
         if original == child { return placement[child].flags.contains(.promotionConstrained) }
         return !placement[original].flags.contains(.unassigned)

@@ -56,7 +56,7 @@ extension SchedulerContext {
             ExpiredOperation(resource: resource, node: node, entry: element.id ?? ""))
         let recordedRestart = wasExpired ? "calculated-failure-timeout" : element["op-restart-digest"]
         var digests =
-            notes.digests[key]
+            shared.digests[key]
             ?? calculateDigests(
                 resource, task, interval, on: node, element, withRestart: recordedRestart != nil,
                 secure: state.input.options.isSanitized)
@@ -71,7 +71,7 @@ extension SchedulerContext {
         } else {
             digests.comparison = .unknown
         }
-        notes.digests[key] = digests
+        shared.digests[key] = digests
         return digests
     }
 

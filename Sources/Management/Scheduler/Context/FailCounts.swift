@@ -24,7 +24,7 @@ extension DecidingPhase {
         for element: XMLElement? = nil
     ) -> FailCount {
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         let isUnique = resource.flags.contains(.unique)
         let recorded = resource.historyID ?? resource.id
         let name = isUnique ? recorded : baseName(recorded)
@@ -36,7 +36,7 @@ extension DecidingPhase {
                 result.count += score
             }
         }
-        if result.count > .zero, standing.failureExpiration > 0, isBlockedFailure(index, on: node, element) {
+        if result.count > .zero, working.failureExpiration > 0, isBlockedFailure(index, on: node, element) {
             placement[index].failureExpiration = 0
         }
         let expiration = placement[index].failureExpiration
@@ -127,6 +127,6 @@ extension DecidingPhase {
         else { return nil }
         let count = failCount(of: index, on: node, includingLaunched: true).count
         guard count > .zero, resource.banAfterFailures <= count else { return nil }
-        return resource.flags.contains(.unique) ? index : state.resources[index].top
+        return resource.flags.contains(.unique) ? index : state.resources[index].root
     }
 }

@@ -23,16 +23,16 @@ extension SchedulerContext {
         let isDevice = state.resources[resource].flags.contains(.fenceDevice)
         let cacheKey = OperationMetaKey(
             resource: resource, key: key, task: task, node: isDevice ? node : nil)
-        if let known = notes.operationMetaIndex[cacheKey] { return known }
-        let name = notes.name(of: task)
+        if let known = shared.operationMetaIndex[cacheKey] { return known }
+        let name = shared.name(of: task)
         var definition = definition(resource, name, key.interval, includingDisabled: true)
         if definition == nil, key.notification != .none {
             definition = self.definition(resource, "notify", 0, includingDisabled: true)
         }
         let meta = readOperationMeta(resource, name, key.interval, definition, on: node)
-        let index = Int32(notes.operationMeta.count)
-        notes.operationMeta.append(meta)
-        notes.operationMetaIndex[cacheKey] = index
+        let index = Int32(shared.operationMeta.count)
+        shared.operationMeta.append(meta)
+        shared.operationMetaIndex[cacheKey] = index
         return index
     }
 

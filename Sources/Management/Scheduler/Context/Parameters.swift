@@ -37,7 +37,7 @@ extension SchedulerContext {
             if let rule = block.child("rule") {
                 var evaluator = RuleEvaluator(clock: state.clock, references: state.references)
                 let passed = evaluator.passes(rule, context)
-                if let change = evaluator.nextChange { notes.recheck(at: change) }
+                if let change = evaluator.nextChange { shared.recheck(at: change) }
                 if !passed { continue }
             }
             let pairs = block.children.first.flatMap { $0.name == "attributes" ? $0 : nil } ?? block
@@ -57,7 +57,7 @@ extension SchedulerContext {
     mutating func parameters(of index: ResourceIndex, on node: NodeIndex?) -> [String: String] {
         let key = SharedPhaseState.ParameterKey(
             resource: index, node: state.resources[index].flags.contains(.ruleBasedParameters) ? node : nil)
-        if let known = notes.parameters[key] { return known }
+        if let known = shared.parameters[key] { return known }
         var context = RuleContext()
         if let node { context.nodeAttributes = state.nodes[node].attributes }
         var values: [String: String] = [:]
@@ -66,7 +66,7 @@ extension SchedulerContext {
             collectPairs(state.resources[resource].element, "instance_attributes", context, into: &values)
             current = state.resources[resource].parent
         }
-        notes.parameters[key] = values
+        shared.parameters[key] = values
         return values
     }
 }

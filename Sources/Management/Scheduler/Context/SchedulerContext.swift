@@ -3,7 +3,7 @@
 protocol SchedulerContext {
     var state: ClusterState { get }
     var placement: Placement { get }
-    var notes: SharedPhaseState { get set }
+    var shared: SharedPhaseState { get set }
 }
 
 /// A scheduler phase that can change scores, roles and node assignments.

@@ -19,13 +19,13 @@ extension DecidingPhase {
             return
         }
         for child in children(of: index) { addNodeScore(child, node, score, cause) }
-        if !placement[index, node].isPresent {
+        if !placement[index, node].isCandidate {
             let own = state.nodes[node].score
-            placement[index, node] = NodeScore(score: own, probeMode: state.nodes[node].probeMode, isPresent: true)
-            notes.ledger?.record(index, node, own, .nodeScore)
+            placement[index, node] = NodeScore(score: own, probeMode: state.nodes[node].probeMode, isCandidate: true)
+            shared.ledger?.record(index, node, own, .nodeScore)
         }
         placement[index, node].score += score
-        notes.ledger?.record(index, node, score, cause)
+        shared.ledger?.record(index, node, score, cause)
     }
 
     private mutating func unassignNode(_ index: ResourceIndex) { placement[index].assignedNode = nil }
@@ -39,12 +39,12 @@ extension SchedulerContext {
 
     /// Returns whether the node is available and the resource's score there is not negative.
     func isAllowed(_ index: ResourceIndex, _ node: NodeIndex) -> Bool {
-        placement[index, node].isPresent && placement[index, node].score >= .zero && placement.isAvailable(node)
+        placement[index, node].isCandidate && placement[index, node].score >= .zero && placement.isAvailable(node)
     }
 
     /// Returns whether a resource with these node scores can run anywhere, meaning that an available node has a
     /// non-negative score.
     func anyAvailable(_ row: ScoreRow) -> Bool {
-        state.nodeOrder.contains { row[$0.int].isPresent && row[$0.int].score >= .zero && placement.isAvailable($0) }
+        state.nodeOrder.contains { row[$0.int].isCandidate && row[$0.int].score >= .zero && placement.isAvailable($0) }
     }
 }

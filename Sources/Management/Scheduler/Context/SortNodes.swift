@@ -47,7 +47,7 @@ extension SchedulerContext {
     ///
     /// - Parameter active: The node on which the resource is running.
     func sortedNodes(_ row: ScoreRow, active: NodeIndex?) -> [NodeIndex] {
-        let present = state.nodeOrder.filter { row[$0.int].isPresent }
+        let present = state.nodeOrder.filter { row[$0.int].isCandidate }
         // A list built from a hash table is in reverse table order.
         let list = state.options.placementStrategy == .balanced ? inTableOrder(present).reversed() : present
         return sortedNodes(list, row, active: active)

@@ -67,7 +67,7 @@ extension SchedulerContext {
             return false
         }
         return state.nodeOrder.contains {
-            placement[connection, $0].isPresent && !placement[$0].flags.contains(.online)
+            placement[connection, $0].isCandidate && !placement[$0].flags.contains(.online)
         }
     }
 }

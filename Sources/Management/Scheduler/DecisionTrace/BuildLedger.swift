@@ -3,7 +3,7 @@ import ClusterTypes
 extension PlanReader {
     /// Returns the record of the scheduler's reasoning, or `nil` if no explanation was requested.
     func buildLedger() -> Ledger? {
-        guard let ledger = notes.ledger else { return nil }
+        guard let ledger = shared.ledger else { return nil }
         let causes = Set(ledger.implications.values)
         let shown = plan.actions.indices.filter {
             let flags = plan.actions[$0].flags
@@ -40,22 +40,22 @@ extension PlanReader {
 
     private func ledgerNode(_ index: NodeIndex) -> Ledger.Node {
         let node = state.nodes[index]
-        let standing = placement[index]
+        let working = placement[index]
         let flags: [(NodeWorkingState.Flags, Ledger.NodeState)] = [
             (.online, .online), (.unclean, .unclean), (.pending, .pending), (.standby, .standby),
             (.failStandby, .failureStandby), (.maintenance, .maintenance), (.shutdown, .shutdown),
         ]
         var result = Ledger.NodeState()
-        for (flag, shown) in flags where standing.flags.contains(flag) { result.insert(shown) }
+        for (flag, shown) in flags where working.flags.contains(flag) { result.insert(shown) }
         if placement.isAvailable(index) { result.insert(.available) }
         return Ledger.Node(
             name: node.name, id: node.id, state: result, isRemote: node.isRemoteKind,
-            host: state.guestLauncher(of: index)?.int, capacity: standing.utilization)
+            host: state.guestLauncher(of: index)?.int, capacity: working.utilization)
     }
 
     private func ledgerResource(_ index: ResourceIndex) -> Ledger.Resource {
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         let flags: [(Resource.Flags, Ledger.ResourceState)] = [
             (.removed, .removed), (.maintenance, .maintenance), (.unique, .unique), (.promotable, .promotable),
             (.internalResource, .internal), (.fenceDevice, .fenceDevice), (.migratable, .migratable),
@@ -65,7 +65,7 @@ extension PlanReader {
             (.managed, .managed), (.blocked, .blocked), (.failed, .failed), (.startPending, .startPending),
         ]
         var known: Ledger.ResourceState = plan.reloads.contains(index) ? .reload : []
-        for (flag, shown) in standingFlags where standing.flags.contains(flag) { known.insert(shown) }
+        for (flag, shown) in standingFlags where working.flags.contains(flag) { known.insert(shown) }
         for (flag, shown) in flags where resource.flags.contains(flag) { known.insert(shown) }
         if resource.isPrimitive, activity(of: index).clean > 1 { known.insert(.multiplyActive) }
         var promotedMaximum = 0
@@ -89,10 +89,10 @@ extension PlanReader {
             parent: resource.parent?.int, children: children(of: index).map(\.int),
             launched: resource.launched.map(\.int), state: known,
             currentRole: role(of: index, current: true), nextRole: role(of: index, current: false),
-            activeNodes: resource.activeNodes.map(\.int), assigned: standing.assignedNode?.int,
+            activeNodes: resource.activeNodes.map(\.int), assigned: working.assignedNode?.int,
             stickiness: resource.stickiness, threshold: resource.banAfterFailures, utilization: resource.utilization,
-            migrationSource: standing.migrationSource?.int, migrationTarget: standing.migrationTarget?.int,
-            promotionPriority: standing.promotionPriority, promotedMaximum: promotedMaximum, instanceMaximum: maximum)
+            migrationSource: working.migrationSource?.int, migrationTarget: working.migrationTarget?.int,
+            promotionPriority: working.promotionPriority, promotedMaximum: promotedMaximum, instanceMaximum: maximum)
     }
 
     private func ledgerAction(
@@ -103,12 +103,12 @@ extension PlanReader {
             action.flags.contains(flag) ? nil : recorder.implication(flag, of: index).flatMap { positions[$0] }
         }
         return Ledger.Action(
-            task: notes.name(of: action.task), interval: action.key.interval, resource: action.resource?.int,
+            task: shared.name(of: action.task), interval: action.key.interval, resource: action.resource?.int,
             node: action.node?.int, isRequired: !action.flags.contains(.optional),
             isRunnable: action.flags.contains(.runnable), isInGraph: action.flags.contains(.inGraph),
             isPseudo: action.flags.contains(.pseudo),
             reason: action.reason ?? (recorder.changes.contains(index) ? "resource definition change" : nil),
-            detail: action.metaValue("stonith_action") ?? action.cancelledTask.map { notes.name(of: $0) },
+            detail: action.metaValue("stonith_action") ?? action.cancelledTask.map { shared.name(of: $0) },
             requiredBy: other(.optional),
             blockedBy: other(.runnable), unmigratableBy: other(.migratable))
     }

@@ -98,9 +98,9 @@ extension Placer {
         _ index: ResourceIndex, _ chosen: NodeIndex?, _ sorted: [NodeIndex], preferred: NodeIndex? = nil,
         forced: ChoiceRule? = nil
     ) {
-        guard notes.ledger != nil else { return }
+        guard shared.ledger != nil else { return }
         var scores = [Score?](repeating: nil, count: state.nodes.count)
-        for node in state.nodeOrder where placement[index, node].isPresent {
+        for node in state.nodeOrder where placement[index, node].isCandidate {
             scores[node.int] = placement[index, node].score
         }
         let isPossible =
@@ -113,18 +113,18 @@ extension Placer {
         if let forced {
             rule = forced
         } else if let chosen, isPossible {
-            rule = settled(index, chosen, runnerUp, preferred)
+            rule = decidingRule(index, chosen, runnerUp, preferred)
         } else {
             rule = .noNode
         }
-        notes.ledger?.record(
+        shared.ledger?.record(
             index,
             Ledger.Choice(
                 rule: rule, chosen: isPossible ? chosen?.int : nil, runnerUp: runnerUp?.int, scores: scores,
                 loads: state.nodes.indices.map { placement[$0].assignedCount }))
     }
 
-    private func settled(
+    private func decidingRule(
         _ index: ResourceIndex, _ chosen: NodeIndex, _ runnerUp: NodeIndex?, _ preferred: NodeIndex?
     ) -> ChoiceRule {
         guard let runnerUp, isAllowed(index, runnerUp) else { return .onlyNode }

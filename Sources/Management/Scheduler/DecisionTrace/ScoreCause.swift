@@ -64,7 +64,7 @@ package enum ScoreCause: Sendable, Hashable {
         package var left: Int
         /// Whether `needed` is the total for the resource and all resources that must run on the same node, rather than
         /// for the resource alone.
-        package var isTogether: Bool
+        package var includesColocated: Bool
     }
 
     package enum Failure: Sendable, Hashable {

@@ -43,7 +43,7 @@ extension PlanReader {
             addMeta("on_node_uuid", state.nodes[node].id)
         }
         if action.metaIndex >= 0 {
-            for (name, value) in notes.operationMeta[Int(action.metaIndex)] { addMeta(name, value) }
+            for (name, value) in shared.operationMeta[Int(action.metaIndex)] { addMeta(name, value) }
         }
         if let resource = action.resource {
             addResourceMeta(resource, &values)
@@ -76,7 +76,7 @@ extension PlanReader {
     private mutating func operationParameters(_ index: ActionIndex) -> [String: String] {
         let action = plan.actions[index]
         guard let resource = action.resource, let node = action.node else { return [:] }
-        let name = action.task == .cancel ? notes.name(of: action.key.task) : notes.name(of: action.task)
+        let name = action.task == .cancel ? shared.name(of: action.key.task) : shared.name(of: action.task)
         var definition = definition(resource, name, action.key.interval, includingDisabled: true)
         if definition == nil, action.key.notification != .none {
             definition = self.definition(resource, "notify", 0, includingDisabled: true)

@@ -38,7 +38,7 @@ extension PlanReader {
             .init("transition_id", String(state.input.options.transitionID)),
         ]
         if let limit = state.options.migrationLimit { settings.append(.init("migration-limit", limit)) }
-        if let recheck = notes.recheckAt { settings.append(.init("recheck-by", String(recheck))) }
+        if let recheck = shared.recheckAt { settings.append(.init("recheck-by", String(recheck))) }
         return settings
     }
 

@@ -22,7 +22,7 @@ extension PlanReader {
         let isPlainPseudo = kind == .pseudo && action.task != .fence
         let node = isPlainPseudo || isTemplate ? nil : action.node
         var result = TransitionGraph.Action(
-            id: graphID(index), kind: kind, operation: notes.name(of: action.task), operationKey: keyText(index))
+            id: graphID(index), kind: kind, operation: shared.name(of: action.task), operationKey: keyText(index))
         if let resource = action.resource, let history = state.resources[resource].historyID {
             result.operationKey = historyKey(index, history)
             result.internalOperationKey = keyText(index)
@@ -56,12 +56,12 @@ extension PlanReader {
     /// without a resource.
     func keyText(_ index: ActionIndex) -> String {
         let action = plan.actions[index]
-        guard let resource = action.resource else { return notes.name(of: action.key.task) }
+        guard let resource = action.resource else { return shared.name(of: action.key.task) }
         return keyText(state.resources[resource].id, action.key)
     }
 
     func keyText(_ id: String, _ key: ActionKey) -> String {
-        let name = notes.name(of: key.task)
+        let name = shared.name(of: key.task)
         switch key.notification {
         case .none: return "\(id)_\(name)_\(key.interval)"
         case .pre: return "\(id)_pre_notify_\(name)_0"
@@ -81,7 +81,7 @@ extension PlanReader {
         }
         let task = action.cancelledTask ?? action.task
         let interval = action.metaValue("interval").flatMap { UInt32($0) } ?? action.key.interval
-        return "\(history)_\(notes.name(of: task))_\(interval)"
+        return "\(history)_\(shared.name(of: task))_\(interval)"
     }
 
     private func resourceReference(_ index: ResourceIndex) -> TransitionGraph.ResourceReference {

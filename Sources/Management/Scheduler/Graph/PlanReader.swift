@@ -2,18 +2,18 @@ import ClusterTypes
 import TransitionGraph
 
 /// The scheduler's fifth phase: builds the transition graph from the planned actions that are needed and can run.
-func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout SharedPhaseState) -> TransitionGraph {
-    var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
+func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ shared: inout SharedPhaseState) -> TransitionGraph {
+    var reader = PlanReader(state: state, placement: plan.outcome, shared: shared, plan: plan)
     let graph = reader.buildGraph()
-    notes = reader.notes
+    shared = reader.shared
     return graph
 }
 
 /// Assembles the scheduler's output.
 func report(
-    _ state: ClusterState, _ plan: ActionPlan, _ graph: TransitionGraph, _ notes: SharedPhaseState
+    _ state: ClusterState, _ plan: ActionPlan, _ graph: TransitionGraph, _ shared: SharedPhaseState
 ) -> SchedulerOutput {
-    var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
+    var reader = PlanReader(state: state, placement: plan.outcome, shared: shared, plan: plan)
     return reader.output(graph)
 }
 
@@ -21,7 +21,7 @@ func report(
 struct PlanReader: SchedulerContext {
     let state: ClusterState
     let placement: Placement
-    var notes: SharedPhaseState
+    var shared: SharedPhaseState
     var plan: ActionPlan
     var templates = GraphTemplates()
 }

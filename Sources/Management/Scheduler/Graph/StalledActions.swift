@@ -12,7 +12,7 @@ extension PlanReader {
         let unreachable = state.input.options.matchesPacemaker ? [] : graph.synapses(routedThrough: offlineRouterNodes)
         let stalled = graph.stalledSynapses(unreachable: unreachable)
         if stalled.isEmpty { return }
-        notes.stalledCount = stalled.count
+        shared.stalledCount = stalled.count
         if state.input.options.matchesPacemaker {
             var absent: Set<TransitionGraph.ActionID> = []
             let known = Set(graph.actions.map(\.id))
@@ -21,7 +21,7 @@ extension PlanReader {
             return
         }
         for obstacle in graph.obstacles(of: stalled, unreachable: unreachable).prefix(Self.reportedObstacles) {
-            notes.warn(sentence(for: obstacle))
+            shared.warn(sentence(for: obstacle))
         }
         graph.removeSynapses(stalled)
     }
@@ -40,9 +40,9 @@ extension PlanReader {
 
     private func sentence(for obstacle: TransitionGraph.Obstacle) -> String {
         switch obstacle {
-        case .circle(let ids) where ids.count == 1:
+        case .cycle(let ids) where ids.count == 1:
             "Skipping \(described(ids[0])) because it would have to wait for itself. Check the ordering constraints"
-        case .circle(let ids):
+        case .cycle(let ids):
             "The ordering constraints form a loop: \(ids.map(described).joined(separator: ", which waits for ")), "
                 + "which waits for the first. Skipping these actions and all that depend on them"
         case .absent(let input, let action):

@@ -37,13 +37,13 @@ extension PlanReader {
         _ index: ResourceIndex, _ current: NodeIndex?, _ next: NodeIndex?, _ summary: inout SummaryBuilder
     ) {
         let resource = state.resources[index]
-        let standing = placement[index]
-        guard standing.isManaged, current != nil || next != nil else { return }
+        let working = placement[index]
+        guard working.isManaged, current != nil || next != nil else { return }
         let isMoving = current != nil && next != nil && current != next
         let start = plan.findOne(index, ActionKey(.start), on: next)
         let startRuns = start.map { plan.actions[$0].flags.contains(.runnable) } ?? false
         var stop = plan.findOne(index, ActionKey(.stop), on: startRuns ? current : nil)
-        if stop == nil, standing.flags.contains(.stopUnexpected) { stop = plan.findOne(index, ActionKey(.stop)) }
+        if stop == nil, working.flags.contains(.stopUnexpected) { stop = plan.findOne(index, ActionKey(.stop)) }
         let promote = plan.findOne(index, ActionKey(.promote), on: next)
         let demote = plan.findOne(index, ActionKey(.demote), on: next)
         func add(
@@ -51,14 +51,14 @@ extension PlanReader {
         ) {
             guard let action else { return }
             summary.add(
-                what, resource.id, details(standing, from, to), detailAttributes(standing, from, to),
+                what, resource.id, details(working, from, to), detailAttributes(working, from, to),
                 plan.actions[reason ?? action].reason, isRunnable: plan.actions[action].flags.contains(.runnable))
         }
         func isRequired(_ action: ActionIndex?) -> Bool {
             action.map { !plan.actions[$0].flags.contains(.optional) } ?? false
         }
-        let flags = standing.flags
-        if standing.currentRole == standing.nextRole {
+        let flags = working.flags
+        if working.currentRole == working.nextRole {
             guard next != nil else { return }
             let migrate = plan.findOne(index, ActionKey(.migrateFrom), on: next)
             if let migrate, current != nil, plan.actions[migrate].flags.contains(.runnable) {
@@ -77,7 +77,7 @@ extension PlanReader {
             } else {
                 add("Restart", current, next, start)
             }
-        } else if stop != nil, standing.nextRole == .stopped || (start != nil && !startRuns) {
+        } else if stop != nil, working.nextRole == .stopped || (start != nil && !startRuns) {
             for node in resource.activeNodes {
                 let own = plan.findOne(index, ActionKey(.stop), on: node)
                 let hasReason = own.map { plan.actions[$0].reason != nil } ?? false
@@ -91,21 +91,21 @@ extension PlanReader {
             add("Reload", current, next, start)
         } else if isRequired(stop) {
             add("Restart", current, next, start)
-        } else if standing.currentRole == .promoted {
+        } else if working.currentRole == .promoted {
             add("Demote", current, next, demote)
-        } else if standing.nextRole == .promoted {
+        } else if working.nextRole == .promoted {
             add("Promote", current, next, promote)
-        } else if standing.currentRole == .stopped, standing.nextRole > .stopped {
+        } else if working.currentRole == .stopped, working.nextRole > .stopped {
             add("Start", current, next, start)
         }
     }
 
     /// Returns the text in parentheses on a transition summary line, such as `node1 -> node2`. Roles are included for
     /// instances of promotable clones.
-    private func details(_ standing: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?) -> String {
-        let needsRole = standing.currentRole > .started || standing.nextRole > .unpromoted
-        let isSameRole = standing.currentRole == standing.nextRole
-        let (role, nextRole) = (standing.currentRole.description, standing.nextRole.description)
+    private func details(_ working: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?) -> String {
+        let needsRole = working.currentRole > .started || working.nextRole > .unpromoted
+        let isSameRole = working.currentRole == working.nextRole
+        let (role, nextRole) = (working.currentRole.description, working.nextRole.description)
         func name(_ node: NodeIndex?) -> String { node.map { displayName($0) } ?? "" }
         guard let from else { return needsRole ? "\(role) -> \(nextRole) \(name(to))" : name(to) }
         guard let to else { return needsRole ? "\(role) \(name(from))" : name(from) }
@@ -120,12 +120,12 @@ extension PlanReader {
 
     /// Returns the source and destination nodes and the roles as attributes of an `rsc_action` element.
     private func detailAttributes(
-        _ standing: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?
+        _ working: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?
     ) -> KeyValuePairs<String, String?> {
-        let needsRole = standing.currentRole > .started || standing.nextRole > .unpromoted
-        let isSameRole = standing.currentRole == standing.nextRole
-        let role = needsRole ? standing.currentRole.description : nil
-        let nextRole = standing.nextRole.description
+        let needsRole = working.currentRole > .started || working.nextRole > .unpromoted
+        let isSameRole = working.currentRole == working.nextRole
+        let role = needsRole ? working.currentRole.description : nil
+        let nextRole = working.nextRole.description
         func name(_ node: NodeIndex?) -> String? { node.map { displayName($0) } }
         guard let from else {
             return needsRole ? ["role": role, "next-role": nextRole, "dest": name(to)] : ["node": name(to)]
@@ -135,10 +135,10 @@ extension PlanReader {
         case (true, true): return ["role": role, "source": name(from)]
         case (true, false): return ["source": name(from), "dest": name(to), "role": role]
         case (false, true):
-            return ["role": standing.currentRole.description, "next-role": nextRole, "source": name(from)]
+            return ["role": working.currentRole.description, "next-role": nextRole, "source": name(from)]
         case (false, false):
             return [
-                "role": standing.currentRole.description, "source": name(from), "next-role": nextRole,
+                "role": working.currentRole.description, "source": name(from), "next-role": nextRole,
                 "dest": name(to),
             ]
         }

@@ -79,7 +79,7 @@ extension ActionPlan {
     }
 
     /// Assigns `node` to every action in the group that has no node yet.
-    private mutating func settle(_ group: Index<ActionGroup>, on node: NodeIndex) {
+    private mutating func assignNodeless(_ group: Index<ActionGroup>, on node: NodeIndex) {
         guard groups[group].nodelessCount > 0 else { return }
         var next: ActionIndex? = groups[group].oldest
         while let index = next {
@@ -99,7 +99,7 @@ extension ActionPlan {
     mutating func findOne(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex? = nil) -> ActionIndex? {
         guard let group = group(resource, key) else { return nil }
         guard let node else { return groups[group].oldest }
-        settle(group, on: node)
+        assignNodeless(group, on: node)
         var next = firstCandidate(group, on: node)
         while let index = next {
             if actions[index].node == node { return index }
@@ -125,7 +125,7 @@ extension ActionPlan {
     /// and matching actions that have no node yet are assigned to it as a side effect.
     mutating func find(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex? = nil) -> [ActionIndex] {
         guard let group = group(resource, key) else { return [] }
-        if let node { settle(group, on: node) }
+        if let node { assignNodeless(group, on: node) }
         return collect(group, on: node)
     }
 

@@ -145,7 +145,7 @@ extension ClusterState {
         case .unknown, .started, .promoted: return nil
         case .stopped: return .stopped
         case .unpromoted:
-            return resources[resources[index].top].flags.contains(.promotable) ? .unpromoted : nil
+            return resources[resources[index].root].flags.contains(.promotable) ? .unpromoted : nil
         }
     }
 

@@ -15,7 +15,7 @@ struct ConstraintSet: Sendable {
     var requiredActions = RequiredActions()
     /// The state of all resources and nodes at the start of placement. Its scores already include location constraints,
     /// stickiness and failures.
-    var outset = Placement()
+    var initialPlacement = Placement()
 }
 
 /// A list of constraint indices for each resource. The default is an empty list.

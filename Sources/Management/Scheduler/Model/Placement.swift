@@ -8,11 +8,11 @@ struct NodeScore: Sendable, Equatable {
     var probeMode = ProbeMode.always
     /// Whether the node is a candidate for the resource, and so has a score at all. In an asymmetric cluster, for
     /// example, this is false for a node that no location constraint mentions.
-    var isPresent = false
+    var isCandidate = false
     /// Whether the node is temporarily excluded while the preferences of colocated resources are added up. It is set if
     /// those preferences would turn a positive score negative but are not allowed to ban the node. The score is then
     /// set to 1 afterwards.
-    var isHeld = false
+    var isExcluded = false
 }
 
 /// A resource's scores on all nodes, by node index.

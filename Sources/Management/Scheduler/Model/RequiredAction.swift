@@ -16,11 +16,11 @@ enum RequiredAction: Sendable {
 
     /// A pseudo-action that becomes runnable once at least `minimum` of the actions ordered before it are runnable. The
     /// `Task` is its unique name. It implements `clone-min` and `require-all=false`.
-    case reachPoint(Task, minimum: Int)
+    case minimumRunnableGate(Task, minimum: Int)
     case unfence(NodeIndex)
     /// The `load_stopped` pseudo-action of a node. It completes when all resources leaving the node have stopped and
     /// freed their capacity.
-    case relieve(NodeIndex)
+    case loadStopped(NodeIndex)
 
     static func fencingName(of node: String, _ operation: String) -> String { "stonith-\(node)-\(operation)" }
     static func loadStoppedName(of node: String) -> String { "load_stopped_\(node)" }
@@ -37,7 +37,7 @@ struct RequiredActions: Sendable {
     private(set) var all: [RequiredAction] = []
     private var stops: Set<Place> = []
     private var clearedFailCounts: Set<Place> = []
-    private var points: Set<Task> = []
+    private var namedActions: Set<Task> = []
 
     mutating func append(_ requiredAction: RequiredAction) {
         switch requiredAction {
@@ -46,15 +46,15 @@ struct RequiredActions: Sendable {
             clearedFailCounts.insert(Place(resource: resource, node: node))
         case .stopIsOptional(let resource, let node):
             if stops.isEmpty || !stops.contains(Place(resource: resource, node: node)) { return }
-        case .demote, .keepRecurring, .fence, .clearHistory, .reachPoint, .unfence, .relieve: break
+        case .demote, .keepRecurring, .fence, .clearHistory, .minimumRunnableGate, .unfence, .loadStopped: break
         }
         all.append(requiredAction)
     }
 
     /// Adds a request for an action that belongs to no resource and has the unique name `namedAction`. Further requests
     /// with the same name are ignored.
-    mutating func append(_ requiredAction: RequiredAction, point: Task) {
-        if points.insert(point).inserted { append(requiredAction) }
+    mutating func append(_ requiredAction: RequiredAction, namedAction: Task) {
+        if namedActions.insert(namedAction).inserted { append(requiredAction) }
     }
 
     func clearsFailCount(of resource: ResourceIndex, on node: NodeIndex) -> Bool {

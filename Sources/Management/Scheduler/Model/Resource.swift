@@ -79,7 +79,7 @@ struct Resource: Sendable {
     let parent: ResourceIndex?
     /// The top-level group or clone that contains the resource, or the resource itself if there is none. Bundles do not
     /// count: for a resource in a bundle, this is the bundle's implicit clone.
-    let top: ResourceIndex
+    let root: ResourceIndex
     var children: [ResourceIndex] = []
     let agent: Agent?
     /// The resource's XML with its template applied.

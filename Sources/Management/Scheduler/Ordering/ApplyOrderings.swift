@@ -72,7 +72,7 @@ extension Planner {
         guard !blocked.flags.contains(.runnable), blocked.task == .start || blocked.task == .promote,
             let actionResource = blocked.resource
         else { return }
-        var index = state.resources[actionResource].top
+        var index = state.resources[actionResource].root
         if let bundle = state.resources[index].parent { index = bundle }
         for child in children(of: index) {
             guard let childAction = plan.newest(child, blocked.task),
@@ -95,7 +95,7 @@ extension Planner {
         where plan.actions[action].flags.contains(.runnable) && plan.actions[action].task == task {
             plan.actions[action].flags.remove(.runnable)
             setReason(action, reason)
-            notes.ledger?.record(.runnable, of: action, because: cause)
+            shared.ledger?.record(.runnable, of: action, because: cause)
             blockColocationDependents(action)
             propagate(to: action)
         }

@@ -14,7 +14,7 @@ extension Planner {
             return
         }
         // The restarts caused by a resource are the same for all its probes.
-        var restarted: [(after: ActionIndex, undone: [ActionIndex])] = []
+        var restarted: [(after: ActionIndex, restartStops: [ActionIndex])] = []
         for probe in plan.find(index, ActionKey(.monitor)) where plan.actions[probe].task == .monitor {
             var nextEdge = plan.firstEdge(after: probe)
             while let edge = nextEdge {
@@ -22,10 +22,10 @@ extension Planner {
                 let after = plan.edges[edge].then
                 addStartOrdering(probe, edge, after)
                 if !restarted.contains(where: { $0.after == after }) {
-                    restarted.append((after, undone(because: index, after: after)))
+                    restarted.append((after, restartStops(because: index, after: after)))
                 }
                 for known in restarted where known.after == after {
-                    for then in known.undone { plan.order(probe, then, .ordered) }
+                    for then in known.restartStops { plan.order(probe, then, .ordered) }
                 }
             }
         }
@@ -36,7 +36,7 @@ extension Planner {
     private mutating func addStartOrdering(_ probe: ActionIndex, _ edge: EdgeIndex, _ after: ActionIndex) {
         guard let probed = plan.actions[probe].resource, let resource = plan.actions[after].resource,
             state.resources[resource].variantRank > 1, !plan.actions[probe].flags.contains(.runnable),
-            !plan.edges[edge].original.contains(.unrunnableFirstBlocks), state.resources[probed].top == resource,
+            !plan.edges[edge].original.contains(.unrunnableFirstBlocks), state.resources[probed].root == resource,
             plan.actions[after].task == .start
         else { return }
         var nextEdge = plan.firstEdge(after: after)
@@ -44,7 +44,7 @@ extension Planner {
             nextEdge = plan.nextAfter(next)
             let then = plan.edges[next].then
             guard let other = plan.actions[then].resource, state.resources[other].activeNodes.isEmpty,
-                state.resources[other].top == resource, plan.actions[then].task == .start
+                state.resources[other].root == resource, plan.actions[then].task == .start
             else { continue }
             plan.order(probe, then, [.ordered, .unrunnableFirstBlocks])
         }
@@ -53,17 +53,17 @@ extension Planner {
     /// Returns the stops and demotes that must wait for a probe of the resource `probed`. `after` is an action ordered
     /// after that probe, such as the resource's start. Running `after` would restart other resources, and the result is
     /// the stops and demotes of those restarts.
-    private mutating func undone(because probed: ResourceIndex, after: ActionIndex) -> [ActionIndex] {
-        var undone: [ActionIndex] = []
+    private mutating func restartStops(because probed: ResourceIndex, after: ActionIndex) -> [ActionIndex] {
+        var restartStops: [ActionIndex] = []
         var visited: [ActionIndex] = []
-        collectUndone(because: probed, after, &visited, &undone)
+        collectRestartStops(because: probed, after, &visited, &restartStops)
         for action in visited { plan.actions[action].flags.remove(.visited) }
-        return undone
+        return restartStops
     }
 
-    private mutating func collectUndone(
+    private mutating func collectRestartStops(
         because probed: ResourceIndex, _ after: ActionIndex, _ visited: inout [ActionIndex],
-        _ undone: inout [ActionIndex]
+        _ restartStops: inout [ActionIndex]
     ) {
         guard !plan.actions[after].flags.contains(.visited) else { return }
         plan.actions[after].flags.insert(.visited)
@@ -73,7 +73,7 @@ extension Planner {
             let undoing: Task? =
                 plan.actions[after].task == .start ? .stop : plan.actions[after].task == .promote ? .demote : nil
             if let undoing {
-                undone += plan.find(resource, ActionKey(undoing)).filter { !plan.actions[$0].flags.contains(.pseudo) }
+                restartStops += plan.find(resource, ActionKey(undoing)).filter { !plan.actions[$0].flags.contains(.pseudo) }
             }
         }
         var isInterleaved = false
@@ -98,7 +98,7 @@ extension Planner {
                     continue
                 }
             }
-            collectUndone(because: probed, next, &visited, &undone)
+            collectRestartStops(because: probed, next, &visited, &restartStops)
         }
     }
 

@@ -129,13 +129,13 @@ extension Planner {
     private mutating func clear(_ flag: Action.Flags, of action: ActionIndex, because other: ActionIndex) {
         guard plan.actions[action].flags.contains(flag) else { return }
         plan.actions[action].flags.subtract(flag)
-        notes.ledger?.record(flag, of: action, because: other)
+        shared.ledger?.record(flag, of: action, because: other)
         guard plan.actions[action].resource != plan.actions[other].resource, plan.actions[action].reason == nil else {
             return
         }
         let change = flag == .runnable ? "unrunnable" : flag == .migratable ? "unmigrateable" : "required"
         let owner = plan.actions[other].resource.map { " " + state.resources[$0].id } ?? ""
-        plan.actions[action].reason = "\(change)\(owner) \(notes.name(of: plan.actions[other].task))"
+        plan.actions[action].reason = "\(change)\(owner) \(shared.name(of: plan.actions[other].task))"
     }
 
     private mutating func applyAsymmetric(_ first: ActionIndex, _ then: ActionIndex) {

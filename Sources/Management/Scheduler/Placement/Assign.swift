@@ -25,13 +25,13 @@ extension Placer {
         if placement[index].flags.contains(.assigning) { return nil }
         placement[index].flags.insert(.assigning)
         applyColocations(index)
-        let standing = placement[index]
-        if standing.nextRole == .stopped {
+        let working = placement[index]
+        if working.nextRole == .stopped {
             addScore(index, on: nil, .minusInfinity, because: .targetRole)
-        } else if standing.nextRole > standing.currentRole, !state.options.isQuorate,
+        } else if working.nextRole > working.currentRole, !state.options.isQuorate,
             state.options.quorumPolicy == .freeze
         {
-            placement[index].nextRole = standing.currentRole
+            placement[index].nextRole = working.currentRole
         }
         showScores(index, "pcmk__primitive_assign")
         if state.options.isFencingEnabled, !state.options.hasFencing { placement[index].flags.remove(.managed) }
@@ -71,12 +71,12 @@ extension Placer {
         if placement[colocation.primary].flags.contains(.unassigned) {
             _ = assign(colocation.primary, prefer: nil, stopIfFailed: true)
         }
-        let mark = notes.ledger?.mark
-        notes.ledger?.colocation = colocation
+        let mark = shared.ledger?.mark
+        shared.ledger?.colocation = colocation
         _ = applyColocationScore(dependent: index, primary: colocation.primary, colocation, forDependent: true)
         if let saved, !anyAvailable(placement[row: index]) {
             placement[row: index] = saved
-            if let mark { notes.ledger?.withdraw(since: mark, of: [index]) }
+            if let mark { shared.ledger?.withdraw(since: mark, of: [index]) }
         }
     }
 
@@ -86,7 +86,7 @@ extension Placer {
         guard placement[index].flags.contains(.unassigned) else { return }
         let sorted = sortedNodes(placement[row: index], active: currentNode(of: index))
         var chosen: NodeIndex?
-        if let preferred, let best = sorted.first, placement[index, preferred].isPresent,
+        if let preferred, let best = sorted.first, placement[index, preferred].isCandidate,
             placement[index, preferred].score >= placement[index, best].score, isAllowed(index, preferred)
         {
             chosen = preferred

@@ -49,14 +49,14 @@ extension Placer {
         let dependentForRole = state.resourceForRole(dependent)
         let primaryForRole = state.resourceForRole(primary)
         let subject = state.resources[dependentForRole]
-        let standing = placement[dependentForRole]
+        let working = placement[dependentForRole]
         if colocation.dependentRole >= .unpromoted, let parent = subject.parent,
-            state.resources[parent].flags.contains(.promotable), !standing.flags.contains(.unassigned)
+            state.resources[parent].flags.contains(.promotable), !working.flags.contains(.unassigned)
         {
             return .role
         }
         if !preview, !placement[dependent].flags.contains(.unassigned) { return .nothing }
-        if colocation.dependentRole != .unknown, colocation.dependentRole != standing.nextRole { return .nothing }
+        if colocation.dependentRole != .unknown, colocation.dependentRole != working.nextRole { return .nothing }
         if colocation.primaryRole != .unknown, colocation.primaryRole != placement[primaryForRole].nextRole {
             return .nothing
         }
@@ -120,7 +120,7 @@ extension Placer {
         if primaryNode == nil, colocation.score < .zero { return }
         let value = primaryNode.flatMap { colocationAttributeValue($0, colocation.nodeAttribute, primary) }
         var work = placement[row: dependent]
-        for node in state.nodeOrder where work[node.int].isPresent {
+        for node in state.nodeOrder where work[node.int].isCandidate {
             if primaryNode == nil {
                 work[node.int].score += -colocation.score
             } else if isSameLocation(colocationAttributeValue(node, colocation.nodeAttribute, dependent), value) {
@@ -130,7 +130,7 @@ extension Placer {
             }
         }
         if colocation.isMandatory || anyAvailable(work) {
-            if notes.ledger != nil { noteColocation(colocation, dependent, value, isPlaced: primaryNode != nil) }
+            if shared.ledger != nil { noteColocation(colocation, dependent, value, isPlaced: primaryNode != nil) }
             placement[row: dependent] = work
         }
     }
@@ -138,14 +138,14 @@ extension Placer {
     private mutating func noteColocation(
         _ colocation: Colocation, _ dependent: ResourceIndex, _ place: String?, isPlaced: Bool
     ) {
-        notes.ledger?.colocation = colocation
-        for node in state.nodeOrder where placement[dependent, node].isPresent {
+        shared.ledger?.colocation = colocation
+        for node in state.nodeOrder where placement[dependent, node].isCandidate {
             if !isPlaced {
-                notes.ledger?.recordColocated(dependent, node, -colocation.score)
+                shared.ledger?.recordColocated(dependent, node, -colocation.score)
             } else if isSameLocation(colocationAttributeValue(node, colocation.nodeAttribute, dependent), place) {
-                if !colocation.score.isInfinite { notes.ledger?.recordColocated(dependent, node, colocation.score) }
+                if !colocation.score.isInfinite { shared.ledger?.recordColocated(dependent, node, colocation.score) }
             } else if colocation.score.isInfinite {
-                notes.ledger?.recordColocated(dependent, node, .minusInfinity)
+                shared.ledger?.recordColocated(dependent, node, .minusInfinity)
             }
         }
     }

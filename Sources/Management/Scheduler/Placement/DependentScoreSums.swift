@@ -10,30 +10,30 @@ struct DependentScoreSum: Sendable {
     /// The summed score contributions for one node.
     struct Cell: Sendable {
         /// The sum of the positive contributions. `negativeSum` is the sum of the negative ones.
-        private(set) var raised = 0
-        private(set) var lowered = 0
+        private(set) var positiveSum = 0
+        private(set) var negativeSum = 0
         /// Whether any contribution is -INFINITY.
         private(set) var isForbidden = false
 
         private static let infinity = Int(Score.infinity.value)
 
-        var isZero: Bool { raised == 0 && lowered == 0 && !isForbidden }
+        var isZero: Bool { positiveSum == 0 && negativeSum == 0 && !isForbidden }
 
         mutating func add(_ score: Score) {
             if score.isMinusInfinite {
                 isForbidden = true
             } else if score.isInfinite {
-                raised += 2 * Self.infinity  // This outweighs every score except -INFINITY.
+                positiveSum += 2 * Self.infinity  // This outweighs every score except -INFINITY.
             } else if score > .zero {
-                raised += Int(score.value)
+                positiveSum += Int(score.value)
             } else {
-                lowered += Int(score.value)
+                negativeSum += Int(score.value)
             }
         }
 
         mutating func add(_ other: Cell) {
-            raised += other.raised
-            lowered += other.lowered
+            positiveSum += other.positiveSum
+            negativeSum += other.negativeSum
             if other.isForbidden { isForbidden = true }
         }
 
@@ -43,20 +43,20 @@ struct DependentScoreSum: Sendable {
             if isForbidden || score.isMinusInfinite { return .minusInfinity }
             if score.isInfinite { return .infinity }
             let start = Int(score.value)
-            if start + raised >= Self.infinity { return lowered == 0 ? .infinity : nil }
-            if start + lowered <= -Self.infinity { return raised == 0 ? .minusInfinity : nil }
-            return Score(start + raised + lowered)
+            if start + positiveSum >= Self.infinity { return negativeSum == 0 ? .infinity : nil }
+            if start + negativeSum <= -Self.infinity { return positiveSum == 0 ? .minusInfinity : nil }
+            return Score(start + positiveSum + negativeSum)
         }
 
         /// Returns whether `score` stays non-negative no matter in which order the contributions are added.
-        func keepsAllowed(_ score: Score) -> Bool { !isForbidden && Int(score.value) + lowered >= 0 }
+        func keepsAllowed(_ score: Score) -> Bool { !isForbidden && Int(score.value) + negativeSum >= 0 }
     }
 
     /// The summed contributions for each node, by node index.
     private(set) var cells: [Cell]
     /// Whether all contributions count in full. A colocation with a finite score scales down its dependent's
     /// preferences, so this requires every colocation in the chain to have the score INFINITY.
-    private(set) var isUndiminished = true
+    private(set) var isUnscaled = true
 
     init(nodeCount: Int) { cells = [Cell](repeating: Cell(), count: nodeCount) }
 
@@ -64,7 +64,7 @@ struct DependentScoreSum: Sendable {
 
     mutating func add(_ behind: DependentScoreSum, through colocation: Colocation) {
         for node in cells.indices { cells[node].add(behind.cells[node]) }
-        if !behind.isUndiminished || !colocation.score.isInfinite { isUndiminished = false }
+        if !behind.isUnscaled || !colocation.score.isInfinite { isUnscaled = false }
     }
 }
 
@@ -73,7 +73,7 @@ struct DependentScoreSum: Sendable {
 struct DependentScoreSums: Sendable {
     private enum Entry {
         /// The sum is being computed. If it is requested in the meantime, the colocations form a cycle.
-        case underWay
+        case inProgress
         case mustBeWalked
         case made(DependentScoreSum)
     }
@@ -91,11 +91,11 @@ struct DependentScoreSums: Sendable {
         return nil
     }
 
-    mutating func begin(_ position: Int) { entries[position] = .underWay }
+    mutating func begin(_ position: Int) { entries[position] = .inProgress }
 
     /// Caches the sum for the colocation with index `position`. A `nil` sum means that the colocation chain cannot be
     /// summed in advance and must be traversed each time.
-    mutating func keep(_ sum: DependentScoreSum?, for position: Int) {
+    mutating func store(_ sum: DependentScoreSum?, for position: Int) {
         entries[position] = sum.map(Entry.made) ?? .mustBeWalked
     }
 
@@ -105,7 +105,7 @@ struct DependentScoreSums: Sendable {
 
     /// Discards every cached sum that was computed, directly or indirectly, from the scores of a resource in
     /// `changedRows`.
-    mutating func forget(_ changedRows: [ResourceIndex]) {
+    mutating func invalidate(_ changedRows: [ResourceIndex]) {
         var pending = changedRows.flatMap { rowReaders.removeValue(forKey: $0) ?? [] }
         while let position = pending.popLast() {
             if entries.removeValue(forKey: position) == nil { continue }
@@ -119,13 +119,13 @@ extension Placer {
     /// cached sum. `position` is the colocation's index. Returns `false` if no cached sum can be used; the caller must
     /// then visit the dependents one by one.
     mutating func addCachedScoreSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
-        if notes.ledger != nil { return false }  // An explanation needs each contribution separately.
-        scoreSums.forget(placement.takeChanges())
+        if shared.ledger != nil { return false }  // An explanation needs each contribution separately.
+        scoreSums.invalidate(placement.takeChanges())
         guard let sum = cachedScoreSum(position) else { return false }
         if state.nodeOrder.allSatisfy({ sum.cells[$0.int].isZero || !row[$0.int].canChange }) { return true }
-        guard factor == 1, sum.isUndiminished, leavesUsableNode(row, sum) else { return false }
+        guard factor == 1, sum.isUnscaled, leavesUsableNode(row, sum) else { return false }
         var result = row
-        for node in state.nodeOrder where row[node.int].isPresent {
+        for node in state.nodeOrder where row[node.int].isCandidate {
             guard let score = sum.cells[node.int].added(to: row[node.int].score) else { return false }
             result[node.int].score = score
         }
@@ -138,7 +138,7 @@ extension Placer {
     /// contributions one by one skips any that leave no usable node.
     private func leavesUsableNode(_ row: ScoreRow, _ sum: DependentScoreSum) -> Bool {
         state.nodeOrder.contains {
-            row[$0.int].isPresent && placement.isAvailable($0) && sum.cells[$0.int].keepsAllowed(row[$0.int].score)
+            row[$0.int].isCandidate && placement.isAvailable($0) && sum.cells[$0.int].keepsAllowed(row[$0.int].score)
         }
     }
 
@@ -146,7 +146,7 @@ extension Placer {
         if !scoreSums.isKnown(position) {
             scoreSums.begin(position)
             let sum = makeScoreSum(position)
-            scoreSums.keep(sum, for: position)
+            scoreSums.store(sum, for: position)
         }
         return scoreSums[position]
     }
@@ -166,7 +166,7 @@ extension Placer {
         placement.watch(source)
         scoreSums.note(source, isPartOf: position)
         for node in state.nodeOrder {
-            let isUsable = placement[source, node].isPresent && placement.isAvailable(node)
+            let isUsable = placement[source, node].isCandidate && placement.isAvailable(node)
             sum.add(isUsable ? placement[source, node].score : .minusInfinity, on: node)
         }
         for inner in colocationsAsPrimary(source) where hasInfluence(placement.colocations[inner]) {
@@ -180,5 +180,5 @@ extension Placer {
 
 extension NodeScore {
     /// Whether adding to this score can change it, which requires that the node is a candidate and is not at -INFINITY.
-    fileprivate var canChange: Bool { isPresent && !score.isMinusInfinite }
+    fileprivate var canChange: Bool { isCandidate && !score.isMinusInfinite }
 }

@@ -21,10 +21,10 @@ extension Placer {
     mutating func showScores(_ index: ResourceIndex, _ phase: String) {
         guard state.input.options.collectsScores, !state.resources[index].flags.contains(.removed) else { return }
         let id = state.resources[index].id
-        for node in state.nodeOrder where placement[index, node].isPresent {
+        for node in state.nodeOrder where placement[index, node].isCandidate {
             let score = placement[index, node].score
             let name = state.nodes[node].name
-            notes.scoreLines.append(
+            shared.scoreLines.append(
                 ReportEntry(
                     "\(phase): \(id) allocation score on \(name): \(score)",
                     XMLElement(

@@ -1,10 +1,10 @@
 import ClusterTypes
 
 /// The scheduler's third phase: assigns every resource a role and, if it can run, a node.
-func place(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState) -> Placement {
-    var placer = Placer(state: state, constraints: constraints, placement: constraints.outset, notes: notes)
+func place(_ state: ClusterState, _ constraints: ConstraintSet, _ shared: inout SharedPhaseState) -> Placement {
+    var placer = Placer(state: state, constraints: constraints, placement: constraints.initialPlacement, shared: shared)
     placer.place()
-    notes = placer.notes
+    shared = placer.shared
     return placer.placement
 }
 
@@ -12,7 +12,7 @@ struct Placer: DecidingPhase {
     let state: ClusterState
     let constraints: ConstraintSet
     var placement: Placement
-    var notes: SharedPhaseState
+    var shared: SharedPhaseState
     var scoreSums = DependentScoreSums()
     /// The current recursion depth of `assignBundle`, which calls itself indirectly if colocations form a loop.
     var bundleDepth = 0

@@ -18,10 +18,10 @@ extension Placer {
             return
         }
         var row: ScoreRow? = work
-        notes.ledger?.recipient = primary
+        shared.ledger?.recipient = primary
         addColocatedScores(
             colocation.dependent, target: primary, &row, colocation, factor: colocation.factor, spread)
-        notes.ledger?.recipient = nil
+        shared.ledger?.recipient = nil
         if let row { placement[row: primary] = row }
     }
 
@@ -48,7 +48,7 @@ extension Placer {
         }
         placement[source].flags.insert(.updatingScores)
         defer { placement[source].flags.remove(.updatingScores) }
-        let mark = notes.ledger?.mark
+        let mark = shared.ledger?.mark
         var target = target
         var work: ScoreRow
         if let existing = row, let colocation {
@@ -77,14 +77,14 @@ extension Placer {
                 if let result = optional { work = result }
             }
         } else if spread.contains(.active) {
-            if let mark, let recipient = notes.ledger?.recipient {
-                notes.ledger?.withdraw(since: mark, of: [recipient])
+            if let mark, let recipient = shared.ledger?.recipient {
+                shared.ledger?.withdraw(since: mark, of: [recipient])
             }
             return
         }
         if spread.contains(.nonNegative) {
-            for position in work.indices where work[position].isHeld {
-                work[position].isHeld = false
+            for position in work.indices where work[position].isExcluded {
+                work[position].isExcluded = false
                 work[position].score = Score(1)
             }
         }
@@ -98,16 +98,16 @@ extension Placer {
     ) {
         let sourceRow = scoresToPropagate(colocation, source)
         let byName = colocation.nodeAttribute == "#uname"
-        for node in state.nodeOrder where row[node.int].isPresent {
+        for node in state.nodeOrder where row[node.int].isCandidate {
             // A cluster node's name is unique, so no other node can match.
             let isOwn = byName && !state.nodes[node].isRemoteKind
             let value = isOwn ? nil : colocationAttributeValue(node, colocation.nodeAttribute, target)
             var best = Score.minusInfinity
             if isOwn || (byName && value == state.nodes[node].name) {
-                if sourceRow[node.int].isPresent, placement.isAvailable(node) { best = sourceRow[node.int].score }
+                if sourceRow[node.int].isCandidate, placement.isAvailable(node) { best = sourceRow[node.int].score }
             } else {
                 for other in state.nodeOrder
-                where sourceRow[other.int].isPresent && sourceRow[other.int].score > best
+                where sourceRow[other.int].isCandidate && sourceRow[other.int].score > best
                     && placement.isAvailable(other)
                     && isSameLocation(value, colocationAttributeValue(other, colocation.nodeAttribute, source))
                 {
@@ -120,14 +120,14 @@ extension Placer {
                     continue
                 }
             }
-            if row[node.int].isHeld { continue }
+            if row[node.int].isExcluded { continue }
             let product = factor * Float(best.value)
             var delta = Int64(product < 0 ? product - 0.5 : product + 0.5)
             if delta == 0, best != .zero { delta = factor > 0 ? 1 : factor < 0 ? -1 : 0 }
             let sum = Score(delta) + row[node.int].score
-            notes.ledger?.recordDependentScore(source, node, Score(delta), colocation, factor)
+            shared.ledger?.recordDependentScore(source, node, Score(delta), colocation, factor)
             if onlyPositive, sum < .zero, row[node.int].score > .zero {
-                row[node.int].isHeld = true
+                row[node.int].isExcluded = true
                 row[node.int].score = .minusInfinity
             } else if onlyPositive, sum < .zero, row[node.int].score == .zero {
                 continue
@@ -146,10 +146,10 @@ extension Placer {
             let location = constraints.locations[position]
             guard location.resource == group, !isFilteredByRole(location, source) else { continue }
             for (node, score) in location.nodes {
-                if row[node.int].isPresent {
+                if row[node.int].isCandidate {
                     row[node.int].score += score
                 } else {
-                    row[node.int] = NodeScore(score: score, isPresent: true)
+                    row[node.int] = NodeScore(score: score, isCandidate: true)
                 }
             }
         }
@@ -168,6 +168,6 @@ extension Placer {
     }
 
     private func isAllowedOnOne(_ index: ResourceIndex) -> Bool {
-        state.nodeOrder.filter { placement[index, $0].isPresent && placement[index, $0].score >= .zero }.count == 1
+        state.nodeOrder.filter { placement[index, $0].isCandidate && placement[index, $0].score >= .zero }.count == 1
     }
 }

@@ -30,7 +30,7 @@ extension Placer {
         let available = state.nodeOrder.filter { isAllowed(index, $0) }
         let anyFits = available.contains { fits(need, $0) }
         if !anyFits {
-            let present = state.nodeOrder.filter { placement[index, $0].isPresent }
+            let present = state.nodeOrder.filter { placement[index, $0].isCandidate }
             for node in inTableOrder(present) where isAllowed(index, node) {
                 if mostCapable.map({ compareCapacity(node, $0) < 0 }) ?? true { mostCapable = node }
             }
@@ -39,20 +39,20 @@ extension Placer {
         for node in available where !fits(limit, node) {
             addScore(
                 index, on: node, .minusInfinity,
-                because: shortages(limit, node, isTogether: anyFits && together.count > 1))
+                because: shortages(limit, node, includesColocated: anyFits && together.count > 1))
         }
         return mostCapable
     }
 
     /// Returns the cause to record for banning a resource from a node that lacks the capacity in `need`. The individual
     /// shortages are listed only if an explanation was requested.
-    private func shortages(_ need: [String: Int], _ node: NodeIndex, isTogether: Bool) -> ScoreCause {
-        guard notes.ledger != nil else { return .utilization([]) }
+    private func shortages(_ need: [String: Int], _ node: NodeIndex, includesColocated: Bool) -> ScoreCause {
+        guard shared.ledger != nil else { return .utilization([]) }
         return .utilization(
             need.sorted { $0.key < $1.key }.compactMap { name, needed in
                 let left = placement[node].utilization[name] ?? 0
                 return needed <= left
-                    ? nil : ScoreCause.Shortage(name: name, needed: needed, left: left, isTogether: isTogether)
+                    ? nil : ScoreCause.Shortage(name: name, needed: needed, left: left, includesColocated: includesColocated)
             })
     }
 
@@ -91,8 +91,8 @@ extension Placer {
 
     private func addNeed(of index: ResourceIndex, _ together: [ResourceIndex], into need: inout [String: Int]) {
         let resource = state.resources[index]
-        let standing = placement[index]
-        guard standing.flags.contains(.unassigned) else { return }
+        let working = placement[index]
+        guard working.flags.contains(.unassigned) else { return }
         switch resource.variant {
         case .primitive:
             for (name, amount) in resource.utilization { need[name] = (need[name] ?? 0).addingSaturating(amount) }
@@ -123,7 +123,7 @@ extension Placer {
     /// Sorts the top-level resources by priority, then by their score on their current node, and then by their scores
     /// on the best nodes.
     mutating func sortResources() {
-        let empty = [NodeScore](repeating: NodeScore(isPresent: true), count: state.nodes.count)
+        let empty = [NodeScore](repeating: NodeScore(isCandidate: true), count: state.nodes.count)
         let nodes = sortedNodes(state.nodeOrder, baseRow(empty), active: nil)
         var cache: [ResourceIndex: ScoreRow] = [:]
         for resource in placement.topLevel {
@@ -136,7 +136,7 @@ extension Placer {
             let (a, b) = (placement[left].priority, placement[right].priority)
             if a != b { return a > b ? -1 : 1 }
             func score(_ node: NodeIndex?, _ resource: ResourceIndex) -> Score {
-                guard let node, let cell = cache[resource]?[node.int], cell.isPresent else { return .minusInfinity }
+                guard let node, let cell = cache[resource]?[node.int], cell.isCandidate else { return .minusInfinity }
                 return cell.score
             }
             let (x, y) = (score(current[left] ?? nil, left), score(current[right] ?? nil, right))

@@ -48,7 +48,7 @@ extension Planner {
     private func replica(among resources: [ResourceIndex], on node: NodeIndex) -> ResourceIndex? {
         guard state.nodes[node].isRemoteKind else { return nil }
         for index in resources {
-            let clone = state.resources[index].top
+            let clone = state.resources[index].root
             guard state.isBundled(clone), let bundle = state.resources[clone].parent else { continue }
             if let replica = state.bundleReplica(of: bundle, on: node) { return replica }
         }
@@ -73,7 +73,7 @@ extension Planner {
 
     private mutating func compareHistory(_ entry: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {
         if state.resources[index].flags.contains(.removed) {
-            if !state.resources[state.resources[index].top].isAnonymousClone {
+            if !state.resources[state.resources[index].root].isAnonymousClone {
                 planCleanup(index, on: node, because: .removed)
             }
             return
@@ -101,7 +101,7 @@ extension Planner {
         let inMaintenance =
             state.resources[index].flags.contains(.maintenance) || placement[node].flags.contains(.maintenance)
         if interval > 0, inMaintenance {
-            planCancel(index, element, notes.task(named: operation), interval, on: node, because: .maintenance)
+            planCancel(index, element, shared.task(named: operation), interval, on: node, because: .maintenance)
         } else if interval > 0 || ["monitor", "start", "promote", "migrate_from"].contains(operation.lowercased()) {
             if usesHostNameAsAddress(index) {
                 plan.delayedChecks.append(
@@ -145,7 +145,7 @@ extension Planner {
     mutating func definitionChanged(_ index: ResourceIndex, _ element: XMLElement, on node: NodeIndex) -> Bool {
         guard let operation = element["operation"] else { return false }
         let interval = UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
-        let task = notes.task(named: operation)
+        let task = shared.task(named: operation)
         if interval > 0, definition(index, operation, interval, includingDisabled: false) == nil {
             if state.options.cancelRemovedActions {
                 planCancel(index, element, task, interval, on: node, because: .notConfigured)
@@ -186,7 +186,7 @@ extension Planner {
     private mutating func forceRestart(_ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex) {
         let required = action(index, ActionKey(task, interval: interval), task, on: nil, optional: false)
         setReason(required, "resource definition change", overwriting: true)
-        notes.ledger?.noteChange(required)
+        shared.ledger?.noteChange(required)
         triggerUnfencing(index, on: node, because: "Device parameters changed")
     }
 

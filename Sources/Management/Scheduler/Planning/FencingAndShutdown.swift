@@ -33,7 +33,7 @@ extension Planner {
             }
             if !isFenced, flags.contains(.unclean) {
                 plan.unfenceable.append(node)
-                notes.warn("Node \(state.nodes[node].name) is unclean but cannot be fenced")
+                shared.warn("Node \(state.nodes[node].name) is unclean but cannot be fenced")
             }
         }
         guard let lastAction else { return }
@@ -58,9 +58,9 @@ extension Planner {
             let action = plan.actions[index]
             guard action.node == node, action.task == .stop, let resource = action.resource else { continue }
             let flags = state.resources[resource].flags
-            let standing = placement[resource]
+            let working = placement[resource]
             if flags.contains(.maintenance) || placement[node].flags.contains(.maintenance) { continue }
-            if standing.flags.isDisjoint(with: [.managed, .blocked]) { continue }
+            if working.flags.isDisjoint(with: [.managed, .blocked]) { continue }
             plan.actions[index].flags.remove(.optional)
             addOrdering(end(index), end(shutdown), [.ordered, .unrunnableFirstBlocks])
         }
@@ -113,7 +113,7 @@ extension Planner {
             case .nothing: break
             case .fencing: plan.order(fencing, action, .ordered)
             case .quorum:
-                if plan.actions[action].task == .start, placement[index, target].isPresent, !isKnown(index, on: target)
+                if plan.actions[action].task == .start, placement[index, target].isCandidate, !isKnown(index, on: target)
                 {
                     plan.order(fencing, action, [.ordered, .unrunnableFirstBlocks])
                 }
@@ -133,12 +133,12 @@ extension Planner {
     /// Turns the stops and demotes on a fenced node into pseudo-actions, because fencing implies them.
     private mutating func orderStops(_ index: ResourceIndex, after fencing: ActionIndex, of target: NodeIndex) {
         let flags = state.resources[index].flags
-        let standing = placement[index]
+        let working = placement[index]
         let isImplied = flags.contains(.needsFencing) || state.isGuest(target)
         let isBundled = state.isBundled(index)
         let stops = plan.find(index, ActionKey(.stop), on: target)
         var parentStop: ActionIndex?
-        if !stops.isEmpty, isImplied { parentStop = plan.newest(state.resources[index].top, .stop) }
+        if !stops.isEmpty, isImplied { parentStop = plan.newest(state.resources[index].root, .stop) }
         for stop in stops {
             plan.actions[stop].flags.formUnion([.pseudo, .runnable])
             if isImplied {
@@ -150,7 +150,7 @@ extension Planner {
         for demote in plan.find(index, ActionKey(.demote), on: target) {
             guard let node = plan.actions[demote].node else { continue }
             let nodeFlags = placement[node].flags
-            guard !nodeFlags.contains(.online) || nodeFlags.contains(.unclean) || standing.flags.contains(.failed)
+            guard !nodeFlags.contains(.online) || nodeFlags.contains(.unclean) || working.flags.contains(.failed)
             else {
                 continue
             }

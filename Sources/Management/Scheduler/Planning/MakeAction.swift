@@ -39,7 +39,7 @@ extension Planner {
     /// Returns the action with the given unique name, such as `do_shutdown-node1`, creating it if necessary. It belongs
     /// to no resource.
     mutating func clusterAction(named name: String, _ task: Task?, on node: NodeIndex?, optional: Bool) -> ActionIndex {
-        let key = notes.task(named: name)
+        let key = shared.task(named: name)
         if let existing = plan.singletons[key] {
             if let node, plan.actions[existing].node == nil { plan.actions[existing].node = node }
             if !optional { plan.actions[existing].flags.remove(.optional) }
@@ -53,7 +53,7 @@ extension Planner {
 
     /// Returns the named pseudo-action that belongs to no resource, creating it if necessary.
     mutating func pseudoAction(named name: String) -> ActionIndex {
-        if let existing = plan.singletons[notes.task(named: name)] { return existing }
+        if let existing = plan.singletons[shared.task(named: name)] { return existing }
         let index = clusterAction(named: name, nil, on: nil, optional: true)
         plan.actions[index].flags.formUnion([.pseudo, .runnable])
         return index
@@ -134,8 +134,8 @@ extension Planner {
             plan.actions[index].flags.remove(.runnable)
             plan.actions[index].reason = "no quorum"
         case .freeze:
-            let standing = placement[resource]
-            if !isActive(resource, all: true) || standing.nextRole > standing.currentRole {
+            let working = placement[resource]
+            if !isActive(resource, all: true) || working.nextRole > working.currentRole {
                 plan.actions[index].flags.remove(.runnable)
                 plan.actions[index].reason = "quorum freeze"
             }
@@ -169,7 +169,7 @@ extension Planner {
         let name = RequiredAction.fencingName(of: state.nodes[node].name, operation)
         var isOptional = optional
         let index: ActionIndex
-        if let existing = plan.singletons[notes.task(named: name)] {
+        if let existing = plan.singletons[shared.task(named: name)] {
             index = existing
         } else {
             index = clusterAction(named: name, .fence, on: node, optional: true)

@@ -3,9 +3,9 @@ import ClusterTypes
 extension Planner {
     func canMigrate(_ index: ResourceIndex, from current: NodeIndex) -> Bool {
         let resource = state.resources[index]
-        let standing = placement[index]
-        guard resource.flags.contains(.migratable), standing.isManaged,
-            standing.flags.isDisjoint(with: [.failed, .startPending]), let target = standing.assignedNode
+        let working = placement[index]
+        guard resource.flags.contains(.migratable), working.isManaged,
+            working.flags.isDisjoint(with: [.failed, .startPending]), let target = working.assignedNode
         else { return false }
         return !placement[current].flags.contains(.unclean) && !placement[target].flags.contains(.unclean)
     }

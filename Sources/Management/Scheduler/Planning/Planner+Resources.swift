@@ -81,13 +81,13 @@ extension Planner {
             needsStop = true
         }
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         var isMultiplyActive = false
-        if let source = standing.migrationSource, let target = standing.migrationTarget, migrates, activity.all == 2,
+        if let source = working.migrationSource, let target = working.migrationTarget, migrates, activity.all == 2,
             current == source, assigned == target
         {
             // The migration continues.
-        } else if standing.migrationSource != nil || standing.migrationTarget != nil {
+        } else if working.migrationSource != nil || working.migrationTarget != nil {
             needsStop = true
             placement[index].migrationSource = nil
             placement[index].migrationTarget = nil
@@ -106,20 +106,20 @@ extension Planner {
         } else {
             placement[index].flags.remove(.stopUnexpected)
         }
-        if standing.flags.contains(.startPending) {
+        if working.flags.contains(.startPending) {
             let start = startAction(index, on: assigned, optional: true)
             plan.actions[start].flags.insert(.alwaysInGraph)
         }
         if isMoving {
-        } else if standing.flags.contains(.failed) {
-            if standing.flags.contains(.stopIfFailed) {
+        } else if working.flags.contains(.failed) {
+            if working.flags.contains(.stopIfFailed) {
                 needsStop = true
-            } else if standing.nextRole == .promoted {
+            } else if working.nextRole == .promoted {
                 needsPromote = true
             }
-        } else if standing.flags.contains(.blocked) {
+        } else if working.flags.contains(.blocked) {
             needsStop = true
-        } else if standing.currentRole > .started, current != nil, let assigned {
+        } else if working.currentRole > .started, current != nil, let assigned {
             let start = startAction(index, on: assigned, optional: true)
             if !plan.actions[start].flags.contains(.optional) { needsStop = true }
         }
@@ -174,9 +174,9 @@ extension Planner {
 
     /// Returns whether `node` is the one where a resource with `multiple-active=stop_unexpected` keeps running.
     private func isExpected(_ index: ResourceIndex, _ node: NodeIndex?) -> Bool {
-        let standing = placement[index]
-        return standing.flags.contains(.stopUnexpected) && standing.flags.contains(.restarting)
-            && standing.nextRole > .stopped && standing.assignedNode != nil && standing.assignedNode == node
+        let working = placement[index]
+        return working.flags.contains(.stopUnexpected) && working.flags.contains(.restarting)
+            && working.nextRole > .stopped && working.assignedNode != nil && working.assignedNode == node
     }
 
     private mutating func planStop(_ index: ResourceIndex, optional: Bool) {
@@ -189,13 +189,13 @@ extension Planner {
             }
             let stop = stopAction(index, on: current, optional: optional)
             let flags = state.resources[index].flags
-            let standing = placement[index]
+            let working = placement[index]
             if placement[index].assignedNode == nil {
                 setReason(stop, "node availability", overwriting: true)
-            } else if standing.flags.contains(.restarting), standing.flags.contains(.stopUnexpected) {
+            } else if working.flags.contains(.restarting), working.flags.contains(.stopUnexpected) {
                 setReason(stop, "being multiply active", overwriting: true)
             }
-            if !standing.flags.contains(.managed) { plan.actions[stop].flags.remove(.runnable) }
+            if !working.flags.contains(.managed) { plan.actions[stop].flags.remove(.runnable) }
             if flags.contains(.needsUnfencing) {
                 let unfencing = fencingAction(on: current, "on", optional: true, because: nil)
                 plan.order(stop, unfencing, .thenImpliesFirst)

@@ -2,16 +2,16 @@ import ClusterTypes
 
 /// Returns an initial plan with the actions that do not depend on placement, such as stopping failed resources, fencing
 /// nodes and reacting to changed parameters. `planActions` completes the plan after placement.
-func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout SharedPhaseState)
+func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ shared: inout SharedPhaseState)
     -> ActionPlan
 {
     var plan = ActionPlan()
     plan.orderings = constraints.orderings
     plan.delayedChecks = state.delayedChecks
-    var planner = Planner(state: state, placement: constraints.outset, notes: notes, plan: plan)
+    var planner = Planner(state: state, placement: constraints.initialPlacement, shared: shared, plan: plan)
     for requiredAction in state.requiredActions.all + constraints.requiredActions.all { planner.plan(requiredAction) }
     planner.planForChanges()
-    notes = planner.notes
+    shared = planner.shared
     return planner.plan
 }
 
@@ -21,13 +21,13 @@ func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ 
 /// - Parameter requiredPlan: The initial plan from `planRequiredActions`, which this phase extends. It holds the
 ///   actions that do not depend on placement, such as stopping failed resources.
 func planActions(
-    _ state: ClusterState, _ placement: Placement, _ requiredPlan: ActionPlan, _ notes: inout SharedPhaseState
+    _ state: ClusterState, _ placement: Placement, _ requiredPlan: ActionPlan, _ shared: inout SharedPhaseState
 ) -> ActionPlan {
-    var planner = Planner(state: state, placement: placement, notes: notes, plan: requiredPlan)
+    var planner = Planner(state: state, placement: placement, shared: shared, plan: requiredPlan)
     planner.planActions()
     planner.orderActions()
     planner.selectActions()
-    notes = planner.notes
+    shared = planner.shared
     planner.plan.outcome = planner.placement
     return planner.plan
 }
@@ -37,7 +37,7 @@ struct Planner: OrderingPhase {
     /// The assigned nodes and roles. Planning can still change them, because it finalizes each resource's role and may
     /// find that a resource cannot run after all.
     var placement: Placement
-    var notes: SharedPhaseState
+    var shared: SharedPhaseState
     var plan: ActionPlan
     /// The current recursion depth while action flags are propagated through the orderings.
     var propagationDepth = 0

@@ -34,8 +34,8 @@ extension Planner {
     private mutating func probePrimitiveOrGroup(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
         guard state.options.startupProbes else { return false }
         let flags = state.resources[index].flags
-        let standing = placement[index]
-        let top = state.resources[index].top
+        let working = placement[index]
+        let root = state.resources[index].root
         if state.nodes[node].isRemoteKind {
             if flags.contains(.fenceDevice) || flags.contains(.remoteConnection) { return false }
             if state.isGuest(node), guestConnection(in: index) != nil { return false }
@@ -45,23 +45,23 @@ extension Planner {
         if flags.contains(.removed) || state.resources[index].probedNodes.contains(node) { return false }
         let cell = placement[index, node]
         let isExclusive =
-            standing.flags.contains(.exclusiveProbes) || placement[top].flags.contains(.exclusiveProbes)
-        if isExclusive, !cell.isPresent || cell.probeMode != .exclusive { return false }
-        if (cell.isPresent ? cell.probeMode : state.nodes[node].probeMode) == .never { return false }
-        if let launcher = state.guestLauncher(of: node), skipsProbe(of: top, on: node, launcher) { return false }
-        addProbe(index, top, on: node)
+            working.flags.contains(.exclusiveProbes) || placement[root].flags.contains(.exclusiveProbes)
+        if isExclusive, !cell.isCandidate || cell.probeMode != .exclusive { return false }
+        if (cell.isCandidate ? cell.probeMode : state.nodes[node].probeMode) == .never { return false }
+        if let launcher = state.guestLauncher(of: node), skipsProbe(of: root, on: node, launcher) { return false }
+        addProbe(index, root, on: node)
         return true
     }
 
-    private mutating func skipsProbe(of top: ResourceIndex, on node: NodeIndex, _ guest: ResourceIndex) -> Bool {
+    private mutating func skipsProbe(of root: ResourceIndex, on node: NodeIndex, _ guest: ResourceIndex) -> Bool {
         if placement[guest].currentRole == .stopped {
             if let host = placement[guest].assignedNode, !state.resources[guest].probedNodes.contains(host) {
-                order(guest, .monitor, top, .start, .ordered)
+                order(guest, .monitor, root, .start, .ordered)
             }
             return true
         }
         if guestWillStop(node, guest) {
-            order(guest, .stop, top, .start, .ordered)
+            order(guest, .stop, root, .start, .ordered)
             return true
         }
         return false
@@ -69,10 +69,10 @@ extension Planner {
 
     private func guestWillStop(_ node: NodeIndex, _ guest: ResourceIndex) -> Bool {
         let resource = state.resources[guest]
-        let standing = placement[guest]
+        let working = placement[guest]
         if !placement[node].flags.isDisjoint(with: [.remoteReset, .unclean]) { return true }
-        if standing.flags.contains(.failed) || standing.nextRole == .stopped { return true }
-        guard standing.currentRole > .stopped, let host = standing.assignedNode else { return false }
+        if working.flags.contains(.failed) || working.nextRole == .stopped { return true }
+        guard working.currentRole > .stopped, let host = working.assignedNode else { return false }
         return !resource.activeNodes.contains(host)
     }
 
@@ -81,7 +81,7 @@ extension Planner {
         return state.resources[index].launched.first { state.resources[$0].flags.contains(.remoteConnection) }
     }
 
-    private mutating func addProbe(_ index: ResourceIndex, _ top: ResourceIndex, on node: NodeIndex) {
+    private mutating func addProbe(_ index: ResourceIndex, _ root: ResourceIndex, on node: NodeIndex) {
         let probe = action(index, ActionKey(.monitor), .monitor, on: node, optional: false)
         plan.actions[probe].flags.remove(.optional)
         orderAfterUnfencing(index, node, probe, .ordered)
@@ -90,7 +90,7 @@ extension Planner {
         } else if placement[index].currentRole == .promoted {
             plan.actions[probe].expected = .runningPromoted
         }
-        let target = state.resources[top].isClone ? top : index
+        let target = state.resources[root].isClone ? root : index
         var relation: Relation = .ordered
         if !plan.actions[probe].flags.contains(.runnable), state.resources[target].activeNodes.isEmpty {
             relation.insert(.unrunnableFirstBlocks)

@@ -19,12 +19,12 @@ extension Planner {
 
     mutating func planRecurring(_ index: ResourceIndex) {
         let resource = state.resources[index]
-        let standing = placement[index]
-        if standing.flags.contains(.blocked) || resource.flags.contains(.maintenance) { return }
-        let assigned = standing.assignedNode
+        let working = placement[index]
+        if working.flags.contains(.blocked) || resource.flags.contains(.maintenance) { return }
+        let assigned = working.assignedNode
         var start: ActionIndex?
         if let assigned, !placement[assigned].flags.contains(.maintenance),
-            standing.nextRole != .stopped || !standing.isManaged
+            working.nextRole != .stopped || !working.isManaged
         {
             start = startAction(index, on: assigned, optional: true)
         }
@@ -41,7 +41,7 @@ extension Planner {
             $0.name == definition.name && $0.interval == definition.interval && $0.element.id != nil
         }
         if same.count > 1 {
-            notes.complain(
+            shared.complain(
                 "Operation \(same[1].element.id ?? "") is a duplicate of \(same[0].element.id ?? ""): the same name and "
                     + "interval may be used only once per resource")
             return nil
@@ -54,7 +54,7 @@ extension Planner {
         guard self.definition(index, definition.name, definition.interval, includingDisabled: false) != nil else {
             return nil
         }
-        let task = notes.task(named: definition.name)
+        let task = shared.task(named: definition.name)
         return RecurringOperation(task: task, key: ActionKey(task, interval: definition.interval), role: role)
     }
 
@@ -173,7 +173,7 @@ extension Planner {
         plan.actions[cancel].task = .cancel
         setReason(cancel, reason.rawValue)
         plan.actions[cancel].cancelledTask = task
-        plan.actions[cancel].setMeta("operation", notes.name(of: task))
+        plan.actions[cancel].setMeta("operation", shared.name(of: task))
         plan.actions[cancel].setMeta("interval", String(interval))
         return cancel
     }

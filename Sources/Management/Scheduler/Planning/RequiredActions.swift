@@ -21,10 +21,10 @@ extension Planner {
         case .clearHistory(let resource, let node):
             let clear = action(resource, ActionKey(.clearHistory), .clearHistory, on: node, optional: false)
             setReason(clear, RequiredActionReason.lockEnded.rawValue)
-        case .reachPoint(let name, let minimum):
-            plan.actions[pseudoAction(named: notes.name(of: name))].requiredRunnable = Int32(clamping: minimum)
+        case .minimumRunnableGate(let name, let minimum):
+            plan.actions[pseudoAction(named: shared.name(of: name))].requiredRunnable = Int32(clamping: minimum)
         case .unfence(let node): _ = fencingAction(on: node, "on", optional: true, because: nil)
-        case .relieve(let node):
+        case .loadStopped(let node):
             let point = pseudoAction(named: RequiredAction.loadStoppedName(of: state.nodes[node].name))
             plan.actions[point].node = node
             plan.actions[point].flags.remove(.optional)

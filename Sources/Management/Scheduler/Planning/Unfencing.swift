@@ -46,7 +46,7 @@ extension Planner {
         if let node, isUsable(node) {
             _ = fencingAction(on: node, "on", optional: false, because: reason)
         } else if let resource {
-            for other in state.nodeOrder where placement[resource, other].isPresent && isUsable(other) {
+            for other in state.nodeOrder where placement[resource, other].isCandidate && isUsable(other) {
                 _ = fencingAction(on: other, "on", optional: false, because: reason)
             }
         }
@@ -71,16 +71,16 @@ extension Planner {
         if !isUnfenced(node) {
             triggerUnfencing(
                 nil, on: node,
-                because: "required by \(state.resources[index].id) \(notes.name(of: plan.actions[action].task))")
+                because: "required by \(state.resources[index].id) \(shared.name(of: plan.actions[action].task))")
         }
     }
 
     mutating func unfencingDigests(of device: ResourceIndex, on node: NodeIndex) -> OperationDigests {
         let key = DigestKey(node: node, resource: device, task: "stonith-on", interval: 0)
         var digests =
-            notes.digests[key]
+            shared.digests[key]
             ?? calculateDigests(device, "stonith-on", 0, on: node, nil, withRestart: false, secure: true)
-        notes.digests[key] = digests
+        shared.digests[key] = digests
         let prefix = "\(state.resources[device].id):\(state.resources[device].agent?.type ?? ""):"
         guard let recorded = state.nodes[node].attributes["#digests-all"] else {
             digests.comparison = .unknown

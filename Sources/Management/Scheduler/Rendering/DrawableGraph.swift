@@ -87,6 +87,6 @@ extension PlanReader {
             return prefix + keyText(index) + suffix
         }
         if action.task == .fence { return "stonith '\(action.metaValue("stonith_action") ?? "")'\(suffix)" }
-        return host == nil ? keyText(index) : notes.name(of: action.task) + suffix
+        return host == nil ? keyText(index) : shared.name(of: action.task) + suffix
     }
 }

@@ -8,7 +8,7 @@ extension DecidingPhase {
         for index in state.nodeOrder where !state.isBundleNode(index) {
             let name = state.nodes[index].name
             let amounts = TableOrder.sorted(placement[index].utilization)
-            notes.scoreLines.append(
+            shared.scoreLines.append(
                 ReportEntry(
                     "\(moment): \(name) capacity:" + text(amounts),
                     element(XMLElement("capacity", ["node": name, "comment": moment]), amounts)))
@@ -20,7 +20,7 @@ extension DecidingPhase {
         let (id, name) = (state.resources[resource].id, state.nodes[node].name)
         let amounts = TableOrder.sorted(state.resources[resource].utilization)
         let phase = "pcmk__finalize_assignment"
-        notes.scoreLines.append(
+        shared.scoreLines.append(
             ReportEntry(
                 "\(phase): \(id) utilization on \(name):" + text(amounts),
                 element(XMLElement("utilization", ["resource": id, "node": name, "function": phase]), amounts)))

@@ -98,16 +98,16 @@ extension StatusReader {
     /// Returns the resource IDs that select this resource's history when the status is filtered by resource. Within a
     /// clone or bundle, these are the IDs of the clone or bundle and of everything in it.
     private mutating func namesOfHistory(of index: ResourceIndex) -> Set<String> {
-        let top = state.outermost(of: index)
-        guard !state.resources[top].isGroup, top != index else { return names(of: index) }
-        if let known = familyNames[top] { return known }
+        let root = state.outermost(of: index)
+        guard !state.resources[root].isGroup, root != index else { return names(of: index) }
+        if let known = familyNames[root] { return known }
         var family: Set<String> = []
         func collect(_ resource: ResourceIndex) {
             family.formUnion([state.resources[resource].id, state.resources[resource].configurationID])
             state.resources[resource].children.forEach(collect)
         }
-        collect(top)
-        familyNames[top] = family
+        collect(root)
+        familyNames[root] = family
         return family
     }
 

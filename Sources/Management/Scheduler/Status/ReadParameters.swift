@@ -5,9 +5,9 @@
 ///   - node: The name of the node for which to evaluate rules, or `nil` for the resource's current node.
 /// - Returns: `nil` if the resource does not exist.
 package func readParameters(_ input: SchedulerInput, of resource: String, on node: String? = nil) -> [String: String]? {
-    var notes = SharedPhaseState(input)
-    let state = readCluster(input, &notes)
-    var reader = StatusReader(state, notes)
+    var shared = SharedPhaseState(input)
+    let state = readCluster(input, &shared)
+    var reader = StatusReader(state, shared)
     guard let index = state.resources.indices.first(where: { state.resources[$0].configurationID == resource }) else {
         return nil
     }

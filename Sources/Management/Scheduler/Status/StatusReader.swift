@@ -3,22 +3,22 @@ import ClusterTypes
 import XMLTree
 
 /// Builds the cluster status from the unpacked CIB.
-func clusterStatus(of state: ClusterState, _ notes: SharedPhaseState) -> ClusterStatus {
-    StatusReader(state, notes).read()
+func clusterStatus(of state: ClusterState, _ shared: SharedPhaseState) -> ClusterStatus {
+    StatusReader(state, shared).read()
 }
 
 struct StatusReader: DecidingPhase {
     let state: ClusterState
     var placement: Placement
-    var notes: SharedPhaseState
+    var shared: SharedPhaseState
     /// The probes that could not run the agent, by operation key.
     private var probeFailures: [String: [ResourceCondition.ProbeFailure]] = [:]
     /// A cache for `namesOfHistory`: for each clone or bundle, its own ID and the IDs of all its descendants.
     var familyNames: [ResourceIndex: Set<String>] = [:]
 
-    init(_ state: ClusterState, _ notes: SharedPhaseState) {
+    init(_ state: ClusterState, _ shared: SharedPhaseState) {
         self.state = state
-        self.notes = notes
+        self.shared = shared
         placement = state.present
         for failure in state.failedOperations where HistoryEntry.isMaskedProbeFailure(failure.element) {
             probeFailures[failure.key, default: []].append(
@@ -27,10 +27,10 @@ struct StatusReader: DecidingPhase {
     }
 
     consuming func read() -> ClusterStatus {
-        let constraints = state.input.options.reportsDetails ? readConstraints(state, &notes) : nil
+        let constraints = state.input.options.reportsDetails ? readConstraints(state, &shared) : nil
         if let constraints {
             // Losing a ticket with `loss-policy=freeze` blocks its resources.
-            for index in state.resources.indices where constraints.outset[index].flags.contains(.blocked) {
+            for index in state.resources.indices where constraints.initialPlacement[index].flags.contains(.blocked) {
                 placement[index].flags.remove(.managed)
                 placement[index].flags.insert(.blocked)
             }
@@ -93,15 +93,15 @@ struct StatusReader: DecidingPhase {
 
     private func count(_ index: ResourceIndex, _ summary: inout ClusterStatus.Summary) {
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         guard resource.children.isEmpty else {
             for child in resource.children { count(child, &summary) }
             return
         }
-        if resource.flags.contains(.removed), standing.currentRole <= .stopped { return }
+        if resource.flags.contains(.removed), working.currentRole <= .stopped { return }
         summary.instanceCount += 1
         if state.isDisabled(index) { summary.disabledCount += 1 }
-        if standing.flags.contains(.blocked) { summary.blockedCount += 1 }
+        if working.flags.contains(.blocked) { summary.blockedCount += 1 }
     }
 
     // MARK: - Nodes
@@ -163,7 +163,7 @@ struct StatusReader: DecidingPhase {
 
     private func resource(_ index: ResourceIndex) -> ResourceCondition {
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         let flags = resource.flags
         var condition = ResourceCondition(
             id: resource.id, name: flags.contains(.unique) ? resource.id : resource.configurationID,
@@ -173,17 +173,17 @@ struct StatusReader: DecidingPhase {
         condition.pending = resource.pendingAction == "probe" ? nil : resource.pendingAction
         condition.places = resource.activeNodes.map { place($0) }
         condition.place = (currentNode(of: index) ?? resource.pendingNode).map { place($0) }
-        condition.lock = standing.lockNode.map { place($0) }
+        condition.lock = working.lockNode.map { place($0) }
         condition.targetRole = resource.meta["target-role"]
         condition.isDisabled = state.isDisabled(index)
-        condition.isManaged = standing.isManaged
+        condition.isManaged = working.isManaged
         condition.isInMaintenance = flags.contains(.maintenance)
-        condition.isBlocked = standing.flags.contains(.blocked)
-        condition.hasFailed = standing.flags.contains(.failed)
+        condition.isBlocked = working.flags.contains(.blocked)
+        condition.hasFailed = working.flags.contains(.failed)
         condition.ignoresFailure = flags.contains(.ignoreFailure)
         condition.isOrphaned = flags.contains(.removed)
         condition.isUnique = flags.contains(.unique)
-        condition.isPromotable = state.resources[state.resources[index].top].flags.contains(.promotable)
+        condition.isPromotable = state.resources[state.resources[index].root].flags.contains(.promotable)
         condition.isImplied = flags.contains(.internalResource)
         condition.isActive = isActive(index, all: true)
         condition.isPartlyActive = isActive(index, all: false)
@@ -210,14 +210,14 @@ struct StatusReader: DecidingPhase {
     /// Returns the role to display. A started instance of a promotable clone is shown as unpromoted.
     private func displayableRole(_ index: ResourceIndex) -> Role {
         let role = role(of: index, current: true)
-        let isPromotable = state.resources[state.resources[index].top].flags.contains(.promotable)
+        let isPromotable = state.resources[state.resources[index].root].flags.contains(.promotable)
         return role == .started && isPromotable ? .unpromoted : role
     }
 
     /// Returns the operation key of a resource's probe. Anonymous instances are probed under the cloned resource's ID.
     private func probeKey(_ index: ResourceIndex) -> String {
-        let top = state.resources[index].top
-        return (state.resources[top].isClone ? state.cloneTraits(top).childID : state.resources[index].id)
+        let root = state.resources[index].root
+        return (state.resources[root].isClone ? state.cloneTraits(root).childID : state.resources[index].id)
             + "_monitor_0"
     }
 
@@ -243,7 +243,7 @@ struct StatusReader: DecidingPhase {
 
     private func idleNodes(_ index: ResourceIndex) -> [ResourceCondition.IdleNode] {
         let resource = state.resources[index]
-        var nodes = state.nodeOrder.filter { placement[index, $0].isPresent }
+        var nodes = state.nodeOrder.filter { placement[index, $0].isCandidate }
         // In an asymmetric cluster the allowed nodes are not known yet, so use the nodes where it was probed.
         if nodes.isEmpty { nodes = state.nodeOrder.filter { resource.probedNodes.contains($0) } }
         let failures = probeFailures[probeKey(index)] ?? []

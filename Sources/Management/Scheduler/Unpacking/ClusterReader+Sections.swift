@@ -156,7 +156,7 @@ extension ClusterReader {
     private mutating func readNodes(_ element: XMLElement?) {
         for entry in element?.children("node") ?? [] {
             guard let id = entry.id else {
-                notes.complain("Ignoring a node without an id")
+                shared.complain("Ignoring a node without an id")
                 continue
             }
             let kind: Node.Kind
@@ -164,11 +164,11 @@ extension ClusterReader {
             case nil, "member", "normal", "ping": kind = .cluster
             case "remote": kind = .remote
             default:
-                notes.complain("Ignoring node \(id) with unknown type \(entry["type"] ?? "")")
+                shared.complain("Ignoring node \(id) with unknown type \(entry["type"] ?? "")")
                 continue
             }
             guard state.node(named: entry["uname"] ?? id) == nil else {
-                notes.complain("Two nodes have the name \(entry["uname"] ?? id); ignoring the second")
+                shared.complain("Two nodes have the name \(entry["uname"] ?? id); ignoring the second")
                 continue
             }
             let node = addNode(

@@ -1,10 +1,10 @@
 import ClusterTypes
 
 /// The scheduler's first phase: unpacks the CIB into tables of nodes and resources.
-func readCluster(_ input: SchedulerInput, _ notes: inout SharedPhaseState) -> ClusterState {
-    var reader = ClusterReader(state: ClusterState(input), notes: notes)
+func readCluster(_ input: SchedulerInput, _ shared: inout SharedPhaseState) -> ClusterState {
+    var reader = ClusterReader(state: ClusterState(input), shared: shared)
     reader.readCluster()
-    notes = reader.notes
+    shared = reader.shared
     reader.state.present = reader.placement
     return reader.state
 }
@@ -13,5 +13,5 @@ func readCluster(_ input: SchedulerInput, _ notes: inout SharedPhaseState) -> Cl
 struct ClusterReader: DecidingPhase {
     var state: ClusterState
     var placement = Placement()
-    var notes: SharedPhaseState
+    var shared: SharedPhaseState
 }

@@ -16,7 +16,7 @@ extension ClusterReader {
             let count = failCount(of: index, on: reading.node, for: entry.element)
             unexpired = count.count
             let until = count.lastFailure + expiration + 1
-            if unexpired != .zero, state.epoch < until { notes.recheck(at: until) }
+            if unexpired != .zero, state.epoch < until { shared.recheck(at: until) }
         }
         var clears = false
         var reason = RequiredActionReason.expired

@@ -13,11 +13,11 @@ extension ClusterReader {
     mutating func configuredResponse(
         _ resource: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex
     ) -> FailureResponse {
-        let name = notes.name(of: task)
-        let meta = notes.operationMeta[
+        let name = shared.name(of: task)
+        let meta = shared.operationMeta[
             Int(operationMeta(resource, ActionKey(task, interval: interval), task, on: node))]
         let flags = state.resources[resource].flags
-        let standing = placement[resource]
+        let working = placement[resource]
         var response: FailureResponse?
         switch meta["on-fail"]?.lowercased() {
         case "block": response = .block
@@ -36,10 +36,10 @@ extension ClusterReader {
             flags.contains(.remoteConnection)
             && state.node(named: state.resources[resource].id).map { state.isPlainRemote($0) } == true && !isProbe
             && name != "start"
-        if needsReset, !standing.flags.contains(.managed) { response = nil }
+        if needsReset, !working.flags.contains(.managed) { response = nil }
         if let response { return response }
         if state.resources[resource].launcher != nil { return .restartContainer }
-        if needsReset { return standing.flags.contains(.managed) ? .resetRemote : .stop }
+        if needsReset { return working.flags.contains(.managed) ? .resetRemote : .stop }
         if name == "stop" { return state.options.isFencingEnabled ? .fence : .block }
         return .restart
     }

@@ -6,15 +6,15 @@ extension ClusterReader {
     /// active, applies `on-fail`, and requests fencing of the node if necessary.
     ///
     /// - Parameter combined: The most severe `on-fail` response among the resource's unresolved failures on the node.
-    mutating func settle(_ index: ResourceIndex, on node: NodeIndex, _ combined: FailureResponse) {
+    mutating func finalizeState(_ index: ResourceIndex, on node: NodeIndex, _ combined: FailureResponse) {
         let knownActive = placement[index].currentRole > .stopped
         noteProbed(index, on: node)
         if knownActive { fenceIfLost(index, on: node) }
         let response = placement[node].flags.contains(.unclean) ? .ignore : combined
         respond(to: response, index, on: node, knownActive: knownActive)
         let flags = state.resources[index].flags
-        let standing = placement[index]
-        if standing.flags.contains(.failed), flags.contains(.remoteConnection),
+        let working = placement[index]
+        if working.flags.contains(.failed), flags.contains(.remoteConnection),
             let remote = state.node(named: state.resources[index].id),
             placement[remote].flags.contains(.unclean)
         {
@@ -167,8 +167,8 @@ extension ClusterReader {
         case .stopOnly:
             for node in state.nodeOrder {
                 placement[index, node] = NodeScore(
-                    score: .minusInfinity, probeMode: state.nodes[node].probeMode, isPresent: true)
-                notes.ledger?.record(index, node, .minusInfinity, .multiplyActive)
+                    score: .minusInfinity, probeMode: state.nodes[node].probeMode, isCandidate: true)
+                shared.ledger?.record(index, node, .minusInfinity, .multiplyActive)
             }
         case .block:
             placement[index].flags.remove(.managed)

@@ -31,7 +31,7 @@ extension ClusterReader {
         }
         let ancestor =
             state.resources[reading.resource].flags.contains(.unique)
-            ? reading.resource : state.resources[reading.resource].top
+            ? reading.resource : state.resources[reading.resource].root
         switch entry.execution {
         case .pending:
             notePending(entry, reading)
@@ -72,7 +72,7 @@ extension ClusterReader {
     }
 
     private mutating func failureResponse(of entry: HistoryEntry, _ reading: HistoryUnpackState) -> FailureResponse {
-        let task = notes.task(named: entry.operation)
+        let task = shared.task(named: entry.operation)
         return configuredResponse(reading.resource, task, entry.interval, on: reading.node)
     }
 
@@ -194,7 +194,7 @@ extension ClusterReader {
     }
 
     mutating func setActive(_ index: ResourceIndex) {
-        let isPromotable = state.resources[state.resources[index].top].flags.contains(.promotable)
+        let isPromotable = state.resources[state.resources[index].root].flags.contains(.promotable)
         placement[index].currentRole = isPromotable ? .unpromoted : .started
     }
 
@@ -243,12 +243,12 @@ extension ClusterReader {
     /// Bans the resource from every node, discarding its existing scores.
     mutating func banEverywhere(_ index: ResourceIndex) {
         var target = index
-        let ancestor = state.resources[index].top
+        let ancestor = state.resources[index].root
         if state.resources[index].parent != nil, state.resources[ancestor].isAnonymousClone { target = ancestor }
         for node in state.nodeOrder {
             placement[target, node] = NodeScore(
-                score: .minusInfinity, probeMode: state.nodes[node].probeMode, isPresent: true)
-            notes.ledger?.record(target, node, .minusInfinity, .failure(.stopped))
+                score: .minusInfinity, probeMode: state.nodes[node].probeMode, isCandidate: true)
+            shared.ledger?.record(target, node, .minusInfinity, .failure(.stopped))
         }
     }
 
@@ -268,7 +268,7 @@ extension ClusterReader {
         recordFailure(entry, reading)
         let banned =
             state.resources[reading.resource].flags.contains(.unique)
-            ? reading.resource : state.resources[reading.resource].top
+            ? reading.resource : state.resources[reading.resource].root
         addScore(banned, on: reading.node, .minusInfinity, because: .failure(.maskedProbe))
     }
 

@@ -19,7 +19,7 @@ extension ClusterReader {
                 // Anonymous clone instances are recorded without instance numbers.
                 if endsPromoted(history), let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0")
                 {
-                    state.leftPromoted[state.resources[instance].top, default: []].insert(node)
+                    state.leftPromoted[state.resources[instance].root, default: []].insert(node)
                 }
                 let range = activeRange(history)
                 guard range.start > range.stop, ["0", "8"].contains(history[range.start]["rc-code"]), let id = entry.id,

@@ -159,7 +159,7 @@ extension ClusterReader {
         guard limit > 0, member > 0, online <= 0 else { return false }
         let deadline = member + seconds(limit)
         if state.epoch >= deadline { return true }
-        notes.recheck(at: deadline)
+        shared.recheck(at: deadline)
         return false
     }
 
@@ -171,19 +171,19 @@ extension ClusterReader {
             return
         }
         let connection = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         let launcher = connection.launcher.map { placement[$0] }
         let host = launcher != nil && connection.activeNodes.count == 1 ? connection.activeNodes[0] : nil
-        if standing.currentRole == .started {
+        if working.currentRole == .started {
             placement[node].flags.insert(.online)
-            if standing.nextRole == .stopped { placement[node].flags.insert(.shutdown) }
+            if working.nextRole == .stopped { placement[node].flags.insert(.shutdown) }
         }
         if let launcher, launcher.flags.contains(.failed) {
             placement[node].flags.remove(.online)
             placement[node].flags.insert(.remoteReset)
-        } else if standing.flags.contains(.failed) {
+        } else if working.flags.contains(.failed) {
             placement[node].flags.remove(.online)
-        } else if standing.currentRole == .stopped || launcher?.currentRole == .stopped {
+        } else if working.currentRole == .stopped || launcher?.currentRole == .stopped {
             placement[node].flags.subtract([.online, .remoteReset])
         } else if let host, !placement[host].flags.contains(.online), placement[host].flags.contains(.unclean) {
             placement[node].flags.remove(.online)

@@ -48,7 +48,7 @@ extension ClusterReader {
         var reading = HistoryUnpackState(resource: index, node: node)
         for element in history { readOperation(element, &reading) }
         keepRecurring(history, index, on: node)
-        settle(index, on: node, reading.response)
+        finalizeState(index, on: node, reading.response)
         if let role = state.targetRole(of: index),
             placement[index].nextRole == .unknown || role < placement[index].nextRole
         {
@@ -87,7 +87,7 @@ extension ClusterReader {
             if position < range.start { continue }
             let interval = interval(element)
             guard interval > 0, element["op-status"] != "-1", let name = element["operation"] else { continue }
-            let task = notes.task(named: name)
+            let task = shared.task(named: name)
             state.requiredActions.append(.keepRecurring(index, task, interval: interval, on: node))
         }
     }
@@ -102,12 +102,12 @@ extension ClusterReader {
         var ancestor: ResourceIndex?
         if let known = found, removed == nil {
             if !state.resources[known].isPrimitive { return nil }
-            ancestor = state.resources[known].top
+            ancestor = state.resources[known].root
         } else if let zero = state.resourceByID[baseName(id) + ":0"],
             !state.resources[zero].flags.contains(.unique)
         {
             found = zero
-            ancestor = state.resources[zero].top
+            ancestor = state.resources[zero].root
         }
         if let clone = ancestor, state.resources[clone].isAnonymousClone {
             if state.isBundled(clone), let bundle = state.resources[clone].parent {

@@ -99,7 +99,7 @@ extension ClusterReader {
             return a > b ? -1 : a < b ? 1 : 0
         }
         if state.options.isFencingEnabled, !state.options.hasFencing {
-            notes.complain(
+            shared.complain(
                 "Resource start-up disabled since no fencing resources have been defined. Either configure some or "
                     + "disable fencing with the \(state.options.fencingOption) option.")
         }
@@ -112,7 +112,7 @@ extension ClusterReader {
         }
         guard let id = state.resources[index].meta["container"], id != state.resources[index].id else { return }
         guard let launcher = findResource(id) else {
-            notes.complain("Resource \(state.resources[index].id): unknown container \(id)")
+            shared.complain("Resource \(state.resources[index].id): unknown container \(id)")
             return
         }
         state.resources[index].launcher = launcher
@@ -158,13 +158,13 @@ extension ClusterReader {
         }
         let id = element["clone"].map { "\(configurationID):\($0)" } ?? configurationID
         guard mayShareID || state.resourceByID[id] == nil else {
-            notes.complain("Two resources have the id \(id); ignoring the second")
+            shared.complain("Two resources have the id \(id); ignoring the second")
             return nil
         }
         let own = ResourceIndex(state.resources.count)
         var resource = Resource(
             id: id, configurationID: configurationID, variant: variant, parent: parent,
-            top: parent.map { state.resources[$0].isBundle ? own : state.resources[$0].top } ?? own,
+            root: parent.map { state.resources[$0].isBundle ? own : state.resources[$0].root } ?? own,
             agent: agent(of: element), element: element)
         if let number = element["clone"] { resource.meta["clone"] = number }
         resource.operations = operations(of: element)
@@ -214,7 +214,7 @@ extension ClusterReader {
                 $0.name == "template" && $0.id == name
             })
         else {
-            notes.complain("Ignoring resource \(original.id ?? "") because template \(name) does not exist")
+            shared.complain("Ignoring resource \(original.id ?? "") because template \(name) does not exist")
             return nil
         }
         var element = template
@@ -254,14 +254,14 @@ extension ClusterReader {
 
     private mutating func readPrimitive(_ index: ResourceIndex) -> Bool {
         guard let agent = state.resources[index].agent else { return true }
-        let ancestor = state.resources[index].top
+        let ancestor = state.resources[index].root
         if !agent.mayBeUnique, state.resources[index].flags.contains(.unique), state.resources[ancestor].isClone {
             forceAnonymous(ancestor)
             clearUnique(ancestor)
             clearUnique(index)
         }
         if !agent.mayBePromotable, state.resources[ancestor].flags.contains(.promotable) {
-            notes.complain(
+            shared.complain(
                 "Resource \(state.resources[index].id) is of type \(agent.standard) and cannot be a promotable clone")
             return false
         }
@@ -285,7 +285,7 @@ extension ClusterReader {
             if let child = addResource(member, parent: index) { state.resources[index].children.append(child) }
         }
         if state.resources[index].children.isEmpty {
-            notes.complain("Group \(resource.id) has no members")
+            shared.complain("Group \(resource.id) has no members")
             return false
         }
         return true

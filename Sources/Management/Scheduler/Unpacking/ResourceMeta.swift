@@ -51,7 +51,7 @@ extension ClusterReader {
             isManaged = false
             flags.insert(.maintenance)
         }
-        if state.resources[state.resources[index].top].isClone {
+        if state.resources[state.resources[index].root].isClone {
             if isUnique(meta) { flags.insert(.unique) }
             if isTrue("promotable") { flags.insert(.promotable) }
         } else {

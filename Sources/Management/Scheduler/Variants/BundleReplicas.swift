@@ -58,7 +58,7 @@ extension Placer {
         assignInstances(index, containers, total: traits.count, perNode: traits.replicasPerHost)
         for replica in traits.replicas { assignReplica(replica, prefer: prefer, stopIfFailed: stopIfFailed) }
         if let child = traits.child {
-            for node in state.nodeOrder where placement[child, node].isPresent {
+            for node in state.nodeOrder where placement[child, node].isCandidate {
                 let isOwn = traits.replicas.contains { $0.node == node }
                 placement[child, node].score = isOwn ? .zero : .minusInfinity
             }
@@ -94,13 +94,13 @@ extension Placer {
             _ = assign(remote, prefer: prefer, stopIfFailed: stopIfFailed)
         }
         guard let child = replica.child else { return }
-        for node in state.nodeOrder where placement[child, node].isPresent {
+        for node in state.nodeOrder where placement[child, node].isCandidate {
             if node != replica.node {
                 placement[child, node].score = .minusInfinity
-                notes.ledger?.record(child, node, .minusInfinity, .container)
+                shared.ledger?.record(child, node, .minusInfinity, .container)
             } else if thresholdReached(child, on: node) == nil {
                 placement[child, node].score = .infinity
-                notes.ledger?.record(child, node, .infinity, .container)
+                shared.ledger?.record(child, node, .infinity, .container)
             }
         }
         if let clone = state.resources[child].parent { placement[clone].flags.insert(.assigning) }

@@ -135,8 +135,8 @@ extension Planner {
     mutating func probeClone(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
         if placement[index].flags.contains(.exclusiveProbes) {
             let cell = placement[index, node]
-            if !cell.isPresent || cell.probeMode != .exclusive {
-                placement[index, node].isPresent = false
+            if !cell.isCandidate || cell.probeMode != .exclusive {
+                placement[index, node].isCandidate = false
                 return false
             }
         }

@@ -55,13 +55,13 @@ extension Placer {
     mutating func restrict(
         _ dependent: ResourceIndex, to nodes: [NodeIndex], mergingScoresOf source: [NodeIndex: Score]?
     ) {
-        for node in state.nodeOrder where placement[dependent, node].isPresent {
+        for node in state.nodeOrder where placement[dependent, node].isCandidate {
             if !nodes.contains(node) {
                 placement[dependent, node].score = .minusInfinity
-                notes.ledger?.recordColocated(dependent, node, .minusInfinity)
+                shared.ledger?.recordColocated(dependent, node, .minusInfinity)
             } else if let added = source?[node] {
                 placement[dependent, node].score += added
-                notes.ledger?.recordColocated(dependent, node, added)
+                shared.ledger?.recordColocated(dependent, node, added)
             }
         }
     }
@@ -79,10 +79,10 @@ extension Placer {
             else { continue }
             if !colocation.score.isInfinite {
                 let value = colocationAttributeValue(node, colocation.nodeAttribute, clone)
-                for other in state.nodeOrder where placement[dependent, other].isPresent {
+                for other in state.nodeOrder where placement[dependent, other].isCandidate {
                     if isSameLocation(value, colocationAttributeValue(other, colocation.nodeAttribute, dependent)) {
                         placement[dependent, other].score += colocation.score
-                        notes.ledger?.recordColocated(dependent, other, colocation.score)
+                        shared.ledger?.recordColocated(dependent, other, colocation.score)
                     }
                 }
             }

@@ -15,7 +15,7 @@ struct CollectiveFlags: Sendable {
         return entry.flags
     }
 
-    mutating func keep(_ flags: Action.Flags, of action: ActionIndex, on node: NodeIndex?, at changeCount: Int) {
+    mutating func store(_ flags: Action.Flags, of action: ActionIndex, on node: NodeIndex?, at changeCount: Int) {
         known[Key(action: action, node: node)] = (flags, changeCount)
     }
 }
@@ -31,7 +31,7 @@ extension Planner {
         guard instances.count >= Self.cachingThreshold else { return readCollectiveFlags(action, instances, node) }
         if let known = collectiveFlags.flags(of: action, on: node, at: plan.actions.changeCount) { return known }
         let flags = readCollectiveFlags(action, instances, node)
-        collectiveFlags.keep(flags, of: action, on: node, at: plan.actions.changeCount)
+        collectiveFlags.store(flags, of: action, on: node, at: plan.actions.changeCount)
         return flags
     }
 

@@ -8,7 +8,7 @@ extension Planner {
         guard let collective = plan.actions[then].resource else { return [] }
         if canInterleave(first, then) { return updateInterleaved(first, then, node, filter, kind) }
         var changed = updatePair(first, then, flags, filter, kind)
-        if state.resources[collective].isClone, isIdle(kind, flags),
+        if state.resources[collective].isClone, hasNoEffect(kind, flags),
             let instance = children(of: collective).first, state.resources[instance].isPrimitive
         {
             return changed
@@ -21,7 +21,7 @@ extension Planner {
 
     /// Returns whether an ordering of type `kind` cannot change its "then" action, given the `flags` of its "first"
     /// action. If so, the caller can skip applying the ordering to each instance of a clone.
-    private func isIdle(_ kind: Relation, _ flags: Action.Flags) -> Bool {
+    private func hasNoEffect(_ kind: Relation, _ flags: Action.Flags) -> Bool {
         kind == .ordered || kind == .firstImpliesThen && flags.contains(.optional)
             || kind == .unrunnableFirstBlocks && flags.contains(.runnable)
     }

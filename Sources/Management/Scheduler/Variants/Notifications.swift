@@ -83,7 +83,7 @@ extension Planner {
             optional: original.flags.contains(.optional))
         plan.actions[point].flags.insert(.pseudo)
         plan.actions[point].setMeta("notify_key_type", kindName)
-        plan.actions[point].setMeta("notify_key_operation", notes.name(of: original.task))
+        plan.actions[point].setMeta("notify_key_operation", shared.name(of: original.task))
         return point
     }
 
@@ -93,7 +93,7 @@ extension Planner {
         var data = NotificationData(task: task)
         func describe(_ point: ActionIndex, _ type: String) {
             plan.actions[point].setMeta("notify_type", type)
-            plan.actions[point].setMeta("notify_operation", notes.name(of: task))
+            plan.actions[point].setMeta("notify_operation", shared.name(of: task))
         }
         if let action {
             let pre = notificationPoint(index, action, .notify, .pre, "pre")
@@ -133,7 +133,7 @@ extension Planner {
         collect(index, withActivity: false, &data)
         data.values.append(("notify_stop_resource", state.resources[index].id))
         if let node = plan.actions[stop].node { data.values.append(("notify_stop_uname", state.nodes[node].name)) }
-        addNotifyActions(state.resources[index].top, data)
+        addNotifyActions(state.resources[index].root, data)
     }
 }
 
@@ -151,9 +151,9 @@ extension Planner {
     }
 
     private func collect(_ index: ResourceIndex, withActivity: Bool, _ data: inout NotificationData) {
-        if data.allowedNodes == nil { data.allowedNodes = state.nodeOrder.filter { placement[index, $0].isPresent } }
+        if data.allowedNodes == nil { data.allowedNodes = state.nodeOrder.filter { placement[index, $0].isCandidate } }
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         guard children(of: index).isEmpty else {
             for child in children(of: index) { collect(child, withActivity: withActivity, &data) }
             return
@@ -162,7 +162,7 @@ extension Planner {
         func add(_ list: NotificationList, _ entry: NotificationEntry) {
             data.lists[list, default: []].insert(entry, at: 0)
         }
-        switch standing.currentRole {
+        switch working.currentRole {
         case .stopped: add(.inactive, entry)
         case .started: add(.active, entry)
         case .unpromoted:
@@ -195,7 +195,7 @@ extension Planner {
     /// Formats entries as the values of a `notify_*_resource` and a `notify_*_uname` variable. Both are space-separated
     /// and sorted by resource ID, and each resource appears once. If `needsNode` is true, entries without a node are
     /// skipped.
-    private func texts(_ entries: [NotificationEntry], needsNode: Bool) -> (resources: String, nodes: String) {
+    private func variableValues(_ entries: [NotificationEntry], needsNode: Bool) -> (resources: String, nodes: String) {
         let sorted = entries.mergeSorted { left, right in
             let (a, b) = (state.resources[left.resource].id, state.resources[right.resource].id)
             if a != b { return a.utf8.lexicographicallyPrecedes(b.utf8) ? -1 : 1 }
@@ -223,15 +223,15 @@ extension Planner {
         var isRequired = false
         for list in NotificationList.allCases {
             let entries = data.lists[list] ?? []
-            let texts = texts(entries, needsNode: list != .inactive)
-            data.values.append(("notify_\(list.rawValue)_resource", texts.resources))
-            if list != .inactive { data.values.append(("notify_\(list.rawValue)_uname", texts.nodes)) }
+            let variableValues = variableValues(entries, needsNode: list != .inactive)
+            data.values.append(("notify_\(list.rawValue)_resource", variableValues.resources))
+            if list != .inactive { data.values.append(("notify_\(list.rawValue)_uname", variableValues.nodes)) }
             let former = list == .unpromoted ? "slave" : list == .promoted ? "master" : nil
             if let former {
-                data.values.append(("notify_\(former)_resource", texts.resources))
-                data.values.append(("notify_\(former)_uname", texts.nodes))
+                data.values.append(("notify_\(former)_resource", variableValues.resources))
+                data.values.append(("notify_\(former)_uname", variableValues.nodes))
             }
-            if !entries.isEmpty, list.rawValue == notes.name(of: data.task) { isRequired = true }
+            if !entries.isEmpty, list.rawValue == shared.name(of: data.task) { isRequired = true }
         }
         data.values.append(("notify_available_uname", names(data.allowedNodes ?? [])))
         let isOnHost = state.resources[clone].meta["container-attribute-target"] == "host"
@@ -258,7 +258,7 @@ extension Planner {
             })
     }
 
-    private mutating func tell(_ action: ActionIndex, _ data: NotificationData) {
+    private mutating func addVariables(_ action: ActionIndex, _ data: NotificationData) {
         for (name, value) in data.values { plan.actions[action].setMeta(name, value) }
     }
 
@@ -269,7 +269,7 @@ extension Planner {
         }
         for action in plan.actions(of: index)
         where !plan.actions[action].flags.contains(.optional) && plan.actions[action].node != nil {
-            if [.start, .stop, .promote, .demote].contains(plan.actions[action].task) { tell(action, data) }
+            if [.start, .stop, .promote, .demote].contains(plan.actions[action].task) { addVariables(action, data) }
         }
         switch data.task {
         case .start where data.lists[.start]?.isEmpty != false: return
@@ -320,12 +320,12 @@ extension Planner {
             plan.actions[point].flags.contains(.runnable)
         else { return nil }
         let type = plan.actions[point].metaValue("notify_type") ?? ""
-        let operation = notes.task(named: plan.actions[point].metaValue("notify_operation") ?? "")
+        let operation = shared.task(named: plan.actions[point].metaValue("notify_operation") ?? "")
         let notify = action(
             index, ActionKey(operation, notification: type == "pre" ? .pre : .post), plan.actions[point].task, on: node,
             optional: plan.actions[point].flags.contains(.optional))
         for entry in plan.actions[point].meta { plan.actions[notify].addMeta(entry.name, entry.value) }
-        tell(notify, data)
+        addVariables(notify, data)
         plan.order(point, notify, .ordered)
         plan.order(notify, done, .ordered)
         return notify

@@ -31,7 +31,7 @@ extension Placer {
 
     mutating func assignInstances(_ collective: ResourceIndex, _ instances: [ResourceIndex], total: Int, perNode: Int) {
         var available = 0
-        for node in state.nodeOrder where placement[collective, node].isPresent {
+        for node in state.nodeOrder where placement[collective, node].isCandidate {
             placement[collective, node].count = 0
             if placement.isAvailable(node) { available += 1 }
         }
@@ -42,7 +42,7 @@ extension Placer {
             guard placement[instance].flags.contains(.unassigned),
                 let current = preferredNode(instance, optimalPerNode: optimal)
             else { continue }
-            if assignEarly(instance, on: current, perNode: perNode, available: total - assigned) { assigned += 1 }
+            if assignToCurrentNode(instance, on: current, perNode: perNode, available: total - assigned) { assigned += 1 }
         }
         for instance in instances where placement[instance].flags.contains(.unassigned) {
             if assigned >= total {
@@ -55,7 +55,7 @@ extension Placer {
 
     /// Returns an instance's parent clone or bundle. The parent's `NodeScore.count` values track how many instances
     /// have been assigned to each node.
-    private func countingRow(_ instance: ResourceIndex) -> ResourceIndex {
+    private func countingParent(_ instance: ResourceIndex) -> ResourceIndex {
         state.resources[instance].parent ?? instance
     }
 
@@ -63,22 +63,22 @@ extension Placer {
     /// failed, if the node is unavailable, or if the node already has its even share of instances (`optimalPerNode`).
     private func preferredNode(_ instance: ResourceIndex, optimalPerNode: Int) -> NodeIndex? {
         let resource = state.resources[instance]
-        let standing = placement[instance]
-        guard !resource.activeNodes.isEmpty, !standing.flags.contains(.failed),
+        let working = placement[instance]
+        guard !resource.activeNodes.isEmpty, !working.flags.contains(.failed),
             let node = currentNode(of: instance),
             placement.isAvailable(node), state.nodes[node].score >= .zero
         else { return nil }
-        let cell = placement[countingRow(instance), node]
-        return cell.isPresent && Int(cell.count) >= optimalPerNode ? nil : node
+        let cell = placement[countingParent(instance), node]
+        return cell.isCandidate && Int(cell.count) >= optimalPerNode ? nil : node
     }
 
     private mutating func assignInstance(_ instance: ResourceIndex, prefer: NodeIndex?, perNode: Int) -> NodeIndex? {
         if placement[instance].flags.contains(.assigning) { return nil }
         for node in state.nodeOrder
-        where placement[instance, node].isPresent && !canRun(instance, on: node, perNode: perNode) {
+        where placement[instance, node].isCandidate && !canRun(instance, on: node, perNode: perNode) {
             noteInstanceBan(instance, node, perNode: perNode)
             placement[instance, node].score = .minusInfinity
-            for child in children(of: instance) where placement[child, node].isPresent {
+            for child in children(of: instance) where placement[child, node].isCandidate {
                 placement[child, node].score = .minusInfinity
             }
         }
@@ -88,27 +88,27 @@ extension Placer {
     }
 
     private mutating func countInstance(_ instance: ResourceIndex, _ node: NodeIndex) {
-        let row = countingRow(instance)
-        if placement[row, node].isPresent { placement[row, node].count += 1 }
+        let row = countingParent(instance)
+        if placement[row, node].isCandidate { placement[row, node].count += 1 }
     }
 
     /// Records why an instance may not run on a node.
     private mutating func noteInstanceBan(_ instance: ResourceIndex, _ node: NodeIndex, perNode: Int) {
-        guard notes.ledger != nil else { return }
-        let cell = placement[countingRow(instance), node]
-        let isFull = cell.isPresent && cell.score >= .zero && Int(cell.count) >= perNode
+        guard shared.ledger != nil else { return }
+        let cell = placement[countingParent(instance), node]
+        let isFull = cell.isCandidate && cell.score >= .zero && Int(cell.count) >= perNode
         let cause: ScoreCause =
             state.resources[instance].flags.contains(.removed)
             ? .removed : !placement.isAvailable(node) ? .nodeUnavailable : isFull ? .instanceLimit : .parentBanned
         for part in [instance] + children(of: instance) {
-            notes.ledger?.record(part, node, .minusInfinity, cause)
+            shared.ledger?.record(part, node, .minusInfinity, cause)
         }
     }
 
     private func canRun(_ instance: ResourceIndex, on node: NodeIndex, perNode: Int) -> Bool {
         if state.resources[instance].flags.contains(.removed) || !placement.isAvailable(node) { return false }
-        let cell = placement[countingRow(instance), node]
-        return cell.isPresent && cell.score >= .zero && Int(cell.count) < perNode
+        let cell = placement[countingParent(instance), node]
+        return cell.isCandidate && cell.score >= .zero && Int(cell.count) < perNode
     }
 
     /// Tries to assign an instance to the node on which it is running, and returns whether that succeeded. If the
@@ -117,22 +117,22 @@ extension Placer {
     /// - Parameters:
     ///   - perNode: The maximum number of instances per node.
     ///   - available: The number of instances that may still be assigned.
-    private mutating func assignEarly(_ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int)
+    private mutating func assignToCurrentNode(_ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int)
         -> Bool
     {
         guard isAllowed(instance, current) else { return false }
-        let parent = countingRow(instance)
+        let parent = countingParent(instance)
         var saved: [(ResourceIndex, ScoreRow)] = []
         saveRows(instance, into: &saved)
         let parentRow = placement[row: parent]
-        let mark = notes.ledger?.mark
+        let mark = shared.ledger?.mark
         var reserved = 0
         var chosen: NodeIndex?
         while reserved < available {
             chosen = assignInstance(instance, prefer: current, perNode: perNode)
             if chosen == current { break }
             for (resource, row) in saved { placement[row: resource] = row }
-            if let mark { notes.ledger?.withdraw(since: mark, of: saved.map(\.0)) }
+            if let mark { shared.ledger?.withdraw(since: mark, of: saved.map(\.0)) }
             if chosen == nil {
                 placement[instance].flags.insert(.unassigned)
                 break
@@ -167,9 +167,9 @@ extension Placer {
         guard let node2 = b.node else { return -1 }
         let (can1, can2) = (placement.isAvailable(node1), placement.isAvailable(node2))
         if can1 != can2 { return can1 ? -1 : 1 }
-        let (cell1, cell2) = (placement[countingRow(left), node1], placement[countingRow(right), node2])
-        if !cell1.isPresent { return cell2.isPresent ? 1 : 0 }
-        if !cell2.isPresent { return -1 }
+        let (cell1, cell2) = (placement[countingParent(left), node1], placement[countingParent(right), node2])
+        if !cell1.isCandidate { return cell2.isCandidate ? 1 : 0 }
+        if !cell2.isCandidate { return -1 }
         if cell1.count != cell2.count { return cell1.count < cell2.count ? -1 : 1 }
         let (failed1, failed2) = (anyHas(.failed, in: left), anyHas(.failed, in: right))
         if failed1 != failed2 { return failed1 ? 1 : -1 }
@@ -183,7 +183,7 @@ extension Placer {
     private func allowedCurrent(_ instance: ResourceIndex, _ node: NodeIndex?) -> (isAllowed: Bool, node: NodeIndex?) {
         guard let node else { return (true, nil) }
         let cell = placement[instance, node]
-        return cell.isPresent && cell.score >= .zero ? (true, node) : (false, nil)
+        return cell.isCandidate && cell.score >= .zero ? (true, node) : (false, nil)
     }
 
     private mutating func compareByColocation(
@@ -195,7 +195,7 @@ extension Placer {
 
     private mutating func colocatedScore(_ instance: ResourceIndex, on node: NodeIndex) -> Score {
         var row = ScoreRow(repeating: NodeScore(), count: placement[row: instance].count)
-        row[node.int] = NodeScore(score: state.nodes[node].score, isPresent: true)
+        row[node.int] = NodeScore(score: state.nodes[node].score, isCandidate: true)
         var optional: ScoreRow? = row
         for position in colocationsAsDependent(instance) {
             let colocation = placement.colocations[position]

@@ -9,11 +9,11 @@ extension Placer {
         if placement[clone].flags.contains(.promotionScoresAdded) { return }
         placement[clone].flags.insert(.promotionScoresAdded)
         for child in children(of: clone) {
-            for node in state.nodeOrder where placement[child, node].isPresent && placement.isAvailable(node) {
+            for node in state.nodeOrder where placement[child, node].isCandidate && placement.isAvailable(node) {
                 let score = promotionScore(child, node).score
                 if score > .zero {
                     placement[child, node].score += score
-                    notes.ledger?.record(child, node, score, .promotionScore)
+                    shared.ledger?.record(child, node, score, .promotionScore)
                 }
                 if score > placement[child].priority { placement[child].priority = score }
             }
@@ -23,7 +23,7 @@ extension Placer {
     mutating func setInstanceRoles(_ clone: ResourceIndex) {
         for node in state.nodeOrder { placement[clone, node].count = 0 }
         for instance in children(of: clone) { setInstancePriority(instance, clone) }
-        var promoted = promotedOnAbsentNodes(clone)
+        var promoted = promotedOnOfflineNodes(clone)
         if promoted > 0, promoted == state.cloneTraits(clone).promotedMaximum { forbidPromotion(clone) }
         sortPromotable(clone)
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
@@ -32,7 +32,7 @@ extension Placer {
     /// Returns how many of a clone's `promoted-max` slots are taken by instances on offline nodes. Such an instance
     /// stays promoted if the cluster daemon stops while its node is in maintenance mode. The result is capped so that
     /// no promoted instance on another node has to be demoted.
-    private func promotedOnAbsentNodes(_ clone: ResourceIndex) -> Int {
+    private func promotedOnOfflineNodes(_ clone: ResourceIndex) -> Int {
         guard let nodes = state.leftPromoted[clone] else { return 0 }
         let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
         return max(0, min(nodes.count, state.cloneTraits(clone).promotedMaximum - present))
@@ -44,7 +44,7 @@ extension Placer {
         for instance in children(of: clone) {
             guard let node = location(of: instance, .assigned) else { continue }
             placement[instance].promotionPriority = .minusInfinity
-            notes.ledger?.recordPromotion(instance, node, .minusInfinity, .leftRunning)
+            shared.ledger?.recordPromotion(instance, node, .minusInfinity, .leftRunning)
         }
     }
 
@@ -52,7 +52,7 @@ extension Placer {
 
     private func promotionScore(_ index: ResourceIndex, _ node: NodeIndex) -> (score: Score, isDefault: Bool) {
         let resource = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         guard children(of: index).isEmpty else {
             var sum: Int64 = 0
             var isDefault = true
@@ -65,7 +65,7 @@ extension Placer {
         }
         guard promotionScoreApplies(index, node) else { return (.zero, true) }
         let target = resource.meta["container-attribute-target"]
-        let assigned = !standing.flags.contains(.unassigned)
+        let assigned = !working.flags.contains(.unassigned)
         func value(_ name: String) -> String? {
             attribute("master-\(name)", of: node, target: target, assigned: assigned)
         }
@@ -85,7 +85,7 @@ extension Placer {
         let resource = state.resources[index]
         var isKnown = false
         if !resource.flags.contains(.unique) {
-            let clone = state.resources[index].top
+            let clone = state.resources[index].root
             let id = baseName(resource.id)
             let active = activeInstance(of: clone, named: id, on: node)
             isKnown = active == index || (active == nil && isAnonymousKnown(clone, named: id, on: node))
@@ -95,7 +95,7 @@ extension Placer {
             isKnown = nothingProbed || resource.probedNodes.contains(node) || resource.activeNodes.contains(node)
         }
         let cell = placement[index, node]
-        return isKnown && cell.isPresent && cell.score >= .zero
+        return isKnown && cell.isCandidate && cell.score >= .zero
     }
 
     private func activeInstance(of clone: ResourceIndex, named id: String, on node: NodeIndex) -> ResourceIndex? {
@@ -123,12 +123,12 @@ extension Placer {
         case .started, .unknown:
             let result = promotionScore(instance, chosen)
             placement[instance].priority = result.isDefault ? Score(-1) : result.score
-            notes.ledger?.recordPromotion(
+            shared.ledger?.recordPromotion(
                 instance, chosen, placement[instance].priority,
                 result.isDefault ? .noPromotionScore : .promotionScore)
         case .unpromoted, .stopped:
             placement[instance].priority = .minusInfinity
-            notes.ledger?.recordPromotion(instance, chosen, .minusInfinity, .targetRole)
+            shared.ledger?.recordPromotion(instance, chosen, .minusInfinity, .targetRole)
         case .promoted: break
         }
         for holder in [instance, clone] {
@@ -138,14 +138,14 @@ extension Placer {
                     continue
                 }
                 placement[instance].priority += match.score
-                notes.ledger?.recordPromotion(instance, chosen, match.score, .location(location.id))
+                shared.ledger?.recordPromotion(instance, chosen, match.score, .location(location.id))
             }
         }
         for position in colocationsAsDependent(instance) {
             let colocation = placement.colocations[position]
             let added = applyColocationScore(
                 dependent: instance, primary: colocation.primary, colocation, forDependent: true)
-            notes.ledger?.recordPromotion(instance, chosen, added, .colocation(ColocationCause(colocation)))
+            shared.ledger?.recordPromotion(instance, chosen, added, .colocation(ColocationCause(colocation)))
         }
         placement[instance].promotionPriority =
             nextRole == .promoted ? .infinity : placement[instance].priority
@@ -170,11 +170,11 @@ extension Placer {
             let colocation = placement.colocations[position]
             guard colocation.primaryRole == .promoted, hasInfluence(colocation) else { continue }
             var row: ScoreRow? = placement[row: clone]
-            notes.ledger?.recipient = clone
+            shared.ledger?.recipient = clone
             addColocatedScores(
                 colocation.dependent, target: clone, &row, colocation, factor: colocation.factor,
                 [.active, .nonNegative])
-            notes.ledger?.recipient = nil
+            shared.ledger?.recipient = nil
             if let row { placement[row: clone] = row }
         }
         requirePromotionTickets(clone)
@@ -197,18 +197,18 @@ extension Placer {
             guard let ticket = constraints.tickets[constraint.ticket], !ticket.isGranted || ticket.isStandby else {
                 continue
             }
-            let mark = notes.ledger?.mark
+            let mark = shared.ledger?.mark
             addScore(clone, on: nil, .minusInfinity, because: .ticket(ticket.id))
-            if let mark { notes.ledger?.countForPromotion(since: mark) }
+            if let mark { shared.ledger?.countForPromotion(since: mark) }
         }
     }
 
     private mutating func setPromotionPriority(_ child: ResourceIndex, _ clone: ResourceIndex) {
-        let standing = placement[child]
-        if !standing.isManaged, standing.nextRole == .promoted {
+        let working = placement[child]
+        if !working.isManaged, working.nextRole == .promoted {
             placement[child].promotionPriority = .infinity
         } else if let node = location(of: child, .assigned) {
-            if standing.promotionPriority >= .zero {
+            if working.promotionPriority >= .zero {
                 placement[child].promotionPriority = placement[clone, node].score
             }
         } else {
@@ -220,7 +220,7 @@ extension Placer {
 
     private mutating func setInstanceRole(_ instance: ResourceIndex, _ count: inout Int) {
         showPromotionScore(instance)
-        let clone = state.resources[instance].top
+        let clone = state.resources[instance].root
         var chosen: NodeIndex?
         if placement[instance].promotionPriority >= .zero,
             count < state.cloneTraits(clone).promotedMaximum || !placement[clone].isManaged
@@ -245,28 +245,28 @@ extension Placer {
     private mutating func showPromotionScore(_ instance: ResourceIndex) {
         guard state.input.options.collectsScores else { return }
         let resource = state.resources[instance]
-        let standing = placement[instance]
+        let working = placement[instance]
         let node = location(of: instance, .assigned).map { state.nodes[$0].name }
-        let score = "\(standing.promotionPriority)"
-        notes.scoreLines.append(
+        let score = "\(working.promotionPriority)"
+        shared.scoreLines.append(
             ReportEntry(
                 "\(resource.id) promotion score \(node.map { "on \($0)" } ?? "(inactive)"): \(score)",
                 XMLElement("promotion_score", ["id": resource.id, "score": score, "node": node])))
     }
 
     private func promotionNode(_ index: ResourceIndex) -> NodeIndex? {
-        let standing = placement[index]
+        let working = placement[index]
         for child in children(of: index) where promotionNode(child) == nil { return nil }
         guard let node = location(of: index, .assigned) else { return nil }
-        if !standing.isManaged {
+        if !working.isManaged {
             if role(of: index, current: true) != .promoted { return nil }
-        } else if standing.priority < .zero || !isAvailableForPromotion(node) {
+        } else if working.priority < .zero || !isAvailableForPromotion(node) {
             return nil
         }
-        let clone = state.resources[index].top
+        let clone = state.resources[index].root
         let cell = placement[clone, node]
-        guard cell.isPresent else { return nil }
-        if Int(cell.count) >= state.cloneTraits(clone).promotedMaximumPerNode, standing.isManaged { return nil }
+        guard cell.isCandidate else { return nil }
+        if Int(cell.count) >= state.cloneTraits(clone).promotedMaximumPerNode, working.isManaged { return nil }
         return node
     }
 

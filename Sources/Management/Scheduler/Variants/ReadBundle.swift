@@ -12,7 +12,7 @@ extension ClusterReader {
     mutating func readBundle(_ index: ResourceIndex) -> Bool {
         let element = state.resources[index].element
         guard let launcher = element.child("docker") ?? element.child("podman") else {
-            notes.complain("Ignoring bundle \(state.resources[index].id) because it has no docker or podman element")
+            shared.complain("Ignoring bundle \(state.resources[index].id) because it has no docker or podman element")
             return false
         }
         var description = BundleDescription(prefix: state.resources[index].id, launcher: launcher, element)
@@ -21,17 +21,17 @@ extension ClusterReader {
             replicasPerHost: description.replicasPerHost, count: description.count, image: description.image)
         if let primitive = element.child("primitive") {
             guard description.hasNetwork else {
-                notes.complain(
+                shared.complain(
                     "Cannot control \(state.resources[index].id) inside \(primitive.id ?? "") without either "
                         + "ip-range-start or control-port")
                 return false
             }
-            guard description.limitForControl(),
+            guard description.limitForControlPort(),
                 let child = addResource(description.clone(of: primitive), parent: index)
             else { return false }
             traits.child = child
             traits.replicasPerHost = description.replicasPerHost
-            description.addControl()
+            description.addRemoteRequirements()
         }
         for offset in 0..<(traits.child.map { state.resources[$0].children.count } ?? description.count) {
             var replica = BundleReplica(offset: offset)
@@ -97,12 +97,12 @@ extension ClusterReader {
         state.nodes[node].probeMode = .never
         for resource in placement.topLevel { keep(resource, offBundleNode: node) }
         for other in state.nodeOrder { placement[child, other] = NodeScore() }
-        placement[child, node] = NodeScore(score: Score(500), probeMode: .exclusive, isPresent: true)
+        placement[child, node] = NodeScore(score: Score(500), probeMode: .exclusive, isCandidate: true)
         if let clone = state.resources[child].parent {
-            placement[clone, node] = NodeScore(score: .minusInfinity, probeMode: .exclusive, isPresent: true)
+            placement[clone, node] = NodeScore(score: .minusInfinity, probeMode: .exclusive, isCandidate: true)
         }
         guard let remote = addResource(element, parent: index) else { return false }
-        for other in state.nodeOrder where state.nodes[other].isRemoteKind && placement[remote, other].isPresent {
+        for other in state.nodeOrder where state.nodes[other].isRemoteKind && placement[remote, other].isCandidate {
             placement[remote, other].score = .minusInfinity
         }
         state.nodes[node].connection = remote
@@ -116,10 +116,10 @@ extension ClusterReader {
     }
 
     private mutating func keep(_ index: ResourceIndex, offBundleNode node: NodeIndex) {
-        if placement[index, node].isPresent {
+        if placement[index, node].isCandidate {
             placement[index, node].score = .minusInfinity
             placement[index, node].probeMode = .never
-            notes.ledger?.record(index, node, .minusInfinity, .container)
+            shared.ledger?.record(index, node, .minusInfinity, .container)
         }
         for child in state.resources[index].children { keep(child, offBundleNode: node) }
     }
@@ -265,7 +265,7 @@ private struct BundleDescription {
 
     /// Limits the bundle to one replica per host if it has a `control-port` but no IP range, because replicas would
     /// compete for the port. Always returns `true`.
-    mutating func limitForControl() -> Bool {
+    mutating func limitForControlPort() -> Bool {
         if firstAddress == nil, controlPort != nil { replicasPerHost = 1 }
         return true
     }
@@ -287,7 +287,7 @@ private struct BundleDescription {
     }
 
     /// Adds the authentication key, log directory and port that Pacemaker Remote needs inside the container.
-    mutating func addControl() {
+    mutating func addRemoteRequirements() {
         let needsLog = !mounts.contains { $0.target == "/var/log" }
         mounts.append(Mount(source: "/etc/pacemaker/authkey", target: "/etc/pacemaker/authkey"))
         if needsLog {

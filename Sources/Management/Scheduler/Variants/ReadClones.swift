@@ -19,7 +19,7 @@ extension ClusterReader {
         if !resource.flags.contains(.unique), traits.maximumPerNode > 1 { traits.maximumPerNode = 1 }
         guard let child = resource.element.children.first(where: { $0.name == "primitive" || $0.name == "group" })
         else {
-            notes.complain("\(resource.id) has nothing to clone")
+            shared.complain("\(resource.id) has nothing to clone")
             return false
         }
         traits.childElement = child

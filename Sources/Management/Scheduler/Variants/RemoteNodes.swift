@@ -7,13 +7,13 @@ private enum RemoteState { case unknown, alive, resting, failed, stopped }
 extension Planner {
     private func remoteState(_ node: NodeIndex, _ index: ResourceIndex) -> RemoteState {
         let connection = state.resources[index]
-        let standing = placement[index]
+        let working = placement[index]
         let host = currentNode(of: index)
         let hostFlags = host.map { placement[$0].flags } ?? []
-        if standing.nextRole == .stopped || standing.assignedNode == nil {
+        if working.nextRole == .stopped || working.assignedNode == nil {
             if host != nil, hostFlags.contains(.unclean) { return .failed }
-            if !standing.flags.contains(.failed) { return .stopped }
-            if standing.nextRole == .stopped, connection.remoteReconnect > 0,
+            if !working.flags.contains(.failed) { return .stopped }
+            if working.nextRole == .stopped, connection.remoteReconnect > 0,
                 placement[node].flags.contains(.remoteFenced), !state.shutdownRequested(node)
             {
                 return .unknown
@@ -22,7 +22,7 @@ extension Planner {
         }
         if host == nil { return .unknown }
         if hostFlags.contains(.unclean) || !hostFlags.contains(.online) { return .resting }
-        if connection.activeNodes.count > 1, standing.migrationSource != nil, standing.migrationTarget != nil {
+        if connection.activeNodes.count > 1, working.migrationSource != nil, working.migrationTarget != nil {
             return .resting
         }
         return .alive
@@ -136,11 +136,11 @@ extension PlanReader {
             let connection = state.nodes[node].connection
         else { return nil }
         let remote = state.resources[connection]
-        let standing = placement[connection]
-        guard let began = currentNode(of: connection) else { return standing.assignedNode }
-        guard let ended = standing.assignedNode, ended != began else { return began }
-        let isPartial = remote.launcher == nil && standing.migrationTarget != nil
-        var task = notes.name(of: action.task)
+        let working = placement[connection]
+        guard let began = currentNode(of: connection) else { return working.assignedNode }
+        guard let ended = working.assignedNode, ended != began else { return began }
+        let isPartial = remote.launcher == nil && working.migrationTarget != nil
+        var task = shared.name(of: action.task)
         if action.task == .notify { task = action.metaValue("notify_operation") ?? "" }
         let leaves = ["cancel", "stop", "demote", "migrate_from", "migrate_to"].contains(task)
         let canBegin =
@@ -156,7 +156,7 @@ extension PlanReader {
         else {
             return
         }
-        var task = notes.name(of: action.task)
+        var task = shared.name(of: action.task)
         if action.task == .notify || action.task == .notified { task = action.metaValue("notify_operation") ?? "" }
         let host: NodeIndex?
         switch task {

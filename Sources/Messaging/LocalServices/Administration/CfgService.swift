@@ -100,7 +100,7 @@ package struct CfgService: LocalService {
         case .synchronised(let membership):
             members = membership.members
             advanceKeys(into: &effects)
-        case .administration(let message, let sender): obey(message, from: sender, into: &effects)
+        case .administration(let message, let sender): react(message, from: sender, into: &effects)
         case .statisticsGathered(let transport, _): answerWaiting(transport, into: &effects)
         case .timerFired(.shutdownVote):
             vote?.timedOut()
@@ -128,7 +128,7 @@ package struct CfgService: LocalService {
 
 // Administrative messages, which reach all nodes.
 extension CfgService {
-    private mutating func obey(
+    private mutating func react(
         _ message: CfgMessage, from sender: NodeID, into effects: inout [ServiceEffect]
     ) {
         switch message {

@@ -16,17 +16,17 @@ struct KeyRotation: Sendable, Equatable {
         case forget
     }
 
-    private var knowing: Set<NodeID> = []
+    private var nodesWithKey: Set<NodeID> = []
     private var using: Set<NodeID> = []
 
     /// Forgets which nodes have the new key. Call this on a cluster-wide reload, after which each node announces its
     /// key again.
-    mutating func began() { knowing = [] }
+    mutating func began() { nodesWithKey = [] }
 
     /// Records that a node has the new key (phase 1) or is sending with it (phase 2).
     mutating func reached(phase: UInt32, by node: NodeID) {
         switch phase {
-        case 1: knowing.insert(node)
+        case 1: nodesWithKey.insert(node)
         case 2: using.insert(node)
         default: break
         }
@@ -35,8 +35,8 @@ struct KeyRotation: Sendable, Equatable {
     /// Returns the next step of the key change that this node can safely take now, or `nil` if there is none. Call this
     /// repeatedly until it returns `nil`.
     mutating func next(members: [NodeID], localNode: NodeID) -> Step? {
-        if knowing.contains(localNode), members.allSatisfy(knowing.contains) {
-            knowing = []
+        if nodesWithKey.contains(localNode), members.allSatisfy(nodesWithKey.contains) {
+            nodesWithKey = []
             return .use
         }
         if using.contains(localNode), members.allSatisfy(using.contains) {
@@ -49,6 +49,6 @@ struct KeyRotation: Sendable, Equatable {
     /// Returns the members that have not loaded the new key yet. The result is empty unless this node has loaded the
     /// new key and is waiting to use it.
     func missing(of members: [NodeID], localNode: NodeID) -> [NodeID] {
-        knowing.contains(localNode) ? members.filter { !knowing.contains($0) } : []
+        nodesWithKey.contains(localNode) ? members.filter { !nodesWithKey.contains($0) } : []
     }
 }

@@ -127,7 +127,7 @@ extension CmapService {
 
     /// Stores the error message of a reload (`complaint`) in the key `config.reload_error_message`, or removes that key
     /// if there was no error. corosync-cfgtool reads the key since version 3.1.8.
-    mutating func noteReload(complaint: String?, into effects: inout [ServiceEffect]) {
+    mutating func storeReloadError(complaint: String?, into effects: inout [ServiceEffect]) {
         let key = "config.reload_error_message"
         if let complaint {
             update(key, .string(complaint), into: &effects)
@@ -164,19 +164,19 @@ extension CmapService {
     /// keys immediately, because the connection may close before the next regular update.
     mutating func opened(_ connection: ClientStatistics.Connection, into effects: inout [ServiceEffect]) {
         if statisticsTracking.isEmpty { return }
-        for (key, value) in StatisticsKeys.figures(connection) {
-            if let change = try? trackedStatistics.set(key, to: value) { tell(change, into: &effects) }
+        for (key, value) in StatisticsKeys.entries(connection) {
+            if let change = try? trackedStatistics.set(key, to: value) { notify(change, into: &effects) }
         }
     }
 
     mutating func closed(_ client: LocalClient, into effects: inout [ServiceEffect]) {
         if statisticsTracking.isEmpty { return }
         for entry in trackedStatistics.entries(withPrefix: StatisticsKeys.place(of: client)) {
-            if let change = trackedStatistics.remove(entry.key) { tell(change, into: &effects) }
+            if let change = trackedStatistics.remove(entry.key) { notify(change, into: &effects) }
         }
     }
 
-    private func tell(_ change: MapChange, into effects: inout [ServiceEffect]) {
+    private func notify(_ change: MapChange, into effects: inout [ServiceEffect]) {
         for tracker in statisticsTracking.trackers(of: change) {
             effects.append(.sendEvent(CmapResponse.changed(change, instance: tracker.instance), to: tracker.client))
         }
@@ -187,7 +187,7 @@ extension CmapService {
         statistics = fresh
         effects.append(.arm(.statisticsAge, after: Self.statisticsAge))
         if statisticsTracking.isEmpty { return }
-        for change in trackedStatistics.replace(prefixes: [""], with: fresh) { tell(change, into: &effects) }
+        for change in trackedStatistics.replace(prefixes: [""], with: fresh) { notify(change, into: &effects) }
     }
 
     /// Handles a write to a `stats.clear.` key, which resets statistics.
@@ -208,7 +208,7 @@ extension CmapService {
 
     /// Performs the action that a cmap change triggers, if any. For example, setting `runtime.force_gather` forms a new
     /// ring.
-    mutating func obey(_ change: MapChange, into effects: inout [ServiceEffect]) {
+    mutating func react(_ change: MapChange, into effects: inout [ServiceEffect]) {
         switch change.key {
         case "runtime.force_gather":
             if let new = change.new, new != .string("no") {

@@ -22,7 +22,7 @@ extension CmapService {
             case .setInvalid, .delete, .get, .iterate, .next, .endIteration, .track, .endTracking, .chooseMap:
                 return nil
             }
-            guard RuntimeOverrides.follows(key), !map.isReadOnly(key) else { return nil }
+            guard RuntimeOverrides.isRuntimeSetting(key), !map.isReadOnly(key) else { return nil }
             self.client = client
         }
 

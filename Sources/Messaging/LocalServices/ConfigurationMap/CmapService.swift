@@ -200,7 +200,7 @@ extension CmapService {
         for tracker in tracking.trackers(of: change) {
             effects.append(.sendEvent(CmapResponse.changed(change, instance: tracker.instance), to: tracker.client))
         }
-        obey(change, into: &effects)
+        react(change, into: &effects)
     }
 }
 

@@ -18,7 +18,7 @@ enum StatisticsKeys {
         map.put("stats.ipcs.global.active", .uint64(UInt64(clients.activeCount)))
         map.put("stats.ipcs.global.closed", .uint64(clients.closedCount))
         for connection in clients.connections {
-            for (key, value) in figures(connection) { map.put(key, value) }
+            for (key, value) in entries(connection) { map.put(key, value) }
         }
         return map
     }
@@ -59,9 +59,9 @@ enum StatisticsKeys {
     }
 
     /// Returns the statistics entries for a connection.
-    static func figures(_ connection: ClientStatistics.Connection) -> [(key: String, value: MapValue)] {
+    static func entries(_ connection: ClientStatistics.Connection) -> [(key: String, value: MapValue)] {
         let place = place(of: connection.client)
-        let figures: [(String, MapValue)] = [
+        let entries: [(String, MapValue)] = [
             ("queueing", .int32(0)), ("queued", .uint32(0)), ("invalid_request", .uint64(connection.invalidCount)),
             ("overload", .uint64(0)), ("sent", .uint32(UInt32(clamping: connection.eventCount))),
             ("procname", .string(connection.client.processName)), ("requests", .uint64(connection.requestCount)),
@@ -69,6 +69,6 @@ enum StatisticsKeys {
             ("send_retries", .uint64(0)), ("recv_retries", .uint64(0)), ("flow_control", .uint32(0)),
             ("flow_control_count", .uint64(0)),
         ]
-        return figures.map { (place + $0, $1) }
+        return entries.map { (place + $0, $1) }
     }
 }

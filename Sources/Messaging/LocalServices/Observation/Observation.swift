@@ -90,7 +90,7 @@ package struct ClientStatistics: Sendable {
         byClient.update(client) { $0.requestCount &+= UInt64(count) }
     }
     mutating func answered(_ client: ClientID) { byClient.update(client) { $0.answerCount &+= 1 } }
-    mutating func told(_ client: ClientID, _ count: Int = 1) {
+    mutating func eventsSent(_ client: ClientID, _ count: Int = 1) {
         byClient.update(client) { $0.eventCount &+= UInt64(count) }
     }
 

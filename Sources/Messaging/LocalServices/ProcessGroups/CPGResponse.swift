@@ -17,18 +17,18 @@ enum CPGResponse {
     private static let memberLimit = 128
     /// The fixed number of slots in the member array of a membership response: `PROCESSOR_COUNT_MAX` in corodefs.h.
     /// Unused slots are filled with zeros.
-    private static let membershipRoom = 384
+    private static let memberArrayLength = 384
     private static let memberSize = 24
     private static let nameSize = 8 + GroupName.lengthLimit
 
     // MARK: Responses
 
     static func membership(_ members: [GroupMember]) -> [UInt8] {
-        var writer = ResponseHeader.begin(3, bodySize: 8 + membershipRoom * memberSize)
+        var writer = ResponseHeader.begin(3, bodySize: 8 + memberArrayLength * memberSize)
         let shown = members.prefix(memberLimit)
         writer.padded(UInt32(shown.count))
         for member in shown { append(member, reason: 0, to: &writer) }
-        writer.zeros((membershipRoom - shown.count) * memberSize)
+        writer.zeros((memberArrayLength - shown.count) * memberSize)
         return writer.bytes
     }
 

@@ -110,7 +110,7 @@ package struct QuorumService: LocalService {
             ring: node.membership?.ring ?? none, members: node.membership?.members ?? [], joined: [], left: [])
         if models[client] == .withNodeList { effects.append(.sendEvent(Self.nodeList(membership), to: client)) }
         let view = node.quorumView
-        tell(
+        notify(
             client, isQuorate: isQuorate(node), ring: view?.ring ?? none, members: view?.members ?? [], &effects)
     }
 
@@ -129,7 +129,7 @@ package struct QuorumService: LocalService {
             let isNews = decided?.ring != view.ring || decided?.isQuorate != view.isQuorate
             decided = (view.ring, view.isQuorate)
             for client in trackers where isNews {
-                tell(client, isQuorate: view.isQuorate, ring: view.ring, members: view.members, &effects)
+                notify(client, isQuorate: view.isQuorate, ring: view.ring, members: view.members, &effects)
             }
         case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
             .administration,
@@ -139,7 +139,7 @@ package struct QuorumService: LocalService {
         }
     }
 
-    private func tell(
+    private func notify(
         _ client: ClientID, isQuorate: Bool, ring: RingID, members: [NodeID], _ effects: inout [ServiceEffect]
     ) {
         var writer: WireWriter

@@ -56,12 +56,12 @@ enum VoteQuorumRequest: Equatable {
         }
     }
 
-    private static let nameRoom = QuorumDevice.nameLimit + 1
+    private static let nameFieldLength = QuorumDevice.nameLimit + 1
 
     /// Reads a device name. It must be printable, because a device whose name cannot be typed could never be
     /// unregistered.
     private static func name(_ body: inout WireReader) throws -> String {
-        let bytes = try body.take(nameRoom).prefix { $0 != 0 }
+        let bytes = try body.take(nameFieldLength).prefix { $0 != 0 }
         guard !bytes.isEmpty, let name = String(validating: bytes, as: UTF8.self), bytes.allSatisfy({ $0 >= 32 }) else {
             throw ServiceError.invalidParameter
         }

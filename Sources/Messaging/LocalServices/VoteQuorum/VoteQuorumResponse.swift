@@ -7,9 +7,9 @@ internal import Messaging
 /// - Source: `enum res_votequorum_types` and the `res_lib_votequorum_…` structures of ipc_votequorum.h of corosync
 ///   3.1.7.
 enum VoteQuorumResponse {
-    private static let deviceNameRoom = QuorumDevice.nameLimit + 1
+    private static let deviceNameFieldLength = QuorumDevice.nameLimit + 1
     private static let informationSize = 296
-    private static let deviceFlags: [(QuorumDevice.Word, VoteQuorumFlags)] = [
+    private static let deviceFlags: [(QuorumDevice.StatusFlags, VoteQuorumFlags)] = [
         (.isRegistered, .deviceRegistered), (.isAlive, .deviceAlive), (.castsVote, .deviceCastsVote),
         (.wins, .deviceMasterWins),
     ]
@@ -38,7 +38,7 @@ enum VoteQuorumResponse {
             status.highestExpectedVotes, status.memberVotes &+ further, status.quorum, flags.rawValue,
             status.deviceVotes,
         ] { writer.uint32(number) }
-        writer.text(status.deviceName, room: deviceNameRoom)
+        writer.text(status.deviceName, room: deviceNameFieldLength)
         writer.zeros(ResponseHeader.size + informationSize - writer.count)
         return writer.bytes
     }

@@ -11,7 +11,7 @@ package struct SendBatching {
     package static let pause = Duration.milliseconds(4)
     /// The maximum idle time that counts toward a burst. For every `pause` (4 ms) of idle time, one packet may later be
     /// sent without delay. The resulting burst of 32 packets is more than enough to recover a few resources.
-    private static let arrears = Duration.milliseconds(128)
+    private static let burstLimit = Duration.milliseconds(128)
 
     /// The earliest time for sending the next packet. Each packet moves it forward by `pause`. After an idle period it
     /// lies in the past, which allows a burst of packets without delay.
@@ -23,6 +23,6 @@ package struct SendBatching {
     package func next(at now: Instant) -> Instant { max(now, due) }
 
     package mutating func sent(at now: Instant) {
-        due = now - due > Self.arrears ? now + (Self.pause - Self.arrears) : due + Self.pause
+        due = now - due > Self.burstLimit ? now + (Self.pause - Self.burstLimit) : due + Self.pause
     }
 }

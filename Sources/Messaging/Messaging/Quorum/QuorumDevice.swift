@@ -23,17 +23,17 @@ package struct QuorumDevice: Sendable, Equatable {
     }
 
     /// The quorum device's status flags on one node, as reported by that node's client (such as corosync-qdevice).
-    package struct Word: OptionSet, Sendable, Equatable {
+    package struct StatusFlags: OptionSet, Sendable, Equatable {
         package let rawValue: UInt8
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-        package static let isRegistered = Word(rawValue: 1)
+        package static let isRegistered = StatusFlags(rawValue: 1)
         /// The client has polled within the timeout.
-        package static let isAlive = Word(rawValue: 2)
+        package static let isAlive = StatusFlags(rawValue: 2)
         /// This node's partition has the device's votes.
-        package static let castsVote = Word(rawValue: 4)
+        package static let castsVote = StatusFlags(rawValue: 4)
         /// `master_wins`: the device's vote alone is enough for quorum.
-        package static let wins = Word(rawValue: 8)
+        package static let wins = StatusFlags(rawValue: 8)
 
         /// Whether the device is alive and withholds its votes from this node's partition.
         package var denies: Bool { contains(.isAlive) && !contains(.castsVote) }
@@ -43,7 +43,7 @@ package struct QuorumDevice: Sendable, Equatable {
     package var name = ""
     package var votes: UInt32
     /// The device's status flags, as reported by the client on this node.
-    package var word: Word = []
+    package var statusFlags: StatusFlags = []
     /// Whether a new ring has formed, and its quorum decision is waiting for the device's vote.
     var isAwaited = false
 

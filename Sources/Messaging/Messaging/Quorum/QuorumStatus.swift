@@ -15,7 +15,7 @@ package struct QuorumStatus: Sendable, Equatable {
         package var votes: UInt32
         package var expectedVotes: UInt32
         /// The quorum device's status flags, as reported by the device's client on this node.
-        package var device: QuorumDevice.Word
+        package var device: QuorumDevice.StatusFlags
     }
 
     /// The current quorum decision.

@@ -60,8 +60,8 @@ extension VoteQuorum {
     /// the expected votes. The partition must include the tie-breaker node, and the lost nodes must have too few votes
     /// to be quorate on their own.
     private func winsTie(_ total: UInt32) -> Bool {
-        guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(heirs) else { return false }
-        let inherited = voters.filter { $0.state == .member && heirs.contains($0.node) }
+        guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(quorateSurvivors) else { return false }
+        let inherited = voters.filter { $0.state == .member && quorateSurvivors.contains($0.node) }
         let lost = voters.filter { $0.state != .member && tieBreaker.quorateMembers.contains($0.node) }
         return sum(inherited) == total && lost.reduce(0) { $0.addingSaturated($1.votes) } < quorum
     }
@@ -90,7 +90,7 @@ extension VoteQuorum {
             nodes: voters.map {
                 .init(
                     id: $0.node, state: $0.state, votes: $0.votes, expectedVotes: $0.expectedVotes,
-                    device: $0.node == localNode ? device.word : $0.device)
+                    device: $0.node == localNode ? device.statusFlags : $0.device)
             },
             highestExpectedVotes: voters.reduce(0) { $1.state == .member ? max($0, $1.expectedVotes) : $0 },
             memberVotes: memberVotes(voters), quorum: quorum, isTwoNode: rules.isTwoNode,

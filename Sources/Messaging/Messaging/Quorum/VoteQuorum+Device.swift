@@ -33,7 +33,7 @@ extension VoteQuorum {
     ///
     /// - Source: the order of the checks in corosync's votequorum.c.
     package func refusal(of request: QuorumDeviceRequest) -> QuorumDeviceRefusal? {
-        let isRegistered = device.word.contains(.isRegistered)
+        let isRegistered = device.statusFlags.contains(.isRegistered)
         func unlessNamed(_ name: String) -> QuorumDeviceRefusal? {
             isRegistered ? (name == device.name ? nil : .otherDevice(device.name)) : .notRegistered
         }
@@ -52,37 +52,37 @@ extension VoteQuorum {
 
     /// Applies a device request that has passed `refusal(of:)`.
     package mutating func deviceRequested(_ request: QuorumDeviceRequest) -> [Effect] {
-        let before = device.word
+        let before = device.statusFlags
         switch request {
         case .register(let name):
             if before.contains(.isRegistered) { return [] }
             device.name = name
-            device.word = .isRegistered
+            device.statusFlags = .isRegistered
             return [
                 .multicast(.deviceRegistration(isOn: true, name: name)), .multicast(deviceInfo), announceDeviceStatus(),
             ]
         case .unregister(let name):
-            device.word = []
+            device.statusFlags = []
             return [
                 announceDeviceStatus(), .multicast(.deviceRegistration(isOn: false, name: name)), .cancelDeviceTimeout,
             ]
                 + endWaiting()
         case .rename(let name, let next): return [.multicast(.deviceRenaming(name, to: next))]
         case .poll(_, let castsVote, _):
-            device.word.formUnion(.isAlive)
-            if castsVote { device.word.insert(.castsVote) } else { device.word.remove(.castsVote) }
-            let news = device.word == before ? [] : applyDeviceDenial() + [announceDeviceStatus()]
+            device.statusFlags.formUnion(.isAlive)
+            if castsVote { device.statusFlags.insert(.castsVote) } else { device.statusFlags.remove(.castsVote) }
+            let news = device.statusFlags == before ? [] : applyDeviceDenial() + [announceDeviceStatus()]
             return news + [.armDeviceTimeout(after: deviceRules.timeout)] + endWaiting()
         case .setWins(_, let wins):
-            if wins { device.word.insert(.wins) } else { device.word.remove(.wins) }
-            return device.word == before ? [] : [announceDeviceStatus()]
+            if wins { device.statusFlags.insert(.wins) } else { device.statusFlags.remove(.wins) }
+            return device.statusFlags == before ? [] : [announceDeviceStatus()]
         }
     }
 
     /// Handles the device timeout: its client has not polled in time.
     package mutating func deviceTimerFired() -> [Effect] {
-        guard device.word.contains(.isAlive) else { return endWaiting() }
-        device.word.subtract([.isAlive, .castsVote])
+        guard device.statusFlags.contains(.isAlive) else { return endWaiting() }
+        device.statusFlags.subtract([.isAlive, .castsVote])
         let report = MessagingReport(
             .warning,
             "lost contact with the quorum device \(device.name): its votes count only if another node still has them")
@@ -92,7 +92,7 @@ extension VoteQuorum {
     /// Starts waiting for the quorum device to vote on a newly formed ring. Does nothing unless the device is
     /// registered and alive on this node.
     mutating func awaitDevice() -> [Effect] {
-        device.isAwaited = device.word.isSuperset(of: [.isRegistered, .isAlive])
+        device.isAwaited = device.statusFlags.isSuperset(of: [.isRegistered, .isAlive])
         guard device.isAwaited else { return [] }
         return [.armDeviceTimeout(after: deviceRules.synchronisationTimeout)]
     }
@@ -103,11 +103,11 @@ extension VoteQuorum {
     /// for a denial: the announcement is delivered only while all members are alive, and the device may already be
     /// voting for another partition.
     private mutating func applyDeviceDenial() -> [Effect] {
-        guard !isSynchronising, device.word.denies,
+        guard !isSynchronising, device.statusFlags.denies,
             let own = voters.firstIndex(where: { $0.node == localNode })
         else { return [] }
         let before = view
-        voters[own].device = device.word
+        voters[own].device = device.statusFlags
         decide()
         if view != before { effects.append(.changed(view)) }
         return takeEffects()
@@ -119,9 +119,9 @@ extension VoteQuorum {
     /// The delivered status may be outdated, for example after a ring change. In that case, the current status is
     /// multicast again. If the device currently denies its votes, the result is the current status. Otherwise, it
     /// contains only the flags that are set in both the delivered and the current status.
-    mutating func heard(own word: QuorumDevice.Word) -> QuorumDevice.Word {
-        if word != device.word, !isSynchronising { effects.append(announceDeviceStatus()) }
-        return device.word.denies ? device.word : word.intersection(device.word)
+    mutating func deviceStatusToRecord(own statusFlags: QuorumDevice.StatusFlags) -> QuorumDevice.StatusFlags {
+        if statusFlags != device.statusFlags, !isSynchronising { effects.append(announceDeviceStatus()) }
+        return device.statusFlags.denies ? device.statusFlags : statusFlags.intersection(device.statusFlags)
     }
 
     private mutating func endWaiting() -> [Effect] {
@@ -162,16 +162,16 @@ extension VoteQuorum {
 
 extension VoteQuorumMessage.Flags {
     /// Each quorum device status flag, paired with the flag that represents it in a votequorum message.
-    private static let words: [(QuorumDevice.Word, Self)] = [
+    private static let words: [(QuorumDevice.StatusFlags, Self)] = [
         (.isRegistered, .deviceIsRegistered), (.isAlive, .deviceIsAlive), (.castsVote, .deviceCastsVote),
         (.wins, .deviceWins),
     ]
 
-    mutating func insert(_ word: QuorumDevice.Word) {
-        for (part, flag) in Self.words where word.contains(part) { insert(flag) }
+    mutating func insert(_ statusFlags: QuorumDevice.StatusFlags) {
+        for (part, flag) in Self.words where statusFlags.contains(part) { insert(flag) }
     }
 
-    var deviceStatus: QuorumDevice.Word {
-        Self.words.reduce(into: []) { word, pair in if contains(pair.1) { word.insert(pair.0) } }
+    var deviceStatus: QuorumDevice.StatusFlags {
+        Self.words.reduce(into: []) { statusFlags, pair in if contains(pair.1) { statusFlags.insert(pair.0) } }
     }
 }

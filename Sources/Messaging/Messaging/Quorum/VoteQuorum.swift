@@ -41,7 +41,7 @@ package struct VoteQuorum: Sendable {
         /// Whether the node reported that its partition is quorate.
         var isQuorate = false
         /// The quorum device status that the node reported.
-        var device: QuorumDevice.Word = []
+        var device: QuorumDevice.StatusFlags = []
     }
 
     let localNode: NodeID
@@ -61,7 +61,7 @@ package struct VoteQuorum: Sendable {
     package internal(set) var device: QuorumDevice
     /// The members that have stayed together with this node since the previous ring, if that ring was quorate;
     /// otherwise empty. Only they count when `auto_tie_breaker` decides an even split.
-    var heirs: [NodeID] = []
+    var quorateSurvivors: [NodeID] = []
     private var isFirst = true
     private var isLeaving = false
     private(set) var isSynchronising = false
@@ -89,7 +89,7 @@ package struct VoteQuorum: Sendable {
     package mutating func synchronisationBegan(ring: RingID, members: [NodeID], together: [NodeID]) -> [Effect] {
         self.ring = ring
         // An interrupted synchronisation decides nothing, so the nodes still come from the partition before it.
-        heirs = isQuorate ? together : []
+        quorateSurvivors = isQuorate ? together : []
         isSynchronising = true
         mayDecrease = false
         if members.count > 1 { isFirst = false }
@@ -177,7 +177,7 @@ package struct VoteQuorum: Sendable {
         if isLeaving { flags.insert(.leaving) }
         if isWaitingForAll { flags.insert(.waitsForAll) }
         if isFirst { flags.insert(.isFirst) }
-        flags.insert(device.word)
+        flags.insert(device.statusFlags)
         let votes = voters.first { $0.node == localNode }?.votes ?? rules.votes
         return .init(node: localNode.rawValue, votes: votes, expectedVotes: expectedVotes, flags: flags)
     }
@@ -196,7 +196,7 @@ extension VoteQuorum {
                 node: node, votes: info.votes, expectedVotes: isBetterInformed ? info.expectedVotes : expectedVotes,
                 state: isLeaving ? .leaving : members.contains(node) ? .member : .dead,
                 isQuorate: info.flags.contains(.quorate),
-                device: node == localNode ? heard(own: info.flags.deviceStatus) : info.flags.deviceStatus))
+                device: node == localNode ? deviceStatusToRecord(own: info.flags.deviceStatus) : info.flags.deviceStatus))
         if info.votes > 1 { endLastManStanding(because: node, votes: info.votes) }
         if rules.waitsForAll, info.flags.contains(.quorate), !info.flags.contains(.waitsForAll) {
             isWaitingForAll = false

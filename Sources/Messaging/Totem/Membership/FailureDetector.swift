@@ -11,19 +11,19 @@ struct FailureDetector: Sendable, Equatable {
     static let answerTime: Duration = .milliseconds(60)
 
     private let members: NodeSet
-    private var heardAt: [Instant]
+    private var lastPacketAt: [Instant]
     private var refusedAt: [Instant?]
 
     /// Starts tracking the members of a ring that has just been installed. All of them count as seen at `now`.
     init(members: NodeSet = NodeSet(), at now: Instant = .origin) {
         self.members = members
-        heardAt = Array(repeating: now, count: members.count)
+        lastPacketAt = Array(repeating: now, count: members.count)
         refusedAt = Array(repeating: nil, count: members.count)
     }
 
     /// Records a packet that originated at a node. Non-members are ignored.
-    mutating func heard(_ node: NodeID, at now: Instant) {
-        if let index = members.index(of: node) { heardAt[index] = now }
+    mutating func recordPacket(_ node: NodeID, at now: Instant) {
+        if let index = members.index(of: node) { lastPacketAt[index] = now }
     }
 
     /// Records that a node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not
@@ -33,7 +33,7 @@ struct FailureDetector: Sendable, Equatable {
     }
 
     /// Returns when the last packet from a member arrived; `nil` for non-members.
-    func lastHeard(_ node: NodeID) -> Instant? { members.index(of: node).map { heardAt[$0] } }
+    func lastPacketTime(_ node: NodeID) -> Instant? { members.index(of: node).map { lastPacketAt[$0] } }
 
     /// Returns whether a member's host has refused a packet (ICMP port unreachable) at or after `start`.
     func isRefused(_ node: NodeID, since start: Instant) -> Bool {

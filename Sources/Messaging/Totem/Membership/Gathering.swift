@@ -24,7 +24,7 @@ struct Gathering: Sendable, Equatable {
     /// The nodes that have sent a join message while this ring was forming.
     private(set) var joinSenders = NodeSet()
     /// When the last packet from each node arrived while this ring was forming.
-    private var heardAt: [NodeID: Instant] = [:]
+    private var lastPacketAt: [NodeID: Instant] = [:]
     /// The nodes that each sender reported as failed in its last join message.
     private var accusations: [NodeID: NodeSet] = [:]
     /// The nodes that are known to have left the current ring since it formed, for example because their daemon
@@ -64,7 +64,7 @@ struct Gathering: Sendable, Equatable {
         failed.insert(node)
     }
 
-    mutating func heard(_ node: NodeID, at now: Instant) { heardAt[node] = now }
+    mutating func recordPacket(_ node: NodeID, at now: Instant) { lastPacketAt[node] = now }
 
     /// Records that a node's host refused a packet (ICMP port unreachable) because its daemon was not running. Any
     /// later packet from that node must come from a restarted daemon, which is no longer a member of the current ring.
@@ -121,7 +121,7 @@ struct Gathering: Sendable, Equatable {
     ) {
         if accused == accuser { return learn(NodeSet([accused]), .leftCleanly) }
         guard let silentSince else { return }
-        if !isHeard(accused, since: silentSince) {
+        if !hasPacket(accused, since: silentSince) {
             guard members.contains(accuser) || !members.contains(accused) else { return }
             learn(NodeSet([accused]), .reported(by: accuser))
         } else if accuserCount(of: accused) * 2 > processors.count {
@@ -137,7 +137,7 @@ struct Gathering: Sendable, Equatable {
 
     private func accuserCount(of node: NodeID) -> Int { accusations.values.count { $0.contains(node) } }
 
-    private func isHeard(_ node: NodeID, since moment: Instant) -> Bool { heardAt[node].map { moment <= $0 } ?? false }
+    private func hasPacket(_ node: NodeID, since moment: Instant) -> Bool { lastPacketAt[node].map { moment <= $0 } ?? false }
 
     /// Returns the proposed members to mark as failed after a consensus timeout.
     ///
@@ -146,7 +146,7 @@ struct Gathering: Sendable, Equatable {
     /// ends.
     func unreliable(silentSince: Instant) -> NodeSet {
         let disagreeing = candidates.subtracting(agreeing)
-        let quiet = disagreeing.filter { !isHeard($0, since: silentSince) }
+        let quiet = disagreeing.filter { !hasPacket($0, since: silentSince) }
         return quiet.isEmpty ? disagreeing : quiet
     }
 

@@ -47,8 +47,8 @@ struct MessageAssembler: Sendable, Equatable {
             let isCut = index == header.lengths.count - 1 && header.fragment != 0
             switch (continues, isCut) {
             case (false, false):
-                if length == RestartableQueue.forgetMessage.count,
-                    frame[part].elementsEqual(RestartableQueue.forgetMessage)
+                if length == RestartableQueue.discardMarker.count,
+                    frame[part].elementsEqual(RestartableQueue.discardMarker)
                 {
                     unfinished[sender] = nil
                 } else if length > 0 {

@@ -9,7 +9,7 @@
 /// incomplete message. They ignore the marker itself, because it is not addressed to a group that they know.
 struct RestartableQueue: Sendable, Equatable {
     /// The message that makes receivers discard the sender's incomplete messages. It is sent in a frame of its own.
-    static let forgetMessage = GroupAddress.prefix(for: Array("lockstep.forget".utf8))
+    static let discardMarker = GroupAddress.prefix(for: Array("lockstep.forget".utf8))
 
     private var queue = FrameQueue()
     /// The frames that carried the part of a fragmented message that has already been sent. They are kept in case the
@@ -40,7 +40,7 @@ struct RestartableQueue: Sendable, Equatable {
             return
         }
         var restarted = FrameQueue()
-        restarted.append(PackedFrame.whole(Self.forgetMessage, prefix: prefix))
+        restarted.append(PackedFrame.whole(Self.discardMarker, prefix: prefix))
         restarted.append(beginning)
         for part in sentParts.dropFirst() { restarted.append(part) }
         while let frame = queue.popFirst() { restarted.append(frame) }

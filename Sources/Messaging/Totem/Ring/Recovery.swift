@@ -11,7 +11,7 @@ struct Recovery: Sendable, Equatable {
     let transitional: NodeSet
     /// The highest sequence number that any member delivered in the old ring. Messages with the `safe` guarantee can be
     /// delivered up to this number.
-    let deliveredSomewhere: SequenceNumber
+    let highestDeliveredByAny: SequenceNumber
     /// The messages of the old ring that this node has to retransmit.
     var queue = FrameQueue()
     /// Whether this node, as the representative, has sent the first token.
@@ -22,10 +22,10 @@ struct Recovery: Sendable, Equatable {
     private var installSequence: SequenceNumber
     private var completeVisitCount = 0
 
-    init(log: MessageLog, transitional: NodeSet, deliveredSomewhere: SequenceNumber) {
+    init(log: MessageLog, transitional: NodeSet, highestDeliveredByAny: SequenceNumber) {
         self.log = log
         self.transitional = transitional
-        self.deliveredSomewhere = deliveredSomewhere
+        self.highestDeliveredByAny = highestDeliveredByAny
         installSequence = log.highestReceived
     }
 

@@ -123,7 +123,7 @@ extension RingProtocol {
     /// Creates the new ring once all proposed members agree, if this node has the lowest ID and so becomes the
     /// representative.
     mutating func formRingIfAgreed(into effects: inout [Effect]) {
-        guard state == .gathering, gathering.isAgreed, isSettled else { return }
+        guard state == .gathering, gathering.isAgreed, mayFormRing else { return }
         if gathering.hasFailedToReceive {
             gathering = Gathering(processors: NodeSet([settings.node]))
             createRing(NodeSet([settings.node]), into: &effects)
@@ -135,7 +135,7 @@ extension RingProtocol {
     /// Whether this node may form a ring now. The result is false only shortly after startup, while the node waits for
     /// its links to come up. The wait ends at `linkDeadline`, or earlier if some nodes are reachable and all of them
     /// have responded.
-    private var isSettled: Bool {
+    private var mayFormRing: Bool {
         guard let linkDeadline, now < linkDeadline else { return true }
         return !links.reachable.isEmpty && links.reachable.isSubset(of: gathering.processors)
     }
@@ -184,7 +184,7 @@ extension RingProtocol {
     /// - A link to the member is up, and its host has not refused a packet.
     /// - The token rotation time has not been measured yet, or this node is not in the gather phase.
     private func failureDeadline(of node: NodeID) -> Instant? {
-        guard node != settings.node, let lastPacket = hearing.lastHeard(node), let rotation = token.shortestRotation,
+        guard node != settings.node, let lastPacket = failureDetector.lastPacketTime(node), let rotation = token.shortestRotation,
             let gatheringSince
         else { return nil }
         let answered = gatheringSince + FailureDetector.answerTime + rotation * 2
@@ -194,17 +194,17 @@ extension RingProtocol {
     }
 
     private func isRefused(_ node: NodeID) -> Bool {
-        guard let gatheringSince, let lastPacket = hearing.lastHeard(node), lastPacket < gatheringSince else {
+        guard let gatheringSince, let lastPacket = failureDetector.lastPacketTime(node), lastPacket < gatheringSince else {
             return false
         }
-        return hearing.isRefused(node, since: gatheringSince + .seconds(-1))
+        return failureDetector.isRefused(node, since: gatheringSince + .seconds(-1))
     }
 
     /// Handles a report that a member's host refused a packet (ICMP port unreachable). This node enters the gather
     /// phase immediately, in which the member must answer a join message or be marked as failed.
     mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
         guard node != settings.node, ringMembers.contains(node), links.trustsRefusals(at: now) else { return }
-        hearing.refused(node, at: now)
+        failureDetector.refused(node, at: now)
         gathering.recordDaemonMissing(of: node)
         switch state {
         case .operational, .committing, .recovering:
@@ -223,7 +223,7 @@ extension RingProtocol {
     mutating func changeReachability(of node: NodeID, to isReachable: Bool, into effects: inout [Effect]) {
         guard settings.reportsReachability, node != settings.node else { return }
         guard links.change(node, isReachable: isReachable) else { return }
-        shunning.linksChanged(to: node)
+        mergeBackoff.linksChanged(to: node)
         switch state {
         case .gathering:
             if isReachable {

@@ -10,8 +10,8 @@ extension RingProtocol {
             let header = try PacketHeader(from: &reader)
             if header.node == settings.node, !isLoopback, header.kind != .message { return }  // An echo of our packet.
             if !isLoopback, header.node != NodeID(0) {
-                hearing.heard(header.node, at: now)
-                if state == .gathering { gathering.heard(header.node, at: now) }
+                failureDetector.recordPacket(header.node, at: now)
+                if state == .gathering { gathering.recordPacket(header.node, at: now) }
             }
             switch header.kind {
             case .token:
@@ -83,7 +83,7 @@ extension RingProtocol {
     /// - A recent merge with the sender failed (see `MergeBackoff`).
     private func isForeign(_ sender: NodeID, ring: RingID) -> Bool {
         guard sender != settings.node, sender != NodeID(0), canHear(sender) else { return false }
-        if shunning.isInBackoff(sender, now: now) { return false }
+        if mergeBackoff.isInBackoff(sender, now: now) { return false }
         return !(ringMembers.contains(sender) && ring.sequence <= currentRing.sequence)
     }
 
@@ -115,7 +115,7 @@ extension RingProtocol {
         switch state {
         case .operational:
             if conflictsWithRing(join) { return }
-            if !join.isLeave, shunning.isInBackoff(join.sender, now: now) || defersJoin(join.sender) { return }
+            if !join.isLeave, mergeBackoff.isInBackoff(join.sender, now: now) || defersJoin(join.sender) { return }
             if installed.members.contains(join.sender), join.ringSequence < currentRing.sequence { return }
             merge(join, into: &effects)
         case .gathering:

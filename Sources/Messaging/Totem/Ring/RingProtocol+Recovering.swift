@@ -9,7 +9,7 @@ extension RingProtocol {
         let delivered = origins.map(\.entry.highestDelivered).filter { installed.window.covers($0) }.max()
         var recovery = Recovery(
             log: MessageLog(ring: commit.ring, members: ringMembers, first: first), transitional: members,
-            deliveredSomewhere: delivered ?? installed.highestDelivered)
+            highestDeliveredByAny: delivered ?? installed.highestDelivered)
         queueOldMessages(for: origins, in: &recovery.queue)
         enter(.recovering(recovery, interruptedAt: phase.interruptedAt))
         token.restart(before: first, now: now)
@@ -72,7 +72,7 @@ extension RingProtocol {
     mutating func install(into effects: inout [Effect]) {
         guard case .recovering(let recovery, let interruptedAt) = phase else { return }
         takeRecoveredMessages(from: recovery.log)
-        let safe = max(safeUpTo, recovery.deliveredSomewhere)
+        let safe = max(safeUpTo, recovery.highestDeliveredByAny)
         while let (message, packet) = installed.nextDeliverable(safeUpTo: safe) {
             deliver(message, packet, into: &effects)
         }
@@ -121,10 +121,10 @@ extension RingProtocol {
         // forever.
         let excluded = gathering.failed.intersection(links.reachable).intersection(gathering.joinSenders).subtracting(
             ringMembers)
-        shunning.ringInstalled(
+        mergeBackoff.ringInstalled(
             without: excluded, members: ringMembers, base: settings.timeouts.merge, now: now)
         gathering = Gathering(processors: ringMembers)
-        hearing = FailureDetector(members: ringMembers, at: now)
+        failureDetector = FailureDetector(members: ringMembers, at: now)
         timers.clear(.silence)
         queues.isSynchronising = true
         enter(.operational(since: now))
@@ -146,7 +146,7 @@ extension RingProtocol {
     /// Announces the new ring immediately to the nodes that became reachable while it was forming.
     private mutating func announceToOutsiders(into effects: inout [Effect]) {
         guard settings.reportsReachability else { return }
-        for node in links.reachable.subtracting(ringMembers).nodes where !shunning.isInBackoff(node, now: now) {
+        for node in links.reachable.subtracting(ringMembers).nodes where !mergeBackoff.isInBackoff(node, now: now) {
             effects.append(.send(MergeDetect(sender: settings.node, ring: currentRing).packet(to: node), to: node))
         }
     }

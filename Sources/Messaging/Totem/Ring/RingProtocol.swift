@@ -62,8 +62,8 @@ package struct RingProtocol: Sendable {
     var links: PeerLinks
     /// The nodes that have sent a leave message since the last ring was installed.
     var leftGracefully = NodeSet()
-    var hearing = FailureDetector()
-    var shunning = MergeBackoff()
+    var failureDetector = FailureDetector()
+    var mergeBackoff = MergeBackoff()
     var lastJoinAt = Instant.origin
     /// The last ring that this node agreed to form, whether or not it was installed.
     var currentRing: RingID

@@ -6,7 +6,7 @@ enum JournalStream {
     /// duplicate every line.
     ///
     /// - Source: systemd.exec(5), `JOURNAL_STREAM`.
-    static var takesStandardError: Bool {
+    static var isStandardError: Bool {
         guard let text = getenv("JOURNAL_STREAM").map({ String(cString: $0) }) else { return false }
         var entry = stat()
         return fstat(STDERR_FILENO, &entry) == 0 && text == "\(entry.st_dev):\(entry.st_ino)"

@@ -29,7 +29,7 @@ final class AgentDriver {
         /// none.
         case readSecrets
         /// A liveness check: the driver calls this closure to show that its thread is responsive.
-        case called(@Sendable () -> Void)
+        case livenessCheck(@Sendable () -> Void)
         /// Kills all running agents, but not the services that they started.
         case killAll
     }
@@ -45,7 +45,7 @@ final class AgentDriver {
     ///
     /// A mailbox message would take effect too late: the requests to run agents that are already in the mailbox would
     /// be handled first, and a fenced node must not run them.
-    final class Ending: Sendable {
+    final class ShutdownFlag: Sendable {
         private let flag = Atomic(false)
 
         var hasBegun: Bool { flag.load(ordering: .relaxed) }
@@ -58,7 +58,7 @@ final class AgentDriver {
     /// The delay before retrying a failed write of a secret.
     private static let retryInterval = Duration.seconds(5)
 
-    let ending = Ending()
+    let ending = ShutdownFlag()
     private let secrets: SecretCache
     private let secretsDisk: WorkQueue
     private let loop: EventLoop
@@ -92,16 +92,16 @@ final class AgentDriver {
                 let known = secrets.all()
                 if !known.isEmpty { outlets.secretsRead(known) }
             }
-        case .called(let answer): answer()
+        case .livenessCheck(let answer): answer()
         case .killAll: runner.killAll()
         }
     }
 
     private func start(_ run: AgentRun, _ invocation: AgentInvocation) {
-        let values = invocation.secretsOwner.map { _ in RevealedValues() }
+        let values = invocation.secretsResource.map { _ in RevealedValues() }
         revealed[run] = values
         runner.run(run, invocation) { [secrets, ending] invocation in
-            if let owner = invocation.secretsOwner {
+            if let owner = invocation.secretsResource {
                 let missing = invocation.reveal { parameter in
                     let value = secrets.value(of: parameter, ofResource: owner)
                     if let value { values?.all.withLock { $0.append(value) } }

@@ -15,11 +15,11 @@ struct CIBWriteRequest: Sendable {
     /// Sets up a worker thread as the CIB disk thread. It writes each request to `store`, and reports success or
     /// failure to `manager`.
     static func serve(
-        _ station: LoopWorker<CIBWriteRequest>, in store: CIBFileStore,
+        _ loopWorker: LoopWorker<CIBWriteRequest>, in store: CIBFileStore,
         answering manager: Mailbox<ManagerDriver.Message>
     ) {
         var store = store
-        station.settle { request in
+        loopWorker.setReceiver { request in
             do throws(SystemCallFailure) {
                 if let document = request.document { try store.store(document) }
                 try store.store(request.lineage)

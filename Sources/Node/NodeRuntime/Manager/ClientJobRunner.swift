@@ -36,7 +36,7 @@ final class ClientJobRunner {
         switch work {
         case .run(let run, var invocation):
             // Secrets are only for the cluster's own resources.
-            if invocation.secretsOwner != nil, let missing = invocation.reveal({ _ in nil }) {
+            if invocation.secretsResource != nil, let missing = invocation.reveal({ _ in nil }) {
                 return answer(.agentFinished(run, AgentOutcome(.notStarted(.secretMissing(missing)))))
             }
             agents.run(run, invocation)

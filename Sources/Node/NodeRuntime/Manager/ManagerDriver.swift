@@ -37,7 +37,7 @@ final class ManagerDriver {
         case configured([NamedNode], watchdog: WatchdogLimits?)
         /// A liveness check of this thread and the agent thread: the closure is passed on to the agent thread, which
         /// calls it.
-        case called(@Sendable () -> Void)
+        case livenessCheck(@Sendable () -> Void)
         /// A liveness check of this thread only: the driver calls the closure.
         case probed(@Sendable () -> Void)
         /// The result of changing corosync.conf or the cluster key on this node. `refusal` is the error message, or
@@ -87,19 +87,19 @@ final class ManagerDriver {
     /// The requests waiting to be sent to the messaging layer. They wait at least until the end of this loop iteration,
     /// so that many operation results share one packet.
     private var unsent: [MessagingRequest] = []
-    private var pace = SendBatching()
+    private var batching = SendBatching()
     /// The time at which the requests in `unsent` will be sent.
-    private var turn = Instant.origin
+    private var sendTime = Instant.origin
     /// Events from this loop iteration that are not published yet. Waking other threads for each one would cost more
     /// than the event itself.
-    private var news: [ClusterEvent] = []
+    private var unpublishedEvents: [ClusterEvent] = []
     private var unprivileged = RequestQueue<ResourceManagerNode.Event>()
     private var hasEnded = false
     /// The reason why the resource manager exited. It is reported only after the running alert agents have finished.
     private var pendingExit: ExitReason?
     /// The 15-minute period in which the local UTC offset was last looked up, as the Unix time divided by 900. The
     /// offset is looked up again in each new period. `nil` before the first lookup.
-    private var quarter: Int64?
+    private var utcOffsetPeriod: Int64?
 
     init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Callbacks) {
         nodeName = settings.nodeName
@@ -130,7 +130,7 @@ final class ManagerDriver {
         case .configured(let nodes, let watchdog):
             process(.nodesConfigured(nodes))
             if let watchdog { process(.watchdogConfigured(watchdog)) }
-        case .called(let answer): outlets.agents.post(.called(answer))
+        case .livenessCheck(let answer): outlets.agents.post(.livenessCheck(answer))
         case .probed(let answer): answer()
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
         case .shutDown: process(.shutdownRequested)
@@ -182,15 +182,15 @@ final class ManagerDriver {
             return
         }
         let wallTime = WallTime.now()
-        if wallTime.seconds / 900 != quarter {
-            quarter = wallTime.seconds / 900
+        if wallTime.seconds / 900 != utcOffsetPeriod {
+            utcOffsetPeriod = wallTime.seconds / 900
             manager.utcOffset = WorkerProgram.utcOffset(at: wallTime)
         }
         var effects: [ResourceManagerNode.Effect] = []
         manager.receive(event, at: .now(), wallTime: wallTime, into: &effects)
         for effect in effects where !hasEnded { perform(effect) }
         // A loop iteration with many results can take a long time, especially under load.
-        if !unsent.isEmpty, .now() >= turn + SendBatching.pause { sendAll() }
+        if !unsent.isEmpty, .now() >= sendTime + SendBatching.pause { sendAll() }
     }
 
     private func perform(_ effect: ResourceManagerNode.Effect) {
@@ -229,8 +229,8 @@ final class ManagerDriver {
 
     private func send(_ request: MessagingRequest) {
         if unsent.isEmpty {
-            turn = pace.next(at: .now())
-            loop.schedule(at: turn) { [unowned self] in sendAll() }
+            sendTime = batching.next(at: .now())
+            loop.schedule(at: sendTime) { [unowned self] in sendAll() }
         }
         unsent.append(request)
     }
@@ -239,19 +239,19 @@ final class ManagerDriver {
         if unsent.isEmpty { return }
         outlets.send(unsent)
         unsent = []
-        pace.sent(at: .now())
+        batching.sent(at: .now())
     }
 
     private func publish(_ event: ClusterEvent) {
-        if news.isEmpty { loop.schedule(after: .zero) { [unowned self] in publishPendingEvents() } }
-        news.append(event)
+        if unpublishedEvents.isEmpty { loop.schedule(after: .zero) { [unowned self] in publishPendingEvents() } }
+        unpublishedEvents.append(event)
     }
 
     private func publishPendingEvents() {
-        if news.isEmpty { return }
-        log.keep(news)
-        for event in news { outlets.publish(event) }
-        news = []
+        if unpublishedEvents.isEmpty { return }
+        log.keep(unpublishedEvents)
+        for event in unpublishedEvents { outlets.publish(event) }
+        unpublishedEvents = []
     }
 
     /// Tells the daemon that the resource manager has exited. After a clean shutdown, it first waits for running alert

@@ -13,22 +13,22 @@ struct PacemakerThread {
     init(
         _ settings: NodeSettings, agents: ManagerSettings, log: Log, manager: Mailbox<ManagerDriver.Message>
     ) throws(SystemCallFailure) {
-        let station = try LoopWorker<PacemakerIPCServer.Message>()
-        let mailbox = station.mailbox
+        let loopWorker = try LoopWorker<PacemakerIPCServer.Message>()
+        let mailbox = loopWorker.mailbox
         self.mailbox = mailbox
-        let workshop = ClientJobRunner(loop: station.loop, log: log) { mailbox.post(.worked($0)) }
+        let workshop = ClientJobRunner(loop: loopWorker.loop, log: log) { mailbox.post(.jobFinished($0)) }
         let programs = PacemakerIPCServer(
             .init(
                 executor: agents.executor, fencer: agents.fencer, group: settings.cluster.lockstep.group,
-                hasSockets: settings.socketLocations.contains(.machine)), loop: station.loop,
+                hasSockets: settings.socketLocations.contains(.machine)), loop: loopWorker.loop,
             outlets: .init(
                 submit: { manager.post(.client($0, $1, by: $2)) },
-                tellRemote: { manager.post(.remoteClientReply($0, of: $1)) }, work: { workshop.perform($0) }),
+                sendToRemote: { manager.post(.remoteClientReply($0, of: $1)) }, work: { workshop.perform($0) }),
             report: { log.warning($0) })
-        station.settle { message in
+        loopWorker.setReceiver { message in
             programs.receive(message)
             if case .ended = message { workshop.close() }
         }
-        thread = try LoopWorker.start(station, name: "programs")
+        thread = try LoopWorker.start(loopWorker, name: "programs")
     }
 }

@@ -19,25 +19,25 @@ struct RemoteNodeThreads {
     ///   - keys: the possible paths of the pre-shared key file. The first one that exists is used.
     ///   - manager: receives the connection events.
     init(keys: [String], security: TLSPolicy, manager: Mailbox<ManagerDriver.Message>) throws(SystemCallFailure) {
-        let station = try LoopWorker<RemoteSocketRequest>()
-        mailbox = station.mailbox
+        let loopWorker = try LoopWorker<RemoteSocketRequest>()
+        mailbox = loopWorker.mailbox
         let names = try LoopWorker<RemoteSockets.Lookup>()
         let lookups = names.mailbox
         weak var pausedLines: RemoteSockets?
-        let handled = station.loop.makeMailbox { (line: RemoteSocketID) in pausedLines?.handled(line) }
+        let handled = loopWorker.loop.makeMailbox { (line: RemoteSocketID) in pausedLines?.handled(line) }
         let lines = RemoteSockets(
-            loop: station.loop, security: security, readKey: { try Self.readKey(keys) },
+            loop: loopWorker.loop, security: security, readKey: { try Self.readKey(keys) },
             lookUp: { lookups.post($0) },
             deliver: { event in
                 manager.post(.remoteLine(event))
                 if case .received(let line, _) = event { manager.post(.probed { handled.post(line) }) }
             })
         pausedLines = lines
-        let found = station.loop.makeMailbox { (found: RemoteSockets.Found) in lines.receive(found) }
-        station.settle { lines.receive($0) }
-        names.settle { found.post(RemoteSockets.answer($0)) }
+        let found = loopWorker.loop.makeMailbox { (found: RemoteSockets.Found) in lines.receive(found) }
+        loopWorker.setReceiver { lines.receive($0) }
+        names.setReceiver { found.post(RemoteSockets.answer($0)) }
         threads = [
-            try LoopWorker.start(station, name: "remote nodes"), try LoopWorker.start(names, name: "remote names"),
+            try LoopWorker.start(loopWorker, name: "remote nodes"), try LoopWorker.start(names, name: "remote names"),
         ]
     }
 

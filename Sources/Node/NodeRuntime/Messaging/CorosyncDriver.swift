@@ -9,7 +9,7 @@ final class CorosyncDriver {
         case start
         case requests([MessagingRequest])
         /// A liveness check: the driver calls this closure to show that its thread is responsive.
-        case called(@Sendable () -> Void)
+        case livenessCheck(@Sendable () -> Void)
         case stop
     }
 
@@ -56,7 +56,7 @@ final class CorosyncDriver {
             messaging.start()
             reloads.start()
         case .requests(let requests): for request in requests { messaging.request(request) }
-        case .called(let answer): answer()
+        case .livenessCheck(let answer): answer()
         case .stop:
             messaging.stop()
             reloads.stop()

@@ -12,12 +12,12 @@ extension MessagingDriver {
         switch request {
         case .observeTransport: process(.transportObserved(observe()))
         case .resetStatistics: transport?.resetCounters()
-        case .reload(let requester): outlets.asked(.reload(requester: requester))
-        case .tune(let changes): outlets.asked(.tune(changes))
+        case .reload(let requester): outlets.nodeRequest(.reload(requester: requester))
+        case .tune(let changes): outlets.nodeRequest(.tune(changes))
         case .changeKeys(let phase): changeKeys(phase: phase)
-        case .reopenLogs: outlets.asked(.reopenLogs)
-        case .leave: outlets.asked(.leave)
-        case .end(let reason): outlets.asked(.end(reason: reason))
+        case .reopenLogs: outlets.nodeRequest(.reopenLogs)
+        case .leave: outlets.nodeRequest(.leave)
+        case .end(let reason): outlets.nodeRequest(.end(reason: reason))
         case .readSystem(let resource): process(.systemRead(resource, SystemLoad.now(resource)))
         case .watchdog(let request): outlets.watchdog?(request)
         }
@@ -27,10 +27,10 @@ extension MessagingDriver {
     /// than configured. With watchdog fencing, the other nodes rely on the watchdog to reset this node in time.
     func requireWatchdog(_ outcome: WatchdogOutcome) {
         switch outcome {
-        case .failed(let reason): outlets.asked(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
+        case .failed(let reason): outlets.nodeRequest(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
         case .armed(let timeout) where timeout > watchdogTimeout:
             outlets.watchdog?(.disarm)
-            outlets.asked(
+            outlets.nodeRequest(
                 .end(
                     reason:
                         "watchdog_fencing requires a watchdog timeout of at most \(watchdogTimeout.timeText), "

@@ -34,7 +34,7 @@ final class MessagingDriver {
         /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
         /// A liveness check: the driver calls this closure to show that its thread is responsive.
-        case called(@Sendable () -> Void)
+        case livenessCheck(@Sendable () -> Void)
         /// Stops messaging. `keepsWatchdog` leaves the watchdog armed, because resources may still be running and the
         /// node must be reset.
         case stop(keepsWatchdog: Bool)
@@ -65,7 +65,7 @@ final class MessagingDriver {
         var failed: @Sendable (TransportFailure) -> Void
         /// Passes a request from a client or another node to the main thread. The result of a reload arrives as
         /// `.reloaded`.
-        var asked: @Sendable (NodeRequest) -> Void
+        var nodeRequest: @Sendable (NodeRequest) -> Void
         /// Sends a request to the watchdog thread; `nil` if no watchdog is configured. The watchdog has its own thread
         /// because some devices take seconds to ping.
         var watchdog: (@Sendable (WatchdogRequest) -> Void)?
@@ -86,13 +86,13 @@ final class MessagingDriver {
     private let roles: Roles
     private(set) var daemon: MessagingDaemon
     var transport: (any PacketTransport)?
-    private var programs: CorosyncClientServer?
+    private var clientServer: CorosyncClientServer?
     private var timers: [MessagingNode.Timer: TimerID] = [:]
     private var serviceTimers: [ServiceTimer: TimerID] = [:]
     private var effects: [MessagingDaemon.Effect] = []
     /// Events that arrived while the effects of an earlier event were being performed. They are processed afterwards,
     /// in order.
-    private var further: [MessagingDaemon.Event] = []
+    private var deferredEvents: [MessagingDaemon.Event] = []
     private var isPerforming = false
     let watchdogTimeout: Duration
     private var keepsWatchdog = false
@@ -160,7 +160,7 @@ final class MessagingDriver {
             process(.watchdog(outcome))
             if settings.resources.fencesByWatchdog { requireWatchdog(outcome) }
             if outcome == .disarmed, isClosing { closeLinks() }
-        case .called(let answer): answer()
+        case .livenessCheck(let answer): answer()
         case .stop(let keepsWatchdog):
             self.keepsWatchdog = keepsWatchdog
             stop()
@@ -178,7 +178,7 @@ final class MessagingDriver {
             if !roles.socketLocations.isEmpty { openClientSockets() }
             // Two clusters on one host would manage the same services. This does not apply to a node started with
             // `--root`.
-            if roles.socketLocations == [.machine], let rival = programs?.rival {
+            if roles.socketLocations == [.machine], let rival = clientServer?.rival {
                 throw TransportFailure(
                     "corosync is already running on this host (\(rival)). "
                         + "To stop it, run: systemctl disable --now pacemaker corosync"
@@ -205,9 +205,9 @@ final class MessagingDriver {
         case .packetReceived(let packet):
             // Collect pending client requests now, so that they go out with this token in one frame instead of many
             // later ones.
-            if PackedRing.isToken(packet) { programs?.takeRequests() }
+            if PackedRing.isToken(packet) { clientServer?.takeRequests() }
             process(.packetReceived(packet, from: nil))
-        case .packetsPaused: programs?.flush()
+        case .packetsPaused: clientServer?.flush()
         case .reachabilityChanged(let node, let isReachable):
             let name = settings.node(node).map { "\($0.name) (id \(node))" } ?? "id \(node)"
             if isReachable {
@@ -229,7 +229,7 @@ final class MessagingDriver {
     /// Processes one event and performs its effects in order. Events that arise meanwhile are processed afterwards.
     func process(_ event: MessagingDaemon.Event) {
         if isPerforming {
-            further.append(event)
+            deferredEvents.append(event)
             return
         }
         isPerforming = true
@@ -243,7 +243,7 @@ final class MessagingDriver {
         case .clientRequested, .messaging(.packetReceived): return
         case .messaging, .inProcessClientRequested, .clientConnected, .clientDisconnected, .timerFired, .linkChanged,
             .transportObserved, .reloaded, .tuned, .bufferRead, .systemRead, .watchdog:
-            programs?.flush()
+            clientServer?.flush()
         }
     }
 
@@ -254,7 +254,7 @@ final class MessagingDriver {
         isPerforming = true
         proceed()
         isPerforming = false
-        programs?.flush()
+        clientServer?.flush()
     }
 
     private func begin(_ event: MessagingDaemon.Event) {
@@ -266,9 +266,9 @@ final class MessagingDriver {
     /// work comes last, after the token and any other packets that other nodes are waiting for have been sent.
     private func proceed() {
         deliver()
-        while !further.isEmpty {
+        while !deferredEvents.isEmpty {
             var events: [MessagingDaemon.Event] = []
-            swap(&events, &further)
+            swap(&events, &deferredEvents)
             for event in events {
                 begin(event)
                 deliver()
@@ -281,7 +281,7 @@ final class MessagingDriver {
     private func deliver() {
         var isFirst = true
         while daemon.proceed(at: .now(), into: &effects) {
-            if !isFirst { programs?.flush() }
+            if !isFirst { clientServer?.flush() }
             isFirst = false
             performAll()
         }
@@ -341,13 +341,13 @@ final class MessagingDriver {
         case .daemon(let request): perform(request)
         case .messaging: break  // Already performed.
         case .respond, .sendEvent, .sendEvents, .disconnect, .holdRequests, .shareBuffer, .unshareBuffer, .readBuffer:
-            programs?.perform(effect)
+            clientServer?.perform(effect)
         }
     }
 
     /// Opens the sockets for Corosync clients.
     private func openClientSockets() {
-        programs = CorosyncClientServer(
+        clientServer = CorosyncClientServer(
             at: roles.socketLocations, clusterUser: roles.clusterUser, loop: loop, log: log,
             access: { [unowned self] user, group in daemon.configurationMap.permits(user: user, group: group) },
             inbox: { [unowned self] event in process(event) },
@@ -374,7 +374,7 @@ final class MessagingDriver {
         for timer in timers.values { loop.cancel(timer) }
         for timer in serviceTimers.values { loop.cancel(timer) }
         (timers, serviceTimers) = ([:], [:])
-        programs?.close()
+        clientServer?.close()
         isClosing = true
         if let watchdog = outlets.watchdog, !keepsWatchdog { watchdog(.disarm) } else { closeLinks() }
     }

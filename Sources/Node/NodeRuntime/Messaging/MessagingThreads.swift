@@ -23,10 +23,10 @@ final class MessagingThreads {
     private func startRingDisk(
         _ files: RingStateStore, _ messaging: Mailbox<MessagingDriver.Message>
     ) throws -> Mailbox<RingStateStore.Request> {
-        let station = try LoopWorker<RingStateStore.Request>()
-        let mailbox = station.mailbox
-        files.serve(station, log: log) { messaging.post(.ringSequenceStored($0)) }
-        threads.append(try LoopWorker.start(station, name: "ring disk"))
+        let loopWorker = try LoopWorker<RingStateStore.Request>()
+        let mailbox = loopWorker.mailbox
+        files.serve(loopWorker, log: log) { messaging.post(.ringSequenceStored($0)) }
+        threads.append(try LoopWorker.start(loopWorker, name: "ring disk"))
         return mailbox
     }
 
@@ -35,11 +35,11 @@ final class MessagingThreads {
         _ messaging: Mailbox<MessagingDriver.Message>
     ) throws -> (@Sendable (WatchdogRequest) -> Void)? {
         guard settings.cluster.resources.watchdogDevice != nil else { return nil }
-        let station = try LoopWorker<WatchdogRequest>()
-        let mailbox = station.mailbox
+        let loopWorker = try LoopWorker<WatchdogRequest>()
+        let mailbox = loopWorker.mailbox
         let device = WatchdogDevice(marker: settings.armedWatchdogMarker, log: log) { messaging.post(.watchdog($0)) }
-        station.settle { device.receive($0) }
-        threads.append(try LoopWorker.start(station, name: "watchdog"))
+        loopWorker.setReceiver { device.receive($0) }
+        threads.append(try LoopWorker.start(loopWorker, name: "watchdog"))
         return { mailbox.post($0) }
     }
 
@@ -51,45 +51,45 @@ final class MessagingThreads {
     ) throws -> MessagingHandle {
         let ringDiskFiles = RingStateStore(directory: settings.directory.ring)
         let stored = try ringDiskFiles.load(watchdogMarker: settings.armedWatchdogMarker) { log.warning($0) }
-        let station = try LoopWorker<MessagingDriver.Message>()
-        let messaging = station.mailbox
+        let loopWorker = try LoopWorker<MessagingDriver.Message>()
+        let messaging = loopWorker.mailbox
         let ringDisk = try startRingDisk(ringDiskFiles, messaging)
         try startMessaging(
-            station, stored: stored,
+            loopWorker, stored: stored,
             MessagingDriver.Callbacks(
                 deliver: deliver, ringFormed: ringFormed, storeRingSequence: { ringDisk.post(.ringSequence($0)) },
                 storeExpectedVotes: { ringDisk.post(.expectedVotes($0)) },
-                failed: { own.post(.messagingFailed($0.description)) }, asked: { own.post(.asked($0)) },
+                failed: { own.post(.messagingFailed($0.description)) }, nodeRequest: { own.post(.nodeRequest($0)) },
                 watchdog: try startWatchdog(messaging), stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },
             reloaded: { messaging.post(.reloaded($0, requester: $1)) }, tuned: { messaging.post(.tuned($0)) },
-            call: { messaging.post(.called($0)) }, stop: { messaging.post(.stop(keepsWatchdog: $0)) })
+            call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop(keepsWatchdog: $0)) })
     }
 
     /// Starts a thread that uses the local Corosync daemon for messaging.
     func startOnCorosync(
         _ manager: Mailbox<ManagerDriver.Message>, _ own: Mailbox<Node.Message>
     ) throws -> MessagingHandle {
-        let station = try LoopWorker<CorosyncDriver.Message>()
-        let mailbox = station.mailbox
+        let loopWorker = try LoopWorker<CorosyncDriver.Message>()
+        let mailbox = loopWorker.mailbox
         let driver = CorosyncDriver(
-            settings, loop: station.loop, log: log,
+            settings, loop: loopWorker.loop, log: log,
             outlets: .init(
                 deliver: { event in
                     manager.post(.messaging(event))
                     if case .quorumChanged(let view) = event { own.post(.ringFormed("corosync's ring \(view.ring)")) }
                 }, failed: { own.post(.messagingFailed($0)) },
-                reloaded: { own.post(.asked(.reload(requester: 0))) }, stopped: { own.post(.messagingStopped) }))
-        station.settle { driver.receive($0) }
-        threads.append(try LoopWorker.start(station, name: "messaging"))
+                reloaded: { own.post(.nodeRequest(.reload(requester: 0))) }, stopped: { own.post(.messagingStopped) }))
+        loopWorker.setReceiver { driver.receive($0) }
+        threads.append(try LoopWorker.start(loopWorker, name: "messaging"))
         return MessagingHandle(
             start: { mailbox.post(.start) }, send: { mailbox.post(.requests($0)) }, reloaded: { _, _ in },
-            tuned: { _ in }, call: { mailbox.post(.called($0)) }, stop: { _ in mailbox.post(.stop) })
+            tuned: { _ in }, call: { mailbox.post(.livenessCheck($0)) }, stop: { _ in mailbox.post(.stop) })
     }
 
     private func startMessaging(
-        _ station: sending LoopWorker<MessagingDriver.Message>, stored: RingStateStore.Stored,
+        _ loopWorker: sending LoopWorker<MessagingDriver.Message>, stored: RingStateStore.Stored,
         _ outlets: MessagingDriver.Callbacks
     ) throws {
         let log = log
@@ -98,9 +98,9 @@ final class MessagingThreads {
             settings.cluster, map: Node.map(settings, isInitial: true), localNode: settings.local.id, stored: stored,
             roles: MessagingDriver.Roles(
                 processID: UInt32(getpid()), hasResourceManager: settings.cluster.lockstep.runsResourceManager,
-                socketLocations: settings.socketLocations), loop: station.loop, log: log, outlets: outlets)
-        station.settle { driver.receive($0) }
-        let thread = try LoopWorker.start(station, name: "messaging") {
+                socketLocations: settings.socketLocations), loop: loopWorker.loop, log: log, outlets: outlets)
+        loopWorker.setReceiver { driver.receive($0) }
+        let thread = try LoopWorker.start(loopWorker, name: "messaging") {
             switch Scheduling.raiseCallingThread(system) {
             case .realTime(let priority): log.info("the messaging thread runs at real-time priority \(priority)")
             case .preferred(let nice): log.info("the messaging thread runs at nice value \(nice)")

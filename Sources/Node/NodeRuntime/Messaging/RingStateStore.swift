@@ -61,11 +61,11 @@ struct RingStateStore {
 
     /// Sets up a worker thread to write this store's files. Each request that the worker receives is written to disk,
     /// and retried if that fails. `stored` is called with each ring sequence number once it is safely on disk.
-    func serve(_ station: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
-        let (loop, mailbox) = (station.loop, station.mailbox)
+    func serve(_ loopWorker: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
+        let (loop, mailbox) = (loopWorker.loop, loopWorker.mailbox)
         // A retry can run after a later request, and must not lower the stored number.
         var durable: UInt64 = 0
-        station.settle { request in
+        loopWorker.setReceiver { request in
             do throws(SystemCallFailure) {
                 switch request {
                 case .ringSequence(let number):

@@ -19,7 +19,7 @@ package struct NodeSettings: Sendable {
     /// Warnings to log once the log is open.
     package private(set) var warnings: [String]
     /// The changes in a reloaded corosync.conf that take effect only after a restart.
-    package private(set) var refusals: [RestartRequiredChange]
+    package private(set) var changesNeedingRestart: [RestartRequiredChange]
 
     /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
     static let configurationLimit = 4 << 20
@@ -38,7 +38,7 @@ package struct NodeSettings: Sendable {
         let text = try Self.read(file, limit: Self.configurationLimit, purpose: "cluster configuration")
         self.text = String(decoding: text, as: UTF8.self)
         var cluster = try Self.cluster(self.text, file: file, warnings: &warnings)
-        refusals = running.map { cluster.revertChangesRequiringRestart(of: $0.cluster) } ?? []
+        changesNeedingRestart = running.map { cluster.revertChangesRequiringRestart(of: $0.cluster) } ?? []
         do {
             let found = try cluster.localNode(
                 named: options.node, hostName: LocalHost.hostName, addresses: LocalHost.addresses,
@@ -89,7 +89,7 @@ package struct NodeSettings: Sendable {
                 text, file: cluster.file, changes: changes, logging: PacemakerEnvironment.present.logging,
                 lookUp: LocalHost.addresses(of:))
             parsed.settings.nameNode(local.id, local.name)
-            changed.refusals = parsed.settings.revertChangesRequiringRestart(of: cluster)
+            changed.changesNeedingRestart = parsed.settings.revertChangesRequiringRestart(of: cluster)
             changed.cluster = parsed.settings
             // Some of these come from files in `uidgid.d`, which are not reloaded here.
             changed.cluster.lockstep.allowedUsers = cluster.lockstep.allowedUsers
@@ -116,14 +116,14 @@ package struct NodeSettings: Sendable {
     private static func cluster(
         _ text: String, file: String, warnings: inout [String]
     ) throws(DaemonFailure) -> ClusterSettings {
-        let admissions = try admissions(beside: file)
+        let uidgidFiles = try uidgidFiles(beside: file)
         do {
             var (settings, problems) = try ClusterSettings.parse(
                 text, file: file, logging: PacemakerEnvironment.present.logging, lookUp: LocalHost.addresses(of:))
-            for admission in admissions { problems += try settings.admit(admission.text, file: admission.file) }
+            for admission in uidgidFiles { problems += try settings.admit(admission.text, file: admission.file) }
             warnings += problems.map(\.description)
             let variables = PacemakerEnvironment.present
-            warnings += variables.remarks + variables.overruled(by: settings.logging)
+            warnings += variables.remarks + variables.overrideWarnings(by: settings.logging)
             let access = AccessList(users: settings.lockstep.allowedUsers, groups: settings.lockstep.allowedGroups)
             warnings += access.unknown.map { "uidgid: this node has no user or group '\($0)'" }
             return settings
@@ -131,7 +131,7 @@ package struct NodeSettings: Sendable {
     }
 
     /// Reads the files in the `uidgid.d` directory next to the configuration file, sorted by name.
-    private static func admissions(beside file: String) throws(DaemonFailure) -> [(file: String, text: String)] {
+    private static func uidgidFiles(beside file: String) throws(DaemonFailure) -> [(file: String, text: String)] {
         let uidgidDirectory = (file.lastIndex(of: "/").map { file[..<$0] + "/" } ?? "") + "uidgid.d"
         let files = Directory.regularFiles(in: String(uidgidDirectory))
         return try files.map { (file) throws(DaemonFailure) in

@@ -92,7 +92,7 @@ struct PacemakerEnvironment: Equatable {
     }
 
     /// Returns a warning for each variable that corosync.conf overrides.
-    func overruled(by configured: LoggingSettings) -> [String] {
+    func overrideWarnings(by configured: LoggingSettings) -> [String] {
         let usual = LoggingSettings()
         func remark<Value: Equatable>(_ name: String, _ key: String, _ path: KeyPath<LoggingSettings, Value>) -> String?
         {

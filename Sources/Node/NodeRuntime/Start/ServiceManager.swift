@@ -8,7 +8,7 @@ internal import LocalIPC
 struct ServiceManager {
     private let place: UnixSocketAddress?
     /// The service manager's watchdog timeout, or `nil` if it has none.
-    let patience: Duration?
+    let watchdogTimeout: Duration?
     /// Whether the node has joined its first ring.
     var hasJoinedRing = false
     /// The number of daemon threads that have not yet answered the last liveness check. The next watchdog keep-alive is
@@ -23,19 +23,19 @@ struct ServiceManager {
         place = path.isEmpty ? nil : path.hasPrefix("@") ? .abstract(String(path.dropFirst())) : .file(path)
         let isMeant = variable("WATCHDOG_PID").map { $0 == String(getpid()) } ?? true
         let microseconds = variable("WATCHDOG_USEC").flatMap { Int64($0) } ?? 0
-        patience = isMeant && microseconds > 0 ? .microseconds(microseconds) : nil
+        watchdogTimeout = isMeant && microseconds > 0 ? .microseconds(microseconds) : nil
     }
 
     /// Reports that the node has started.
     ///
     /// - Parameter state: one line for `systemctl status`.
-    func isReady(_ state: String) { send("READY=1\nSTATUS=" + state) }
+    func reportReady(_ state: String) { send("READY=1\nSTATUS=" + state) }
 
     /// Reports that the daemon is shutting down, which takes as long as its resources need to stop.
     func reportStopping(_ state: String) { send("STOPPING=1\nSTATUS=" + state) }
 
     /// Sends the watchdog keep-alive.
-    func isAlive() { send("WATCHDOG=1") }
+    func sendKeepAlive() { send("WATCHDOG=1") }
 
     private func send(_ text: String) {
         guard let place, var address = place.address else { return }

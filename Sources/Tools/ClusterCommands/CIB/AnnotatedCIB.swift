@@ -16,17 +16,17 @@ package struct AnnotatedCIB {
 
     private let form: Form
     /// The namespace declarations, which are written once, on the root element.
-    private var spaces: XMLElement?
+    private var namespaces: XMLElement?
     package private(set) var text = ""
 
     package init(_ element: XMLElement, _ access: AccessTree, form: Form) {
         self.form = form
         if form == .namespace {
-            var spaces = XMLElement("")
+            var namespaces = XMLElement("")
             for level in [AccessLevel.write, .read, .none] where access.marks(level, around: nil) {
-                spaces["xmlns:" + level.prefix] = "http://clusterlabs.org/ns/pacemaker/access/" + level.word
+                namespaces["xmlns:" + level.prefix] = "http://clusterlabs.org/ns/pacemaker/access/" + level.word
             }
-            self.spaces = spaces
+            self.namespaces = namespaces
         }
         draw(element, access, around: nil, indentation: "")
     }
@@ -43,8 +43,8 @@ package struct AnnotatedCIB {
         var tag = element
         tag.children = []
         if isChange, form == .namespace { tag.name = access.level.prefix + ":" + element.name }
-        if let spaces { tag.attributes += spaces.attributes }
-        spaces = nil
+        if let namespaces { tag.attributes += namespaces.attributes }
+        namespaces = nil
         text += indentation + colour
         guard !element.children.isEmpty else {
             text += tag.compact() + plain + "\n"

@@ -39,7 +39,7 @@ package let cibLevel = CommandLevel(
             ], words: [.file], run: deleteFromCIB),
         Command("erase", "Erase the configuration and the status section") { session, _ in
             try confirm(session, "This will erase the entire configuration.")
-            try session.store(.erase, consequences: .told)
+            try session.store(.erase, consequences: .show)
         },
         Command("bump", "Increment the epoch without changing anything else") { session, _ in
             _ = try session.connection().change([.bump], expecting: nil)

@@ -18,12 +18,12 @@ struct ShadowCommit {
     /// Whether the live configuration has changed since the shadow was created.
     private(set) var liveCIBHasChanged = false
     /// Whether a copy of the CIB that the shadow was created from is available.
-    let isTraceable: Bool
+    let hasKnownOrigin: Bool
 
     init(_ name: String, _ copy: CIBDocument, origin: CIBDocument?, present: CIBDocument) {
         self.name = name
         self.present = present
-        isTraceable = origin != nil
+        hasKnownOrigin = origin != nil
         let present = present.withoutStatus
         guard let origin else {
             patch = CIBPatch(from: present, to: copy.withoutStatus).configurationOnly
@@ -70,7 +70,7 @@ extension Session {
             draft.configuration = try shadows.read(name).configuration
         } else {
             let program = "\(programName) cib"
-            guard copy.isTraceable || !copy.liveCIBHasChanged else {
+            guard copy.hasKnownOrigin || !copy.liveCIBHasChanged else {
                 throw CommandFailure(
                     .outdated,
                     "shadow CIB \(name) is not based on the current live configuration, so committing it may revert other changes",
@@ -85,7 +85,7 @@ extension Session {
                     "the live configuration has changed since shadow CIB \(name) was created; those changes are kept")
             }
         }
-        try commit(draft, consequences: .asked)
+        try commit(draft, consequences: .confirm)
         // Reset the shadow to include the live changes, so that a second commit does not revert them.
         try makeShadow(name, replacing: true)
     }

@@ -42,7 +42,7 @@ struct FailoverPrediction: Equatable {
 
         var lost: [Service] { services.filter(\.after.isEmpty) }
         /// The resources that would run in several partitions at once (split brain), which can corrupt data.
-        var doubled: [Service] = []
+        var duplicated: [Service] = []
     }
 
     var loss: Loss
@@ -51,7 +51,7 @@ struct FailoverPrediction: Equatable {
     var obstacle: String?
 
     /// Whether every resource would keep running, and none twice.
-    var isSafe: Bool { ends.allSatisfy { $0.lost.isEmpty && $0.doubled.isEmpty } }
+    var isSafe: Bool { ends.allSatisfy { $0.lost.isEmpty && $0.duplicated.isEmpty } }
 }
 
 /// Simulates failures, starting from the current state of the cluster.
@@ -120,7 +120,7 @@ struct FailureSimulation {
         var nodes: [String]
         var isQuorate: Bool
         var fenced: Set<String>
-        var dreaded: Set<String>
+        var notFenced: Set<String>
         var places: [String: Places]
         /// The scheduler input immediately after the failure.
         var input: SchedulerInput
@@ -132,15 +132,15 @@ struct FailureSimulation {
         var input = present.input
         input.cib.lose(others, controller: nodes.first, keepsQuorum: votes.isQuorate)
         if resetsWithoutQuorum, !votes.isQuorate {
-            return Part(nodes: nodes, isQuorate: false, fenced: [], dreaded: [], places: [:], input: input)
+            return Part(nodes: nodes, isQuorate: false, fenced: [], notFenced: [], places: [:], input: input)
         }
         let safe = others.filter {
             !fencing.canFence($0, from: nodes, hasMajority: votes.isMajority, without: broken.union(failedDevices))
         }
         var cluster = DryRunCluster(input, unfenceable: Set(safe))
-        cluster.settle()
+        cluster.runUntilStable()
         return Part(
-            nodes: nodes, isQuorate: votes.isQuorate, fenced: Set(cluster.fenced), dreaded: cluster.dreaded,
+            nodes: nodes, isQuorate: votes.isQuorate, fenced: Set(cluster.fenced), notFenced: cluster.notFenced,
             places: Self.places(readClusterStatus(cluster.input), without: Set(others)), input: input)
     }
 
@@ -163,7 +163,7 @@ struct FailureSimulation {
             survival.obstacle = parts.count > 1 ? "no partition has quorum" : "the remaining nodes have no quorum"
         } else if present.status.summary.options.isInMaintenance {
             survival.obstacle = "the cluster is in maintenance mode"
-        } else if let node = strongest.dreaded.sorted().first {
+        } else if let node = strongest.notFenced.sorted().first {
             let failed = failedDevices.intersection(fencing.ways(toFence: node).joined()).sorted()
             survival.obstacle =
                 "no fence device can fence \(node)" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
@@ -181,7 +181,7 @@ struct FailureSimulation {
             let service = FailoverPrediction.Service(
                 name: name, before: now, after: after.reduce([]) { $0.union($1) }, isPromoted: isPromoted)
             end.services.append(service)
-            if after.count(where: { !$0.isEmpty }) > 1, service.after.count > now.count { end.doubled.append(service) }
+            if after.count(where: { !$0.isEmpty }) > 1, service.after.count > now.count { end.duplicated.append(service) }
         }
         return end
     }

@@ -56,7 +56,7 @@ struct FailoverPredictionReport {
             lonely
             ? "every node is isolated"
             : "the cluster splits into \(list(parts.map { $0.joined(separator: "+") }, last: "and"))"
-        if survival.ends.contains(where: { !$0.doubled.isEmpty }) {
+        if survival.ends.contains(where: { !$0.duplicated.isEmpty }) {
             return "\(title) \(sides), and these resources would run twice (split brain), which can corrupt data:"
         }
         guard survival.isSafe else {
@@ -71,7 +71,7 @@ struct FailoverPredictionReport {
     /// Returns one line for each resource that stops and for each node that takes over resources.
     private func details(_ survival: FailoverPrediction) -> [String] {
         var lines: [String] = []
-        for service in survival.ends.first?.doubled ?? [] {
+        for service in survival.ends.first?.duplicated ?? [] {
             lines.append("  \(console.styled(service.name, .red)): on \(list(service.after.sorted(), last: "and"))")
         }
         let lost = survival.ends.flatMap(\.lost)
@@ -85,7 +85,7 @@ struct FailoverPredictionReport {
                 lines.append("  " + console.styled(name, .red) + (reason.map { ": \($0)" } ?? ""))
             }
         }
-        guard survival.ends.count == 1, let end = survival.ends.first, end.doubled.isEmpty else { return lines }
+        guard survival.ends.count == 1, let end = survival.ends.first, end.duplicated.isEmpty else { return lines }
         var taken: [String: [String]] = [:]
         for service in end.services {
             for node in service.after.subtracting(service.before) { taken[node, default: []].append(service.name) }

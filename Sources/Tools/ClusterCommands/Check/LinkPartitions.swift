@@ -16,7 +16,7 @@ extension Session {
     /// If the local node would lose contact with several nodes, each of them is assumed to end up alone in its own
     /// partition.
     private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
-        let client = try? CfgClient(at: servicePlace)
+        let client = try? CfgClient(at: socketLocation)
         let ownID = (try? client?.localNode()).map { NodeID($0) }
         let own = ownID.flatMap { settings.node($0)?.name } ?? members.first ?? ""
         var together = [own]

@@ -29,11 +29,11 @@ extension Session {
                 "If \(list(nodes, last: "or")) fails, \(services) cannot run anywhere. For details, run: \(programName) check survive"
         }
         guard !present.status.summary.options.isFencingEnabled else { return warnings }
-        let doubled = lostLinks(among: trial.members, settings).flatMap { trial.survival(of: $0).ends }.flatMap(
-            \.doubled)
-        if !doubled.isEmpty {
+        let duplicated = lostLinks(among: trial.members, settings).flatMap { trial.survival(of: $0).ends }.flatMap(
+            \.duplicated)
+        if !duplicated.isEmpty {
             warnings.append(
-                "Fencing is disabled, so if the network fails, \(groups.sentence(doubled.map(\.title).uniqued)) will "
+                "Fencing is disabled, so if the network fails, \(groups.sentence(duplicated.map(\.title).uniqued)) will "
                     + "run twice (split brain). To set up fencing, run: \(programName) fencing setup")
         }
         return warnings

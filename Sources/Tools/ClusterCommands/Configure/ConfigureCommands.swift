@@ -37,7 +37,7 @@ package let configureLevel = CommandLevel(
             var renamed = try session.currentDraft()
             try renamed.rename(old, to: new)
             try session.copySecrets(of: old, to: new, in: renamed)
-            try session.edit(consequences: .told) { draft throws(CommandFailure) in try draft.rename(old, to: new) }
+            try session.edit(consequences: .show) { draft throws(CommandFailure) in try draft.rename(old, to: new) }
         },
         Command(
             "modgroup", "Add a member to a group, or remove one",
@@ -99,7 +99,7 @@ package let configureLevel = CommandLevel(
         Command("erase", "Delete all resources, constraints and options (not nodes)", run: eraseConfiguration),
         Command("commit", "Apply the pending changes to the cluster", usage: ["[force]"]) { session, arguments in
             if arguments.word(0) == "force" { session.options.forces = true }
-            if let draft = session.draft { try session.commit(draft, consequences: .asked) }
+            if let draft = session.draft { try session.commit(draft, consequences: .confirm) }
             session.draft = nil
         },
         Command("refresh", ["revert"], "Discard the pending changes") { session, _ in session.draft = nil },
@@ -114,7 +114,7 @@ package let configureLevel = CommandLevel(
             _ = try session.connection().change([.upgrade(to: arguments.words.first { $0 != "force" })], expecting: nil)
         },
     ],
-    elsewhere: [
+    unsupported: [
         "rsctest":
             "To validate the parameters, run: crm configure validate-all RESOURCE. To test a start, run: "
             + "crm resource start RESOURCE --wait",
@@ -229,7 +229,7 @@ private func optionCommand(_ name: String, _ section: CIBSection, _ summary: Str
         options: [CommandOption("delete", "Remove the named options")], words: [.statement], takesRawWords: true
     ) { session, arguments in
         guard arguments.has("delete") else { return try session.addObject([name] + arguments.words) }
-        try session.edit(consequences: .told) { draft throws(CommandFailure) in
+        try session.edit(consequences: .show) { draft throws(CommandFailure) in
             try draft.removeOptions(arguments.words, from: section)
         }
     }
@@ -252,7 +252,7 @@ extension Session {
         }
         // Adding a resource does not disturb running ones, and scripts add hundreds, so skip the simulation.
         let isHarmless = ["primitive", "rsc_template", "tag"].contains(words.first)
-        try edit(consequences: isHarmless ? .none : .told) { draft throws(CommandFailure) in try draft.add(finished) }
+        try edit(consequences: isHarmless ? .none : .show) { draft throws(CommandFailure) in try draft.add(finished) }
     }
 
     /// Throws if any of the resources is active in a live cluster, unless `--force` was given.
@@ -288,7 +288,7 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
     // The members of a deleted group keep running.
     let ending = (arguments.words + users).filter { draft.resource($0)?.name != "group" }
     try session.requireStopped(ending, for: "deleted")
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         for id in arguments.words {
             // Skip objects that were already deleted as dependents of an earlier one.
             if draft.object(id) == nil, ConfigurationDraft(draft.base).object(id) != nil { continue }
@@ -314,7 +314,7 @@ private func modifyGroup(_ session: Session, _ arguments: Arguments) throws {
     else {
         throw CommandFailure.usage("configure modgroup: expected GROUP add ID [after|before ID], or GROUP remove ID")
     }
-    try session.edit(consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(consequences: .show) { draft throws(CommandFailure) in
         let place = words.count == 5 ? (words[3] == "after", words[4]) : nil
         if words[1] == "add" {
             try draft.addMember(words[2], toGroup: words[0], place)
@@ -334,7 +334,7 @@ private func eraseConfiguration(_ session: Session, _ arguments: Arguments) thro
     }
     let ids = try session.currentDraft().resourceIDs
     try session.requireStopped(ids, for: "erased")
-    try session.edit(checks: false, consequences: .asked) { draft throws(CommandFailure) in draft.erase() }
+    try session.edit(checks: false, consequences: .confirm) { draft throws(CommandFailure) in draft.erase() }
 }
 
 /// Prints the errors and warnings in a configuration.

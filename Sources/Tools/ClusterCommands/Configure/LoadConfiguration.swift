@@ -13,7 +13,7 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
     }
     let bytes = try readFile(words[1])
     let source = words[1] == "-" ? "standard input" : words[1]
-    try session.edit(consequences: .asked) { draft throws(CommandFailure) in
+    try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
         if words[0] == "replace" { draft.erase() }
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
         let named = try draft.load(bytes, from: source, session)

@@ -11,7 +11,7 @@ func setConfiguredValue(_ session: Session, _ arguments: Arguments) throws {
     guard let path = arguments.word(0), let value = arguments.word(1), arguments.words.count == 2 else {
         throw CommandFailure.usage("configure set: expected OBJECT.[OPERATION.][INTERVAL.]NAME VALUE")
     }
-    try session.edit(consequences: .told) { draft throws(CommandFailure) in try draft.set(path, to: value) }
+    try session.edit(consequences: .show) { draft throws(CommandFailure) in try draft.set(path, to: value) }
 }
 
 extension ConfigurationDraft {
@@ -113,7 +113,7 @@ func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
         }
         return known
     }
-    try session.edit(consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(consequences: .show) { draft throws(CommandFailure) in
         for (id, metadata) in zip(arguments.words, metadata) { try draft.applyTimeouts(of: metadata, for: id) }
     }
 }

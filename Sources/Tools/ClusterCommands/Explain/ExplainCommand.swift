@@ -40,7 +40,7 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
     var isQuorumExplained = false
     if selectsLiveCluster(session, arguments), let activity = try session.connection().activity() {
         obstacles = StatusWarnings(session).obstacles(among: readClusterStatus(input).nodes, activity)
-        isQuorumExplained = activity.isWaitingForAll || !activity.unreadableNodes.isEmpty
+        isQuorumExplained = activity.isWaitingForAll || !activity.nodesWithOtherKey.isEmpty
     }
     guard let name = arguments.word(0) else {
         for option in ["on", "why-not"] where arguments.has(option) {
@@ -53,7 +53,7 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
         throw CommandFailure.usage("explain: unexpected argument \"\(extra)\"; specify only one resource")
     }
     var request = ExplanationRequest(
-        name, on: arguments.value("on"), absentFrom: arguments.value("why-not"),
+        name, on: arguments.value("on"), whyNotNode: arguments.value("why-not"),
         searchLimit: arguments.has("no-search") ? 0 : 300)
     request.mentionsQuorum = !isQuorumExplained
     var explanation: Explanation
@@ -77,7 +77,7 @@ private func showChanges(_ session: Session, _ input: SchedulerInput, isJSON: Bo
     for node in nodes { session.console.print(session.console.styled(node.node, .bold) + " " + node.sentence) }
     for change in changes {
         session.console.print(session.console.styled(change.name, .bold) + " " + change.headline + ".")
-        for reason in (change.outcome.isChange ? change.brief : []) + change.besides {
+        for reason in (change.outcome.isChange ? change.brief : []) + change.otherActions {
             session.console.print("    " + reason)
         }
     }

@@ -62,7 +62,7 @@ func revertChange(_ change: ConfigurationChange, _ session: Session) throws(Comm
     var patch: CIBPatch
     do { patch = CIBPatch(from: change.new, to: try CIBDocument(former)) } catch { throw CommandFailure(error) }
     (patch.source, patch.target) = (nil, nil)
-    try session.edit(consequences: .asked) { draft throws(CommandFailure) in
+    try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
         do {
             var document = try CIBDocument(draft.edited)
             let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)

@@ -76,7 +76,7 @@ package let historyLevel = CommandLevel(
             try session.run(["picture", path, "--transition", number])
         },
     ],
-    elsewhere: [
+    unsupported: [
         "limit": periodAdvice, "timeframe": periodAdvice,
         "detail": "For full details, see /var/log/lockstep/lockstep.log.",
         "show": "Use \"lockstep simulate -x FILE\" with a file listed by: crm history transitions",
@@ -146,7 +146,7 @@ extension TimelineEvent {
 }
 
 /// Unsupported top-level crmsh commands, each with advice on what to use instead.
-package let elsewhere = [
+package let unsupported = [
     "options":
         "Set EDITOR and PAGER in the environment. Use --colour to control colour, and --wait to wait for a command.",
     "template":

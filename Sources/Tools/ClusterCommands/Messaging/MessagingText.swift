@@ -15,11 +15,11 @@ struct MessagingText {
         lines.append(
             "Use --map to show the \(snapshot.map.count) configuration map keys, "
                 + "or --statistics to show the \(snapshot.statistics.count) statistics.")
-        return lines.map { Self.broken($0, at: width) }.joined(separator: "\n") + "\n"
+        return lines.map { Self.wrapLine($0, at: width) }.joined(separator: "\n") + "\n"
     }
 
     /// Wraps a line with a hanging indent.
-    private static func broken(_ line: String, at width: Int?) -> String {
+    private static func wrapLine(_ line: String, at width: Int?) -> String {
         guard let width else { return line }
         let indent = line.prefix { $0 == " " || $0 == "*" }.count + 2
         return wrappedLines(line, hanging: indent, width: width).joined(separator: "\n")

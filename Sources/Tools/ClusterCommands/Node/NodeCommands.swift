@@ -95,19 +95,19 @@ private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Argu
     names = try names.map { (name) throws(CommandFailure) in try draft.requireNode(name)["uname"] ?? name }
     let finished = names
     if lifetime == .reboot {
-        try session.announce(finished.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
+        try session.reportImpact(finished.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
         for name in finished {
             try session.connection().setAttribute(
                 node: name, name: "standby", value: isStandby ? "on" : nil, lifetime: .reboot)
         }
-        return try session.settle()
+        return try session.waitIfAsked()
     }
     // Remove any transient standby attribute, which would override the permanent one.
     for attribute in try session.transientAttributes(node: nil)
     where attribute.name == "standby" && finished.contains(attribute.node) {
         try session.connection().setAttribute(node: attribute.node, name: "standby", value: nil, lifetime: .reboot)
     }
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         for name in finished {
             try draft.setValue("standby", isStandby ? "on" : "off", in: "instance_attributes", ofNode: name)
         }
@@ -118,7 +118,7 @@ private func setMaintenance(_ isOn: Bool, _ session: Session, _ arguments: Argum
     let word = try arguments.word(0) ?? localNode(session)
     let draft = try session.currentDraft()
     let name = try draft.requireNode(word)["uname"] ?? word
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         try draft.setValue("maintenance", isOn ? "true" : "off", in: "instance_attributes", ofNode: name)
     }
     guard isOn else { return }
@@ -158,7 +158,7 @@ private func clearNode(_ session: Session, _ arguments: Arguments) throws {
     }
     try confirm(session, "If \(name) is not really powered off, its resources will run twice, which can corrupt data.")
     // A node blocked by `wait_for_all` has no quorum and would otherwise keep waiting.
-    if activity?.isWaitingForAll == true { try session.facilities.endWaiting(session.root) }
+    if activity?.isWaitingForAll == true { try session.facilities.cancelWait(session.root) }
     try session.connection().perform(.confirmFenced(node: name))
 }
 
@@ -188,10 +188,10 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
     let name = node["uname"] ?? words[0]
     switch (words[1], words.count) {
     case ("set", 4):
-        try session.announce([(name, words[2], words[3])], in: draft)
+        try session.reportImpact([(name, words[2], words[3])], in: draft)
         try session.connection().setAttribute(node: name, name: words[2], value: words[3], lifetime: .reboot)
     case ("delete", 3):
-        try session.announce([(name, words[2], nil)], in: draft)
+        try session.reportImpact([(name, words[2], nil)], in: draft)
         try session.connection().setAttribute(node: name, name: words[2], value: nil, lifetime: .reboot)
     case ("show", 2), ("show", 3):
         let states = draft.base.status.children("node_state").filter { $0.id == node.id }
@@ -209,7 +209,7 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
         }
     default: throw CommandFailure.usage("node status-attr: expected set NAME VALUE, show [NAME] or delete NAME")
     }
-    try session.settle()
+    try session.waitIfAsked()
 }
 
 private func deleteNode(_ session: Session, _ arguments: Arguments) throws {

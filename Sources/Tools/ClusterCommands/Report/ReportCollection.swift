@@ -16,7 +16,7 @@ final class ReportCollection {
     private let order: ReportRequest
     private let destination: String
     private let directory: NodeDirectory
-    private let sought: PatternExpression?
+    private let logPattern: PatternExpression?
     private let redaction: Redaction
     private var missing: [String] = []
 
@@ -28,12 +28,12 @@ final class ReportCollection {
         redaction = Redaction(
             extraNames: order.hidden,
             secrets: SecretDirectory(path: directory.secrets).all())
-        if let text = order.sought { sought = PatternExpression(text) } else { sought = nil }
+        if let text = order.logPattern { logPattern = PatternExpression(text) } else { logPattern = nil }
     }
 
     func collect() throws(CommandFailure) {
         try makeDirectory(destination)
-        takeConfiguration()
+        collectConfiguration()
         takeCommandOutput()
         takeSystem()
         takeLogs()
@@ -52,7 +52,7 @@ final class ReportCollection {
     // MARK: Configuration
 
     /// Collects the configuration. This must run first, because it finds the values to redact from everything else.
-    private func takeConfiguration() {
+    private func collectConfiguration() {
         let store = CIBFileStore(directory: directory.cib)
         // If the daemon is down, use the last CIB saved on disk.
         let live = try? session.connection().root()
@@ -90,7 +90,7 @@ final class ReportCollection {
             ("explain.txt", ["explain"]), ("changes.txt", ["history", "changes"]),
             ("outages.txt", ["history", "outages", "--since", "@\(Int64(order.period.begin))"]),
         ]
-        for (file, words) in commands { take("/proc/self/exe", root + words, as: file) }
+        for (file, words) in commands { capture("/proc/self/exe", root + words, as: file) }
     }
 
     private func takeSystem() {
@@ -98,10 +98,10 @@ final class ReportCollection {
             uname -a; cat /etc/os-release; uptime; free -m; df -h; ip -s address; ip route; ps -eo pid,ni,stat,etime,rss,args
             dpkg-query -W lockstep corosync pacemaker resource-agents fence-agents libknet1 2>/dev/null
             """
-        take("/bin/sh", ["-c", script], as: "sysinfo.txt")
+        capture("/bin/sh", ["-c", script], as: "sysinfo.txt")
     }
 
-    private func take(_ program: String, _ words: [String], as file: String) {
+    private func capture(_ program: String, _ words: [String], as file: String) {
         let output = runProgram(
             program, words, environment: session.environment.map { "\($0)=\($1)" }, limit: .seconds(20),
             includesStandardError: true)
@@ -134,7 +134,7 @@ final class ReportCollection {
 
     private func belongsInAnalysis(_ line: Substring) -> Bool {
         if line.contains("error") || line.contains("warning") { return true }
-        return sought?.captures(in: String(line)) != nil
+        return logPattern?.captures(in: String(line)) != nil
     }
 
     private func copy(_ path: String, as name: String, hiding: (String) -> String) {

@@ -19,7 +19,7 @@ struct ReportRequest {
     /// A regular expression for additional parameter names whose values are hidden.
     var hidden: String?
     /// A regular expression for additional log lines to include in `analysis.txt`.
-    var sought: String?
+    var logPattern: String?
     var additionalLogs: [String]
     var takesOwnLog: Bool
     /// The options that are forwarded to the other nodes.
@@ -46,7 +46,7 @@ struct ReportRequest {
         shell = arguments.value("rsh") ?? "ssh -T -o ConnectTimeout=5"
         user = arguments.value("user") ?? "root"
         hidden = arguments.has("hide") ? "^(\(try Self.expression(arguments.all("hide"))))$" : nil
-        sought = arguments.has("find") ? try Self.expression(arguments.all("find")) : nil
+        logPattern = arguments.has("find") ? try Self.expression(arguments.all("find")) : nil
         additionalLogs = arguments.all("logfile")
         takesOwnLog = !arguments.has("no-logs")
         for option in ["hide", "find", "logfile"] {

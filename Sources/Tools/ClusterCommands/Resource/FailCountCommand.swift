@@ -21,14 +21,14 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     let draft = try session.currentDraft()
     _ = try draft.requireResource(words[0])
     let node = try draft.requireNode(words[2])["uname"] ?? words[2]
-    if words[1] == "delete" { try session.announceCleanup(of: words[0], on: node, draft) }
+    if words[1] == "delete" { try session.reportCleanupImpact(of: words[0], on: node, draft) }
     guard words[1] == "set" else {
         var request = Arguments(words: [])
         for (name, value) in [("resource", words[0]), ("node", node), (words[1] == "show" ? "query" : "delete", "")] {
             request.set(name, value)
         }
         try crmFailcountProgram.run(session, request)
-        return try session.settle()
+        return try session.waitIfAsked()
     }
     guard words[3] == "INFINITY" || UInt32(words[3]) != nil else {
         throw CommandFailure.usage("resource failcount: invalid value \"\(words[3])\", expected a number or INFINITY")
@@ -52,15 +52,15 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
             "resource failcount: \(words[0]) has \(names.isEmpty ? "no fail count" : "\(names.count) fail counts") on \(node); "
                 + "specify the operation, for example: … set \(node) \(words[3]) monitor 10")
     }
-    try session.announce(names.map { (node, $0, value) }, in: draft)
+    try session.reportImpact(names.map { (node, $0, value) }, in: draft)
     for name in names { try session.connection().setAttribute(node: node, name: name, value: value, lifetime: .reboot) }
-    try session.settle()
+    try session.waitIfAsked()
 }
 
 extension Session {
     /// Tells the user which resources will stop or move when fail counts are cleared. A `nil` resource means all
     /// resources; a `nil` node means all nodes.
-    func announceCleanup(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
+    func reportCleanupImpact(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
         guard commandLine.isEmpty, try connection().isLive else { return }
         var prefixes = [FailureAttribute.count.prefix]
         if let resource {
@@ -73,6 +73,6 @@ extension Session {
             draft.nodeNames.contains(count.node) && prefixes.contains { count.name.hasPrefix($0) }
         }
         guard !counts.isEmpty else { return }
-        try announce(counts.map { ($0.node, $0.name, nil) }, in: draft)
+        try reportImpact(counts.map { ($0.node, $0.name, nil) }, in: draft)
     }
 }

@@ -54,13 +54,13 @@ package let resourceLevel = CommandLevel(
             "cleanup", "Clear a resource's failures so that it is retried", usage: ["[RESOURCE] [NODE] [force]"],
             words: [.resource, .node]
         ) {
-            try forgetHistory(.cleanup, $0, $1.words)
+            try clearHistory(.cleanup, $0, $1.words)
         },
         Command(
             "refresh", ["reprobe"], "Clear a resource's history and probe it again",
             usage: ["[RESOURCE] [NODE] [force]"], words: [.resource, .node]
         ) {
-            try forgetHistory(.refresh, $0, $1.words)
+            try clearHistory(.refresh, $0, $1.words)
         },
         Command("manage", "Let the cluster manage resources again", usage: ["RESOURCE …"], words: [.resource]) {
             try setMeta("is-managed", "true", $0, $1.words)
@@ -178,7 +178,7 @@ private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids:
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.currentDraft().resolveTargets(ids)
     // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
-    let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .told
+    let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .show
     try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
             try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
@@ -310,22 +310,22 @@ private func restoreAfterFailedRestart(
 }
 
 /// Runs a cleanup or refresh for command arguments of the form `[RESOURCE [NODE]] [force]`.
-private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [String]) throws {
+private func clearHistory(_ kind: HistoryKind, _ session: Session, _ words: [String]) throws {
     let names = words.filter { $0 != "force" }
-    try forgetHistory(
+    try clearHistory(
         kind, session, resource: names.first, node: names.count > 1 ? names[1] : nil,
-        isAlone: names.count < words.count)
+        onlyThis: names.count < words.count)
 }
 
 /// Runs a cleanup or refresh, then waits for the cluster to probe the resources again. A `nil` resource means all
 /// resources; a `nil` node means all nodes.
 ///
 /// - Parameter onlyThis: Whether to clear only `resource`, instead of the whole group or clone that contains it.
-package func forgetHistory(
-    _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, isAlone: Bool
+package func clearHistory(
+    _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, onlyThis: Bool
 ) throws {
     let draft = try session.currentDraft()
-    let resource = isAlone || session.options.forces ? resource : resource.map(draft.outermost)
+    let resource = onlyThis || session.options.forces ? resource : resource.map(draft.outermost)
     if let resource {
         // A deleted resource may still have history, so reject only IDs that are completely unknown.
         if draft.resource(resource) == nil,
@@ -335,10 +335,10 @@ package func forgetHistory(
         }
     }
     let node = try node.flatMap { (node) throws(CommandFailure) in try draft.requireNode(node)["uname"] }
-    try session.announceCleanup(of: resource, on: node, draft)
+    try session.reportCleanupImpact(of: resource, on: node, draft)
     try session.connection().perform(kind.request(resource: resource, node: node))
     if session.options.waits {
-        try session.settle()
+        try session.waitIfAsked()
     } else if try session.connection().isLive {
         // Resource states are unknown until the probes finish. Wait briefly, so that the next command shows their
         // results.

@@ -57,7 +57,7 @@ extension ClusterStatus {
     /// active. If a clone has promoted instances, only their nodes are returned.
     ///
     /// - Parameter isPromoted: Whether to consider only promoted instances, even if there are none.
-    package func seats(of name: String, isPromoted: Bool) -> [String] {
+    package func moveSources(of name: String, isPromoted: Bool) -> [String] {
         let places = places(of: name)
         let promoted = places.filter(\.isPromoted)
         return (promoted.isEmpty && !isPromoted ? places : promoted).map(\.node).uniqued
@@ -141,7 +141,7 @@ func runValueCommand(
     switch (words[1], words.count) {
     case ("set", 4):
         var present: NameValue?
-        try session.edit(checks: checks, consequences: .told) { draft throws(CommandFailure) in
+        try session.edit(checks: checks, consequences: .show) { draft throws(CommandFailure) in
             try set(&draft, words[0], words[2], words[3])
             present = try values(draft, words[0]).first { $0.name == words[2] }
         }
@@ -152,7 +152,7 @@ func runValueCommand(
         guard let pair = present.first(where: { $0.name == words[2] }) else {
             return session.console.note("\"\(words[2])\" is not set for \(words[0])")
         }
-        try session.edit(checks: checks, consequences: .told) { draft throws(CommandFailure) in
+        try session.edit(checks: checks, consequences: .show) { draft throws(CommandFailure) in
             try set(&draft, words[0], words[2], nil)
         }
         if let text = wording.deleted(words[0], pair) { session.console.print(text) }

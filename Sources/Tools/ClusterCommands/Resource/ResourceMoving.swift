@@ -44,16 +44,16 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
     guard let node = request.node else { return try ban(request, session) }
     let status = try session.status(of: session.currentDraft().base)
-    let seats = status.seats(of: request.resource, isPromoted: request.isPromoted)
-    if seats == [node], !request.forces {
+    let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
+    if moveSources == [node], !request.forces {
         session.console.note("resource \(request.resource) is already running on \(node)")
     }
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         draft.removeMoves(of: request.resource, onNode: nil, preferencesOnly: true)
         draft.removeMoves(of: request.resource, onNode: node, preferencesOnly: false)
         // With force, also ban the current node, but only if the resource is running on exactly one.
-        if request.forces, seats.count == 1, seats[0] != node {
-            try draft.addMove(request, node: seats[0], isBan: true, session)
+        if request.forces, moveSources.count == 1, moveSources[0] != node {
+            try draft.addMove(request, node: moveSources[0], isBan: true, session)
         }
         try draft.addMove(request, node: node, isBan: false, session)
     }
@@ -80,8 +80,8 @@ package func banResource(_ session: Session, _ arguments: Arguments) throws {
 private func ban(_ request: MoveRequest, _ session: Session) throws {
     let status = try session.status(of: session.currentDraft().base)
     let present = status.places(of: request.resource).map(\.node).uniqued
-    let seats = present.count == 1 ? present : status.seats(of: request.resource, isPromoted: request.isPromoted)
-    let nodes = request.node.map { [$0] } ?? seats
+    let moveSources = present.count == 1 ? present : status.moveSources(of: request.resource, isPromoted: request.isPromoted)
+    let nodes = request.node.map { [$0] } ?? moveSources
     guard nodes.count == 1, let node = nodes.first else {
         throw CommandFailure(
             .usage,
@@ -90,7 +90,7 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
                 : "resource \(request.resource) is running on \(list(nodes, last: "and")); specify the node to ban it from"
         )
     }
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         try draft.addMove(request, node: node, isBan: true, session)
         // `crm_resource` skips this safety check, as it does in Pacemaker.
         guard !request.forces, session.commandLine.isEmpty, draft.isChanged else { return }
@@ -113,7 +113,7 @@ package func clearResource(_ session: Session, _ arguments: Arguments) throws {
     let node = arguments.word(1)
     var isInForce = false
     let now = arguments.has("expired") ? session.facilities.now() : nil
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         draft.removeMoves(of: id, onNode: node, preferencesOnly: false, expiredBy: now)
         // With force, the node restricts only which bans are removed.
         if arguments.has("force"), now == nil { draft.removeMoves(of: id, onNode: nil, preferencesOnly: true) }

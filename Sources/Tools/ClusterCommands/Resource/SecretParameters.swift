@@ -46,7 +46,7 @@ private struct SecretParameter {
     /// Sets the value in the CIB. This changes the resource's definition, so a running resource is restarted.
     private func configure(_ value: String?) throws(CommandFailure) {
         guard usesCIB else { return }
-        try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+        try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
             try draft.setValue(name, value, in: "instance_attributes", ofResource: resource)
         }
     }

@@ -48,7 +48,7 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
             advice: "Nothing was changed. To enable tracing anyway, use --force.")
     }
     // This reports any resources that the change restarts.
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in try draft.trace(request) }
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in try draft.trace(request) }
     let what = request.resource + (request.operation.map { ":" + $0 } ?? "")
     let directory = request.directory ?? "/var/lib/heartbeat/trace_ra"
     session.console.note("Trace for \(what) is written to \(directory)/\(agent?.type ?? "")")
@@ -57,7 +57,7 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
 func untraceResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL]]")
     _ = try session.currentDraft().requirePrimitive(request.resource)
-    try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in try draft.untrace(request) }
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in try draft.untrace(request) }
     session.console.note(
         "Stop tracing \(request.resource)" + (request.operation.map { " for operation \($0)" } ?? ""))
 }

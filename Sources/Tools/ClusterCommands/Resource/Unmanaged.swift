@@ -17,14 +17,14 @@ extension Session {
         for id in ids.flatMap(draft.expandTag) {
             let running = status.resources(named: id).flatMap(\.instances).filter(\.isPartlyActive)
             guard let instance = running.first(where: { !$0.isManaged }) else { continue }
-            let (reason, remedy) = abstention(from: instance, id, status)
+            let (reason, remedy) = whyUnmanaged(from: instance, id, status)
             return CommandFailure(.failure, "\(id) cannot be \(what): \(reason)", advice: remedy)
         }
         return nil
     }
 
     /// Returns the reason why a resource is unmanaged, and the remedy.
-    private func abstention(
+    private func whyUnmanaged(
         from instance: ResourceCondition, _ id: String, _ status: ClusterStatus
     ) -> (reason: String, remedy: String) {
         let resource = "\(programName) resource"

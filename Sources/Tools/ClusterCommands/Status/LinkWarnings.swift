@@ -35,7 +35,7 @@ extension Session {
     func linkWarnings(_ activity: NodeStatus) -> [String] {
         guard root != nil || geteuid() == 0, let settings = try? LocalCorosyncConfiguration(self).settings,
             settings.links.count > 1, let own = settings.node(named: activity.node),
-            let client = try? CfgClient(at: servicePlace),
+            let client = try? CfgClient(at: socketLocation),
             let ownLinks = try? client.status(of: own.id.rawValue).links
         else { return [] }
         let peers = activity.members.filter { $0 != activity.node }.compactMap { name in
@@ -54,5 +54,5 @@ extension Session {
     }
 
     /// The location of this node's messaging layer sockets.
-    var servicePlace: ServiceSocketLocation { root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
+    var socketLocation: ServiceSocketLocation { root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
 }

@@ -52,7 +52,7 @@ extension Session {
         return all.compactMap { maintenance in
             guard let age = ages[maintenance], age >= 86_400 else { return nil }
             return
-                "\(maintenance.subject) has been in maintenance mode for \(roughly(age)), so failures are not detected. To end it, run: "
+                "\(maintenance.subject) has been in maintenance mode for \(approximateDuration(age)), so failures are not detected. To end it, run: "
                 + "\(programName) \(maintenance.remedy)"
         }
     }

@@ -81,13 +81,13 @@ package struct StatusWarnings {
         if activity.isJoining(nodes) { return ["\(activity.node) is joining the cluster"] + obstacles }
         let missing = nodes.filter { node in
             node.kind == .member && !activity.members.contains(node.name)
-                && !activity.unreadableNodes.contains(node.name)
+                && !activity.nodesWithOtherKey.contains(node.name)
         }.map(\.name)
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
             // The wait began when the daemon started, which is when its socket was created.
             let time = File.modificationTime(of: nodeDirectory.socket).map {
-                "; waiting for \(roughly(session.facilities.now().seconds - Int64($0))) so far"
+                "; waiting for \(approximateDuration(session.facilities.now().seconds - Int64($0))) so far"
             }
             obstacles.append(
                 "\(list(activity.members, last: "and")) will not start resources until \(list(missing, last: "and")) "
@@ -191,7 +191,7 @@ package struct StatusWarnings {
 
     /// Returns a warning, with its remedy, for each node that uses a different cluster key.
     func otherKeys(_ activity: NodeStatus) -> [String] {
-        activity.unreadableNodes.map { name in
+        activity.nodesWithOtherKey.map { name in
             "\(name) is using a different cluster key. \(nodeDirectory.authKey) must be identical on "
                 + "all nodes. Copy it from one node to the others, then run on each of the others: \(programName) corosync reload"
         }
@@ -203,7 +203,7 @@ extension NodeStatus {
     /// node. If the queried node differs from all others by the same amount, a single phrase says so.
     fileprivate var clockDifferencePhrases: [String] {
         func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
-            "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
+            "\(subject) is \(approximateDuration(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
         }
         let leads = members.compactMap { member in clockDifferences[member].map { (node: member, seconds: $0) } }
         if leads.count > 1, leads.count == members.count - 1, let usual = leads.first?.seconds,

@@ -57,12 +57,12 @@ package struct CommandLevel: Sendable {
     package var summary: String
     package var commands: [Command]
     /// Unsupported crmsh subcommands, each with advice on what to use instead.
-    package var elsewhere: [String: String]
+    package var unsupported: [String: String]
 
     package init(
-        _ name: String, _ aliases: [String], _ summary: String, _ commands: [Command], elsewhere: [String: String] = [:]
+        _ name: String, _ aliases: [String], _ summary: String, _ commands: [Command], unsupported: [String: String] = [:]
     ) {
-        self.elsewhere = elsewhere
+        self.unsupported = unsupported
         self.name = name
         self.aliases = aliases
         self.summary = summary

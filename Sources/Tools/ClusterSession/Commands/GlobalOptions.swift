@@ -34,7 +34,7 @@ package struct GlobalOptions: Sendable, Equatable {
     package init() {}
 
     /// Applies the global options given with one command.
-    package mutating func take(_ arguments: Arguments) throws(CommandFailure) {
+    package mutating func apply(_ arguments: Arguments) throws(CommandFailure) {
         if let value = arguments.value("root") { root = value }
         if let value = arguments.value("file"), !value.isEmpty { place = .file(value) }
         // `--wait` with a value belongs to the attribute tools. An agent that waited for the cluster to settle would

@@ -11,7 +11,7 @@ package import XMLTree
 /// A connection to a running cluster through one node's local API.
 package final class LiveConnection: ClusterConnection {
     private let client: NodeClient
-    private let silence: DaemonDownAdvice
+    private let downAdvice: DaemonDownAdvice
     private let warn: (String) -> Void
 
     /// Creates a connection that sends its requests through `client`.
@@ -19,9 +19,9 @@ package final class LiveConnection: ClusterConnection {
     /// - Parameters:
     ///   - downAdvice: The advice to show if the daemon does not respond.
     ///   - warn: Shows the user a warning about a reply.
-    package init(client: NodeClient, silence: DaemonDownAdvice, warn: @escaping (String) -> Void) {
+    package init(client: NodeClient, downAdvice: DaemonDownAdvice, warn: @escaping (String) -> Void) {
         self.client = client
-        self.silence = silence
+        self.downAdvice = downAdvice
         self.warn = warn
     }
 
@@ -119,7 +119,7 @@ package final class LiveConnection: ClusterConnection {
     private func asking<Answer>(_ request: () throws(RequestFailure) -> Answer) throws(CommandFailure) -> Answer {
         do { return try request() } catch {
             throw error.code == .notRunning
-                ? CommandFailure(.disconnected, error.message, advice: silence.advice) : CommandFailure(error)
+                ? CommandFailure(.disconnected, error.message, advice: downAdvice.advice) : CommandFailure(error)
         }
     }
 }

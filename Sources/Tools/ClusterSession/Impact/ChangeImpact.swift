@@ -8,7 +8,7 @@ package struct ChangeImpact: Equatable {
     /// "this".
     package private(set) var phrases: [String] = []
     /// The affected nodes and primitives.
-    package private(set) var concerned: Set<String> = []
+    package private(set) var affected: Set<String> = []
     /// For each resource, the nodes where it stops without moving elsewhere.
     package private(set) var stops: [String: Set<String>] = [:]
 
@@ -29,7 +29,7 @@ package struct ChangeImpact: Equatable {
         let fenced = Set(before.compactMap(Self.fencedNode))
         for element in after {
             guard let node = Self.fencedNode(element), !fenced.contains(node) else { continue }
-            concerned.insert(node)
+            affected.insert(node)
             phrases.append("fences \(node)" + (element["reason"].map { " (\($0))" } ?? ""))
         }
         let planned = before.compactMap(Effect.init)
@@ -52,7 +52,7 @@ package struct ChangeImpact: Equatable {
             !isBlockedByFencing && effect.changesNode && !kept.contains(effect)
                 && !coming.contains { $0.verb != nil && $0.resource == effect.resource }
         }
-        concerned.formUnion((disturbed + ended).map(\.resource))
+        affected.formUnion((disturbed + ended).map(\.resource))
         phrases += Self.phrases(ended.map(\.withoutOrigin), groups) { effect, names in
             "cancels the pending placement of \(names) on \(effect.to ?? ""), which may cause a restart"
         }
@@ -61,9 +61,9 @@ package struct ChangeImpact: Equatable {
     /// Adds a phrase warning that `resources` are being deleted while they are still running. Resources that are
     /// already listed as affected are skipped.
     package mutating func add(abandoned resources: [String]) {
-        let others = resources.filter { !concerned.contains($0) }
+        let others = resources.filter { !affected.contains($0) }
         guard !others.isEmpty else { return }
-        concerned.formUnion(others)
+        affected.formUnion(others)
         phrases.append("removes \(ResourceGroups().sentence(others)) from the configuration while still running")
     }
 

@@ -11,43 +11,43 @@ package enum ImpactNotice: Equatable {
     /// Report nothing. Used for changes made by programs.
     case none
     /// Report the resources that stop or move, and the nodes that are fenced.
-    case told
+    case show
     /// Report the effects only if they reach resources other than the listed ones and their children. The list holds
     /// the IDs of the resources that the user targeted deliberately.
     case reportedIfOthersAffected([String])
     /// Report the effects and, on a terminal, ask for confirmation unless forced.
-    case asked
+    case confirm
 }
 
 extension Session {
     /// Tells the user how a configuration change will affect running resources, if at all. `notice` determines whether
     /// to also ask for confirmation.
-    package func announce(_ draft: ConfigurationDraft, _ announcement: ImpactNotice) throws(CommandFailure) {
-        guard announcement != .none else { return }
+    package func reportImpact(_ draft: ConfigurationDraft, _ notice: ImpactNotice) throws(CommandFailure) {
+        guard notice != .none else { return }
         let edited: CIBDocument
         do { edited = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
-        try announce(edited, insteadOf: draft.base, announcement)
+        try reportImpact(edited, insteadOf: draft.base, notice)
     }
 
-    package func announce(
-        _ new: CIBDocument, insteadOf old: CIBDocument, _ announcement: ImpactNotice
+    package func reportImpact(
+        _ new: CIBDocument, insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
         // A CIB file has no running resources, and the Pacemaker-compatible tools print no such reports.
-        guard announcement != .none, foretells, commandLine.isEmpty, try connection().isLive else { return }
+        guard notice != .none, reportsImpact, commandLine.isEmpty, try connection().isLive else { return }
         let consequences = try consequences(of: new, insteadOf: old)
         guard !consequences.phrases.isEmpty else { return }
-        if case .reportedIfOthersAffected(let ids) = announcement {
+        if case .reportedIfOthersAffected(let ids) = notice {
             var expected = Set(ids)
             for id in ids {
                 ConfigurationDraft(old).resource(id)?.forEachDescendant {
                     if let inner = $0.id { expected.insert(inner) }
                 }
             }
-            if consequences.concerned.isSubset(of: expected) { return }
+            if consequences.affected.isSubset(of: expected) { return }
         }
         let text = "this " + list(consequences.phrases, last: "and")
         guard printedMessages.insert(text).inserted else { return }
-        guard announcement == .asked else { return console.note(text) }
+        guard notice == .confirm else { return console.note(text) }
         console.warning(text)
         guard console.isTerminal, !options.forces else { return }
         guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
@@ -72,7 +72,7 @@ extension Session {
 
     /// Tells the user how setting these transient node attributes will affect running resources. A `nil` value deletes
     /// the attribute.
-    package func announce(
+    package func reportImpact(
         _ attributes: [(node: String, name: String, value: String?)], in draft: ConfigurationDraft
     ) throws(CommandFailure) {
         var operations: [CIBOperation] = []
@@ -80,19 +80,19 @@ extension Session {
             guard let id = try draft.requireNode(node).id else { continue }
             operations.append(.transientAttribute(name, value, ofNode: id))
         }
-        try announce(operations, insteadOf: draft.base, .told)
+        try reportImpact(operations, insteadOf: draft.base, .show)
     }
 
     /// Tells the user how applying raw CIB operations will affect running resources.
-    package func announce(
-        _ operations: [CIBOperation], insteadOf old: CIBDocument, _ announcement: ImpactNotice
+    package func reportImpact(
+        _ operations: [CIBOperation], insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
-        guard foretells, commandLine.isEmpty, try connection().isLive else { return }
+        guard reportsImpact, commandLine.isEmpty, try connection().isLive else { return }
         var changed = old
         let origin = CIBOrigin(node: "", client: programName, user: "", seconds: 0)
         // If the operations are invalid, the cluster reports the error when they are applied.
         do { try changed.apply(CIBChange(operations, origin: origin)) } catch { return }
-        try announce(changed, insteadOf: old, announcement)
+        try reportImpact(changed, insteadOf: old, notice)
     }
 
     /// Returns whether the cluster would take no action because fencing is enabled but there is no fence device.

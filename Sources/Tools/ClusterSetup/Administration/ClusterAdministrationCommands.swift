@@ -46,7 +46,7 @@ package let clusterLevel = CommandLevel(
             }
         },
     ],
-    elsewhere: [
+    unsupported: [
         "diff": "To compare a file, run: ssh NODE cat FILE | diff FILE -",
         "crash_test":
             "To watch a failover in a demo cluster, run: lockstep demo. To test a fence device, run: crm node fence NODE",

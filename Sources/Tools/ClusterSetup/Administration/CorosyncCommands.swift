@@ -101,7 +101,7 @@ package let corosyncLevel = CommandLevel(
             session.console.write(String(decoding: try readFile(session.logFile), as: UTF8.self))
         },
     ],
-    elsewhere: [
+    unsupported: [
         "add-node": "To add a node, run: crm cluster invite",
         "del-node": "To remove a node, run: crm cluster remove NODE",
     ])

@@ -72,7 +72,7 @@ private func isLocked(_ path: String) -> Bool {
 
 extension Session {
     /// Splits `names` into the local node and the other nodes. An empty list means all nodes.
-    package func nodes(_ names: [String]) throws(CommandFailure) -> (isHereToo: Bool, others: [String]) {
+    package func nodes(_ names: [String]) throws(CommandFailure) -> (includesLocal: Bool, others: [String]) {
         let known = (try? LocalCorosyncConfiguration(self))?.settings.nodes.map(\.name) ?? []
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
         guard !names.isEmpty else { return (true, []) }

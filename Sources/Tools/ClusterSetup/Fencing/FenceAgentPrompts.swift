@@ -29,7 +29,7 @@ struct FenceAgentPrompts: Sendable {
             $0.isRequired && ($0.defaultValue ?? "").isEmpty && !$0.isDeprecated && $0.name != "action"
         }.map(\.name)
         // Most agents need login credentials even when their metadata marks them as optional.
-        let known = Self.particular[agent]
+        let known = Self.agentOverrides[agent]
         for name in known?.asks ?? ["ip", "username", "password"]
         where metadata.parameter(name) != nil && !wanted.contains(name) {
             wanted.append(name)
@@ -57,7 +57,7 @@ struct FenceAgentPrompts: Sendable {
 
     /// Overrides for fence agents whose metadata does not show which parameters users need, by agent name. `asks` lists
     /// the parameters to prompt for, and `usual` holds recommended parameter values.
-    private static let particular: [String: (asks: [String], usual: [String: String])] = [
+    private static let agentOverrides: [String: (asks: [String], usual: [String: String])] = [
         "fence_ipmilan": (["ip", "username", "password"], ["lanplus": "1"]),
         "fence_vmware_rest": (["ip", "username", "password"], ["ssl": "1"]),
         "fence_aws": (["region"], [:]), "fence_gce": (["zone", "project"], [:]),

@@ -37,7 +37,7 @@ package let fencingLevel = CommandLevel(
             words: [.node],
             run: testFencing),
     ],
-    elsewhere: [
+    unsupported: [
         "confirm": "To confirm that a node is powered off, run: crm node clearstate NODE",
         "history": "To show the fencing history, run: stonith_admin --history '*'",
     ])

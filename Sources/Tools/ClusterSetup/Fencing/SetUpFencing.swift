@@ -54,7 +54,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     session.options.waits = true
     for node in order {
         // Wait until the devices have started and the resources moved by the previous test have settled.
-        try session.settle()
+        try session.waitIfAsked()
         try FencingTest(session, of: node)?.run(limit)
     }
 }
@@ -311,7 +311,7 @@ private struct FencingSetup {
                     .setSecret(resource: device.id, parameter: value.name, value: value.value))
             }
         }
-        try session.edit(consequences: .told) { draft throws(CommandFailure) in
+        try session.edit(consequences: .show) { draft throws(CommandFailure) in
             for (index, device) in devices.enumerated() {
                 var words = ["primitive", device.id, "stonith:" + device.agent, "params"]
                 for value in device.parameters {

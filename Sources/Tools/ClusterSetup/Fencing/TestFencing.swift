@@ -122,7 +122,7 @@ struct FencingTest {
         session.console.note("fencing \(node) …")
         if isHere { return try fenceLocalNode() }
         // The cluster records the test as passed if the node was down when the device reported success.
-        try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
+        try session.connection().perform(.fence(node: node, action: .reboot, isFencingTest: true, delay: nil))
         let event = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }
         let wasGone = event?.wasGone == true
         if wasGone { session.console.note("\(node) was down when its fence device reported success: fencing works") }
@@ -145,7 +145,7 @@ struct FencingTest {
     /// still running 5 seconds later, the test has failed.
     private func fenceLocalNode() throws(CommandFailure) {
         do throws(CommandFailure) {
-            try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
+            try session.connection().perform(.fence(node: node, action: .reboot, isFencingTest: true, delay: nil))
         } catch {
             guard error.code == .disconnected else { throw error }
         }
@@ -204,7 +204,7 @@ struct FencingTest {
                     advice: "To test anyway, use --force.")
             }
         }
-        if !consequences.concerned.allSatisfy({ fencing.device($0) != nil }) {
+        if !consequences.affected.allSatisfy({ fencing.device($0) != nil }) {
             session.console.note("this \(list(consequences.phrases, last: "and"))")
         }
     }

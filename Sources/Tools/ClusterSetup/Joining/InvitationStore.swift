@@ -14,10 +14,10 @@ struct InvitationStore {
 
     init(path: String) { self.path = path }
 
-    init(root: String?, host: String) { path = Self.top(root: root) + "/" + host }
+    init(root: String?, host: String) { path = Self.baseDirectory(root: root) + "/" + host }
 
     /// Returns the directory under which invitations are stored. It has one subdirectory for each local address.
-    static func top(root: String?) -> String { NodeDirectory(root: root).run + "/invitations" }
+    static func baseDirectory(root: String?) -> String { NodeDirectory(root: root).run + "/invitations" }
 
     /// Adds an invitation, calling `open` to start a listener if none is running.
     ///
@@ -28,7 +28,7 @@ struct InvitationStore {
     ) throws -> UInt16 {
         try makeDirectory(path)
         chmod(path, 0o700)
-        return try alone {
+        return try withLock {
             let end = Int64(time(nil)) + limit
             try writeFile(
                 path + "/" + InvitationToken.name(of: secret), Array("\(end) \(secret)".utf8), mode: 0o600)
@@ -57,7 +57,7 @@ struct InvitationStore {
 
     /// Marks an invitation as in use, because each invitation admits only one host. Returns false if another host has
     /// already claimed it.
-    func take(_ name: String) -> Bool {
+    func claim(_ name: String) -> Bool {
         (try? File.rename(path + "/" + name, to: path + "/" + name + Self.takenMark)) != nil
     }
 
@@ -68,7 +68,7 @@ struct InvitationStore {
     /// - Returns: The recorded host, which differs from `machine` if another host used the invitation first.
     /// - Throws: If the invitation has been withdrawn or cannot be written.
     func bind(_ name: String, to machine: String) throws -> String {
-        try alone {
+        try withLock {
             let file = path + "/" + name + Self.takenMark
             let content = try readFile(file)
             let words = content.split(separator: UInt8(ascii: " "), maxSplits: 2)
@@ -91,7 +91,7 @@ struct InvitationStore {
     /// Deletes expired invitations and returns whether none remain. If so, the listener is unregistered, and the next
     /// invitation starts a new one.
     func stopListeningIfIdle() -> Bool {
-        (try? alone {
+        (try? withLock {
             let names = directoryEntries(path).filter { $0 != "door" && $0 != "lock" }
             let ended = names.filter { secret(in: $0) == nil }
             for name in ended { unlink(path + "/" + name) }
@@ -107,7 +107,7 @@ struct InvitationStore {
     }
 
     /// Runs `body` with an exclusive lock on the directory.
-    private func alone<Result>(_ body: () throws -> Result) throws -> Result {
+    private func withLock<Result>(_ body: () throws -> Result) throws -> Result {
         let lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard lock >= 0 else { throw CommandFailure(.cannotCreate, "\(path): \(systemError())") }
         defer { close(lock) }

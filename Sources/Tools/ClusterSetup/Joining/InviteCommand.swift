@@ -41,10 +41,10 @@ private let joinHandlerArgument = "visitor"
 
 /// Withdraws all invitations. Their listeners notice within a second and exit.
 func withdrawInvitations(_ session: Session) {
-    let top = InvitationStore.top(root: session.root)
-    for host in directoryEntries(top) {
-        for name in directoryEntries("\(top)/\(host)") where name != "lock" && name != "door" {
-            unlink("\(top)/\(host)/\(name)")
+    let baseDirectory = InvitationStore.baseDirectory(root: session.root)
+    for host in directoryEntries(baseDirectory) {
+        for name in directoryEntries("\(baseDirectory)/\(host)") where name != "lock" && name != "door" {
+            unlink("\(baseDirectory)/\(host)/\(name)")
         }
     }
 }
@@ -66,10 +66,10 @@ func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     }
     session.console.print("\(session.programName) cluster join \(token.text)")
     guard session.options.waits, let before = try session.connection().activity()?.members else { return }
-    let patience = WaitDeadline(time)
+    let deadline = WaitDeadline(time)
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
-    while !patience.isOver {
+    while !deadline.isOver {
         if session.facilities.interruptions.isWaiting() {
             InvitationStore(root: session.root, host: token.host).withdraw(InvitationToken.name(of: token.secret))
             throw CommandFailure(.failure, "interrupted: the invitation was withdrawn")
@@ -116,7 +116,7 @@ func openInvitation(
         let secret = InvitationToken.secret(from: randomBytes(InvitationToken.secretLength))
         let invitations = InvitationStore(root: session.root, host: host)
         let found = try invitations.invite(secret, for: time.components.seconds, at: port) {
-            let door = try Connections.listen(at: host, port: port ?? InvitationToken.standardPort)
+            let door = try JoinSockets.listen(at: host, port: port ?? InvitationToken.standardPort)
             defer { close(door.descriptor) }
             return (try startInBackground([], invitations, door.descriptor, session), door.port)
         }
@@ -156,7 +156,7 @@ private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session
         name = given
         return invitations.secret(named: given)
     }
-    guard let line, invitations.take(name) else {
+    guard let line, invitations.claim(name) else {
         return session.logSecurityEvent("join from \(address) refused: no valid token", isWarning: true)
     }
     let subject = "join from \(address) with invitation \(name)"
@@ -189,8 +189,8 @@ private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session
 private func receive(_ line: JoinConnection, _ session: Session, authorize: (String) throws -> Void) throws {
     let request = try JoinRequest(try line.receive(within: .seconds(30)))
     // Retry, because another host may join or leave before this one is ready.
-    let patience = WaitDeadline(.seconds(45))
-    while !patience.isOver {
+    let deadline = WaitDeadline(.seconds(45))
+    while !deadline.isOver {
         let present = try LocalCorosyncConfiguration(session)
         let online = try session.connection().activity()?.members ?? []
         let admission = try Admission(of: request, to: present.settings, online: online)

@@ -121,9 +121,9 @@ private func call(_ token: InvitationToken, _ session: Session) throws(CommandFa
         "An invitation is valid for one host and a limited time. To get a new one, run on a cluster node: "
         + "\(session.programName) cluster invite"
     do throws(JoinConnectionError) {
-        return try JoinConnection(try Connections.open(to: token.host, port: token.port), secret: token.secret)
+        return try JoinConnection(try JoinSockets.open(to: token.host, port: token.port), secret: token.secret)
     } catch {
-        throw error.isForeign
+        throw error.isWrongSecret
             ? CommandFailure(.notPermitted, "\(token.host) does not recognize this invitation token", advice: remedy)
             : CommandFailure(
                 .noHost, "cannot connect to \(token.host) on TCP port \(token.port): \(error)",
@@ -210,17 +210,17 @@ func addOverSSH(_ host: String, _ session: Session) throws(CommandFailure) {
 ///   - mayPrompt: Whether SSH may prompt for a password. If false, the call fails unless login succeeds immediately.
 ///   - input: A line for the command's standard input. It does not appear in any process's arguments.
 func shellOutput(
-    on host: String, _ command: String, isPatient: Bool = true, input: String? = nil
+    on host: String, _ command: String, mayPrompt: Bool = true, input: String? = nil
 ) throws(CommandFailure) -> String {
     guard !host.hasPrefix("-"), !host.contains(where: { $0.isWhitespace || $0 == "'" }) else {
         throw .usage("\"\(host)\" is not a valid host name")
     }
     let target = host.contains("@") ? host : "root@\(host)"
-    let options = isPatient ? [] : ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=3"]
+    let options = mayPrompt ? [] : ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=3"]
     var ssh = Subprocess("ssh", options + [target, command])
     ssh.searchesPath = true
     if let input { ssh.input = .bytes(Array("\(input)\n".utf8)) }
-    if !isPatient { (ssh.input, ssh.errorOutput) = (.null, .null) }
+    if !mayPrompt { (ssh.input, ssh.errorOutput) = (.null, .null) }
     let termination: Subprocess.Termination
     let output: [UInt8]
     do { (termination, output) = try ssh.capture() } catch { throw CommandFailure(.failure, "cannot run \(error)") }

@@ -35,7 +35,7 @@ final class JoinConnection {
     ) throws(JoinConnectionError) {
         do { session = try BlockingTLSSession(descriptor, open) } catch { throw JoinConnectionError(error.description) }
         do { try session.performHandshake(within: .seconds(10)) } catch {
-            throw JoinConnectionError(error.description, isForeign: !error.isTimeout)
+            throw JoinConnectionError(error.description, isWrongSecret: !error.isTimeout)
         }
     }
 
@@ -79,10 +79,10 @@ package struct WaitDeadline {
 struct JoinConnectionError: Error, Sendable, CustomStringConvertible {
     let description: String
     /// Whether the connection failed because the two hosts do not have the same invitation secret.
-    var isForeign = false
+    var isWrongSecret = false
 
-    init(_ description: String, isForeign: Bool = false) {
+    init(_ description: String, isWrongSecret: Bool = false) {
         self.description = description
-        self.isForeign = isForeign
+        self.isWrongSecret = isWrongSecret
     }
 }

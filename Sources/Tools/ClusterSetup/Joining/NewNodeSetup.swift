@@ -79,10 +79,10 @@ struct NewNodeSetup {
     /// - Returns: The paths of the backups.
     func establish(_ files: NodeFiles) throws(CommandFailure) -> [String] {
         var former: [String] = []
-        if !directoryEntries(directory.cib).isEmpty { former.append(try setAside(directory.state)) }
+        if !directoryEntries(directory.cib).isEmpty { former.append(try moveToBackup(directory.state)) }
         // Install corosync.conf last, because its presence makes this host a node.
         for (path, _, _) in places(of: files).reversed() {
-            if fileExists(path) { former.append(try setAside(path)) }
+            if fileExists(path) { former.append(try moveToBackup(path)) }
             do throws(SystemCallFailure) {
                 try File.rename(path + Self.draft, to: path)
                 try Directory.sync(containing: path)
@@ -106,7 +106,7 @@ struct NewNodeSetup {
 /// Renames a file or directory to an unused backup name.
 ///
 /// - Returns: The new path.
-func setAside(_ path: String) throws(CommandFailure) -> String {
+func moveToBackup(_ path: String) throws(CommandFailure) -> String {
     var name = path + ".former"
     var number = 1
     while fileExists(name) {

@@ -24,7 +24,7 @@ let removeCommand = Command(
     try arguments.refuse(unsupportedOptions, of: "remove")
     try session.refuseConfirmWithin(of: "the removal of a node")
     let names = arguments.words + arguments.all("cluster-node")
-    if names.isEmpty, session.options.forces { return try giveUp(session) }
+    if names.isEmpty, session.options.forces { return try discardConfiguration(session) }
     guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: no node specified") }
     for name in names { try remove(name, session, isQuiet: arguments.has("quiet")) }
 }
@@ -89,7 +89,7 @@ private func forget(_ name: String, _ session: Session) throws(CommandFailure) {
 }
 
 /// Discards this host's cluster configuration, keeping backups.
-private func giveUp(_ session: Session) throws(CommandFailure) {
+private func discardConfiguration(_ session: Session) throws(CommandFailure) {
     if let activity = try? session.connection().activity() {
         throw CommandFailure(
             .unsafe, "this host is still running as the cluster node \(activity.node)",
@@ -102,5 +102,5 @@ private func giveUp(_ session: Session) throws(CommandFailure) {
     guard !files.isEmpty else { throw .noSuchObject("this host has no cluster configuration") }
     withdrawInvitations(session)
     if hasServiceManager(session) { try runServiceManager("disable") }
-    for file in files { session.console.note("kept a backup: \(try setAside(file))") }
+    for file in files { session.console.note("kept a backup: \(try moveToBackup(file))") }
 }

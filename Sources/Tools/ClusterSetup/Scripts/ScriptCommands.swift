@@ -52,7 +52,7 @@ package let scriptLevel = CommandLevel(
                   script run apache id=web virtual-ip:ip=10.0.0.10
                 """, words: scriptWords, run: runServiceScript),
     ],
-    elsewhere: ["json": "Use \"crm script list\" and \"crm script show SCRIPT\" instead."])
+    unsupported: ["json": "Use \"crm script list\" and \"crm script show SCRIPT\" instead."])
 
 private let scriptWords: [WordKind] = [.choice(ServiceScript.all.map(\.name)), .anything]
 
@@ -72,7 +72,7 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
         try requireSoftware(of: statement.element, session)
         return statement
     }
-    try session.edit(consequences: .told) { draft throws(CommandFailure) in
+    try session.edit(consequences: .show) { draft throws(CommandFailure) in
         for statement in statements { try draft.add(statement) }
     }
     let agents = statements.compactMap { AgentReference(of: $0.element) }
@@ -105,7 +105,7 @@ extension Session {
         for member in activity.members where member != activity.node {
             for unit in ours {
                 let order = "systemctl disable --now \(unit)"
-                if (try? shellOutput(on: member, order, isPatient: false)) == nil {
+                if (try? shellOutput(on: member, order, mayPrompt: false)) == nil {
                     console.warning(
                         "could not disable \(unit) on \(member). If it starts at boot there, run on that node: \(order)"
                     )

@@ -55,7 +55,7 @@ extension ConfigurationDraft {
         // `load replace` has already erased the old object, so look it up in the base configuration.
         let former = old ?? (collision == .replace ? ConfigurationDraft(base).existing(id, like: element) : nil)
         if let former { element.adoptIdentifiers(from: former) }
-        let place = try takeMembers(statement.members, into: &element, replacing: old)
+        let place = try moveMembers(statement.members, into: &element, replacing: old)
         let members = element.children.filter(isResource).compactMap(\.id)
         if let old, isResource(old) { restoreMembers(of: old, besides: members) }
         if element.commentLines != statement.element.commentLines { element.comments = statement.element.comments }
@@ -143,7 +143,7 @@ extension ConfigurationDraft {
     ///
     /// - Returns: The lowest index that any of them had in the `resources` section, or `nil` if none was a top-level
     ///   resource.
-    private mutating func takeMembers(
+    private mutating func moveMembers(
         _ members: [String], into element: inout XMLElement, replacing old: XMLElement?
     ) throws(CommandFailure) -> Int? {
         var place: Int?

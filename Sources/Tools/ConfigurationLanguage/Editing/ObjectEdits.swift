@@ -10,26 +10,26 @@ extension XMLElement {
     /// - Returns: `nil` if the whole object must be replaced, for example because its children were reordered.
     func edits(from old: XMLElement, in section: CIBSection) -> [CIBOperation]? {
         var deletions: [CIBOperation] = []
-        guard let news = news(since: old, in: section, &deletions) else { return nil }
-        let isNothing = news.children.isEmpty && news.attributes.allSatisfy { $0.name == "id" }
-        return deletions + (isNothing ? [] : [.modify(news, in: .section(section))])
+        guard let delta = delta(since: old, in: section, &deletions) else { return nil }
+        let isNothing = delta.children.isEmpty && delta.attributes.allSatisfy { $0.name == "id" }
+        return deletions + (isNothing ? [] : [.modify(delta, in: .section(section))])
     }
 
     /// Returns a copy of the element with only its ID and the parts that differ from `old`. Operations that delete
     /// removed children are appended to `deletions`.
     ///
     /// - Returns: `nil` if the difference cannot be expressed this way.
-    private func news(
+    private func delta(
         since old: XMLElement, in section: CIBSection, _ deletions: inout [CIBOperation]
     ) -> XMLElement? {
         let known = attributes.prefix(old.attributes.count).map(\.name)
         guard known == old.attributes.map(\.name), text == old.text, comments == old.comments else {
             return nil
         }
-        var news = XMLElement(name)
-        news.attributes = attributes.filter { $0.name == "id" || $0.value != old[$0.name] }
+        var delta = XMLElement(name)
+        delta.attributes = attributes.filter { $0.name == "id" || $0.value != old[$0.name] }
         // A modify operation would interpret such a value as an increment.
-        guard !news.attributes.contains(where: { $0.value.hasPrefix($0.name + "+") }) else { return nil }
+        guard !delta.attributes.contains(where: { $0.value.hasPrefix($0.name + "+") }) else { return nil }
 
         let (before, now) = (Dictionary(grouping: old.children, by: \.partKey), Set(children.map(\.partKey)))
         let staying = old.children.map(\.partKey).filter(now.contains)
@@ -45,14 +45,14 @@ extension XMLElement {
         }
         for child in children {
             guard let former = before[child.partKey]?.first else {
-                news.children.append(child)
+                delta.children.append(child)
                 continue
             }
             if former == child { continue }
-            guard let part = child.news(since: former, in: section, &deletions) else { return nil }
-            news.children.append(part)
+            guard let part = child.delta(since: former, in: section, &deletions) else { return nil }
+            delta.children.append(part)
         }
-        return news
+        return delta
     }
 
     /// A key that identifies this element among its siblings.

@@ -59,7 +59,7 @@ private func parseSelection(_ reader: inout WordReader) throws(CommandFailure) -
     var selection: [XMLElement] = []
     while let word = reader.next?.lowercased(), ["nodes", "fencing", "resources", "attributes"].contains(word) {
         // Without braces, `attributes` starts the parameters for the alert agent.
-        if word == "attributes", reader.nextButOne != "{" { break }
+        if word == "attributes", reader.afterNext != "{" { break }
         _ = reader.take()
         var selector = XMLElement("select_" + word)
         if word == "attributes" {

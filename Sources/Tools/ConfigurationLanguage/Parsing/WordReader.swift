@@ -22,7 +22,7 @@ struct WordReader {
     var next: String? { isAtEnd ? nil : words[position] }
 
     /// The word after the next one.
-    var nextButOne: String? { remaining > 1 ? words[position + 1] : nil }
+    var afterNext: String? { remaining > 1 ? words[position + 1] : nil }
 
     mutating func take() -> String? {
         guard let word = next else { return nil }

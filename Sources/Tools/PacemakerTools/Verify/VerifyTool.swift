@@ -134,7 +134,7 @@ private struct VerifyTool {
             guard problem.isFault else { continue }
             if problem.severity == .error { verdict = .faulty } else if verdict == .sound { verdict = .doubtful }
         }
-        for problem in CIBProblem.withoutEffect(in: readable) {
+        for problem in CIBProblem.ineffectiveSettings(in: readable) {
             // Front ends pipe in the CIB, warn about such options themselves, and treat any additional output as an
             // error.
             if problem.severity == .warning, arguments.has("xml-pipe") { continue }

@@ -14,7 +14,7 @@ package struct DryRunCluster: Sendable {
     /// The nodes that were fenced, in order.
     package private(set) var fenced: [String] = []
     /// The nodes that needed fencing but could not be fenced.
-    package private(set) var dreaded: Set<String> = []
+    package private(set) var notFenced: Set<String> = []
     private let unfenceable: Set<String>
 
     /// The maximum number of scheduler runs, in case the cluster never becomes stable.
@@ -28,12 +28,12 @@ package struct DryRunCluster: Sendable {
         self.unfenceable = unfenceable
     }
 
-    package mutating func settle() {
+    package mutating func runUntilStable() {
         for _ in 0..<Self.limit {
             let plan = schedule(input)
-            dreaded.formUnion(plan.unfenceable)
+            notFenced.formUnion(plan.unfenceable)
             for action in plan.graph.actions where action.operation == "stonith" {
-                if let node = action.node, unfenceable.contains(node) { dreaded.insert(node) }
+                if let node = action.node, unfenceable.contains(node) { notFenced.insert(node) }
             }
             var run = TransitionRun(
                 plan.graph, cib: SimulatedCIB(input.cib), recordedNames: plan.recordedNames, failures: [],

@@ -39,7 +39,7 @@ struct SynapseQueue {
     }
 
     /// Marks an action as complete. If it failed, its dependents keep waiting unless they have infinite priority.
-    mutating func settle(_ action: TransitionGraph.ActionID, hasFailed: Bool) {
+    mutating func markComplete(_ action: TransitionGraph.ActionID, hasFailed: Bool) {
         for index in waiting[action] ?? [] where !hasFailed || Self.survivesAbort(synapses[index]) {
             missing[index] -= 1
             if missing[index] == 0 { push((index > position ? round : round + 1) * synapses.count + index) }

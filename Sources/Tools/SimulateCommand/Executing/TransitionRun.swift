@@ -50,7 +50,7 @@ struct TransitionRun {
             for action in members where !isImpossibleFencing(action) {
                 try perform(action, &output)
                 if action.kind != .pseudo { executedActionCount += 1 }
-                queue.settle(action.id, hasFailed: failed.contains(action.id))
+                queue.markComplete(action.id, hasFailed: failed.contains(action.id))
             }
         }
         return remaining == 0 || isAborted

@@ -9,12 +9,12 @@ extension ToolDescription {
     package func help(topic: String, width: Int? = terminalWidth()) -> String {
         let text = wholeHelp(topic: topic)
         guard let width else { return text }
-        return text.split(separator: "\n", omittingEmptySubsequences: false).map { Self.broken($0, to: width) }
+        return text.split(separator: "\n", omittingEmptySubsequences: false).map { Self.wrapLine($0, to: width) }
             .joined(separator: "\n")
     }
 
     /// Wraps a line, indenting continuation lines to align with the option's description.
-    private static func broken(_ line: Substring, to width: Int) -> String {
+    private static func wrapLine(_ line: Substring, to width: Int) -> String {
         guard line.count > width else { return String(line) }
         let start = line.prefix { $0 == " " }.count
         // The description starts after the first run of two or more spaces that follows the option.

@@ -67,7 +67,7 @@ import XMLTree
         world.installGroup()
         world.request(CIBRequestID(6), creation("early"), at: NodeID(1))
         world.settle()
-        world.give(.othersAreOff(true), to: NodeID(1))
+        world.give(.othersAreDown(true), to: NodeID(1))
         world.request(CIBRequestID(7), creation("kept"), at: NodeID(1))
         world.settle()
         world.restart(NodeID(2))
@@ -148,7 +148,7 @@ import XMLTree
             quorum: 2)
         _ = replica.receive(.quorumChanged(view))
         let group = GroupView(id: GroupView.ID(1), ring: ring, members: [member])
-        for case .send(let message) in replica.receive(.viewChanged(group, othersAreOff: false)) {
+        for case .send(let message) in replica.receive(.viewChanged(group, othersAreDown: false)) {
             let effects = replica.receive(.messageDelivered(from: member, message))
             #expect(!effects.contains { if case .store(_, _, let lineage) = $0 { lineage != .none } else { false } })
         }

@@ -62,7 +62,7 @@ struct ReplicaHarness {
         for id in up { give(.quorumChanged(view), to: id) }
         let configuration = GroupConfiguration(
             group: .resourceManager, ring: ring, members: members, joined: [], left: [])
-        for id in up { changeGroup(configuration, othersAreOff: false, at: id) }
+        for id in up { changeGroup(configuration, othersAreDown: false, at: id) }
     }
 
     /// A node stops cleanly: it leaves the group while the ring stays, and then the ring without another change of the group.
@@ -73,7 +73,7 @@ struct ReplicaHarness {
         let configuration = GroupConfiguration(
             group: .resourceManager, ring: ring, members: up.map(member), joined: [],
             left: [GroupMembershipChange(leaving, .left)])
-        for other in up { changeGroup(configuration, othersAreOff: isPair, at: other) }
+        for other in up { changeGroup(configuration, othersAreDown: isPair, at: other) }
         settle()
         ringSequence += 4
         let view = QuorumView(
@@ -144,19 +144,19 @@ struct ReplicaHarness {
         }
     }
 
-    private mutating func changeGroup(_ configuration: GroupConfiguration, othersAreOff: Bool, at id: NodeID) {
-        perform(nodes[id]?.channel.groupChanged(configuration, at: .origin), othersAreOff: othersAreOff, at: id)
+    private mutating func changeGroup(_ configuration: GroupConfiguration, othersAreDown: Bool, at id: NodeID) {
+        perform(nodes[id]?.channel.groupChanged(configuration, at: .origin), othersAreDown: othersAreDown, at: id)
     }
 
     private mutating func perform(
-        _ effects: [GroupChannel<ReplicaMessage>.Effect]?, othersAreOff: Bool = false, at id: NodeID
+        _ effects: [GroupChannel<ReplicaMessage>.Effect]?, othersAreDown: Bool = false, at id: NodeID
     ) {
         for effect in effects ?? [] {
             switch effect {
             case .multicast(let payload):
                 #expect(payload.count < MessageLimits.payload)
                 underway.append((member(id), payload))
-            case .viewChanged(let view): give(.viewChanged(view, othersAreOff: othersAreOff), to: id)
+            case .viewChanged(let view): give(.viewChanged(view, othersAreDown: othersAreDown), to: id)
             case .delivered(let message, let sender): give(.messageDelivered(from: sender, message), to: id)
             case .undelivered(let message, let failure): give(.undelivered(message, failure), to: id)
             case .unreadable, .excluded: Issue.record("\(effect)")

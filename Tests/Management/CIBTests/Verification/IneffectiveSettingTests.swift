@@ -6,7 +6,7 @@ import XMLTree
 /// Settings that are stored but cause a warning because they have no effect.
 @Suite struct IneffectiveSettingTests {
     private func said(of text: String) throws -> [String] {
-        CIBProblem.withoutEffect(in: try XMLElement(parsing: text)).map(\.description)
+        CIBProblem.ineffectiveSettings(in: try XMLElement(parsing: text)).map(\.description)
     }
 
     private func options(_ name: String, _ value: String, set: String = "cib-bootstrap-options") -> String {
@@ -160,7 +160,7 @@ import XMLTree
                 options: options("stonith-watchdog-timeout", "0"),
                 attributes: "validate-with='pacemaker-3.9' remote-tls-port='1'")
             try document.make(change)
-            let said = CIBProblem.withoutEffect(of: change, in: document).map(\.message)
+            let said = CIBProblem.ineffectiveSettings(of: change, in: document).map(\.message)
             #expect(said.count == 1 && said.first?.contains(words) == true, "\(said)")
         }
     }

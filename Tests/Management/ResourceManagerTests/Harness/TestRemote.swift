@@ -108,8 +108,8 @@ extension TestCluster {
             switch effect {
             case .ask(let id, let request, let identity):
                 schedule(.zero, member, .clientRequested(id, request, by: identity))
-            case .tellRemote(let message, let name): schedule(.zero, member, .remoteClientReply(message, of: name))
-            case .respond, .tell, .disconnect, .work, .readOn: break  // There are no others.
+            case .sendToRemote(let message, let name): schedule(.zero, member, .remoteClientReply(message, of: name))
+            case .respond, .tell, .disconnect, .work, .resumeReading: break  // There are no others.
             }
         }
     }

@@ -69,7 +69,7 @@ enum EffectSearch {
     private static let loaded = (plans.map(\.cib) + scenarios.map(\.cib)).map { ($0, warnings(of: $0)) }
 
     private static func warnings(of cib: XMLElement) -> Set<String> {
-        Set(CIBProblem.withoutEffect(in: cib).map(\.message))
+        Set(CIBProblem.ineffectiveSettings(in: cib).map(\.message))
     }
 
     /// Whether loading a document that says it gives a warning with its name.

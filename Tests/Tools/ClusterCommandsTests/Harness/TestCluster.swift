@@ -75,8 +75,8 @@ final class TestCluster: ClusterConnection {
         case .cleanup(let resource, let node): calls.append("cleanup \(resource ?? "all") on \(node ?? "all")")
         case .refresh(let resource, let node): calls.append("refresh \(resource ?? "all") on \(node ?? "all")")
         case .reportFailure(let resource, let node): calls.append("fail \(resource) on \(node)")
-        case .fence(let node, let action, let isTrial, _, _):
-            calls.append("fence \(node) \(action)\(isTrial ? " on trial" : "")")
+        case .fence(let node, let action, let isFencingTest, _, _):
+            calls.append("fence \(node) \(action)\(isFencingTest ? " on trial" : "")")
         case .checkDevice(let device, _, _):
             if deafDevices.contains(device) { throw CommandFailure(.failure, "no answer") }
         case .registerFencing(let element): calls.append("register \(element.compact())")
@@ -122,14 +122,14 @@ extension NodeStatus {
     /// The status of a quorate, idle member, unless the arguments say otherwise.
     init(
         node: String, members: [String] = [], isQuorate: Bool = true, isWaitingForAll: Bool = false,
-        unreadableNodes: [String] = [], controller: String? = nil, phase: Phase = .member,
+        nodesWithOtherKey: [String] = [], controller: String? = nil, phase: Phase = .member,
         work: ControllerActivity = .idle,
         pendingActions: [PendingAction] = [], fencing: [FencingProgress] = []
     ) {
         func named(_ name: String) -> NamedNode { NamedNode(id: NodeID(UInt32(name.dropFirst()) ?? 1), name: name) }
         self.init(
             node: named(node), phase: phase, members: members.map(named), isQuorate: isQuorate,
-            isWaitingForAll: isWaitingForAll, unreadableNodes: unreadableNodes, controller: controller, activity: work,
+            isWaitingForAll: isWaitingForAll, nodesWithOtherKey: nodesWithOtherKey, controller: controller, activity: work,
             pendingActions: pendingActions, fencing: fencing)
     }
 }
@@ -210,13 +210,13 @@ struct Outcome {
 func run(
     _ line: String, on cluster: TestCluster, input: [String] = [], isTerminal: Bool = false,
     environment: [String: String] = [:], width: Int? = nil, interruptions: Interruptions = Interruptions(),
-    hiddenSource: ((String) -> String?)? = nil
+    secretReader: ((String) -> String?)? = nil
 ) throws -> Outcome {
     var outcome = Outcome(status: 0, output: "", errors: "")
     var rest = input
     let console = Console(
         isTerminal: isTerminal, messageWidth: width, source: { rest.isEmpty ? nil : rest.removeFirst() },
-        hiddenSource: hiddenSource,
+        secretReader: secretReader,
         sink: { stream, text in if stream == .output { outcome.output += text } else { outcome.errors += text } })
     let session = Session(
         programName: "crm", console: console, environment: environment,
@@ -226,7 +226,7 @@ func run(
                 let origin = CIBOrigin(node: "n1", client: "test", user: "root", seconds: 0)
                 return FileConnection(path: path, origin: origin)
             }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 1_000_000_000) }, pause: { _ in },
-            hostName: "n1", endWaiting: { _ in cluster.calls.append("end waiting") }, interruptions: interruptions),
+            hostName: "n1", cancelWait: { _ in cluster.calls.append("end waiting") }, interruptions: interruptions),
         dispatcher: CommandTable())
     let words = try splitLines(line).first?.words ?? []
     outcome.status = runCommandLine(words, session)

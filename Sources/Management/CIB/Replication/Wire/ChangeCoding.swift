@@ -28,7 +28,7 @@ extension ByteWriter {
 
     mutating func write(_ lineage: CIBLineage) {
         write(lineage.number)
-        write(lineage.drawn)
+        write(lineage.reserved)
         write(lineage.isRemembered)
     }
 
@@ -142,7 +142,7 @@ extension ByteReader {
     }
 
     mutating func readLineage() throws(DecodingFailure) -> CIBLineage {
-        CIBLineage(try read(), drawn: try read(), isRemembered: try readFlag())
+        CIBLineage(try read(), reserved: try read(), isRemembered: try readFlag())
     }
 
     private mutating func readOptionalVersion() throws(DecodingFailure) -> CIBVersion? {

@@ -25,7 +25,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
     case change(RequestedChange)
     /// Reports what the sender has written to disk. The first value is the number of configuration changes written
     /// since the members last synchronized their CIBs. The second holds the CIB's generation numbers.
-    case stable(UInt64, CIBLineage)
+    case onDisk(UInt64, CIBLineage)
     /// Reports that the sender could not write the CIB to disk. The first value is the number of the last change that
     /// failed, counted as in `onDisk`, or `UInt64.max` if a write is hanging. The second is the reason. The sender's
     /// next `onDisk` message withdraws this report.
@@ -41,7 +41,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
     package var lifetime: MessageLifetime {
         switch self {
         case .copy, .document: .state
-        case .stable, .notStored: .view
+        case .onDisk, .notStored: .view
         case .change(let requested): requested.isForCurrentGroup ? .view : .untilDelivered
         }
     }
@@ -61,7 +61,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
             writer.write(requested.request.rawValue)
             writer.write(requested.isForCurrentGroup)
             writer.write(requested.change)
-        case .stable(let index, let lineage):
+        case .onDisk(let index, let lineage):
             writer.write(UInt8(4))
             writer.write(index)
             writer.write(lineage)
@@ -85,7 +85,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
             self = .change(
                 RequestedChange(request: request, change: try reader.readChange(), isForCurrentGroup: isForCurrentGroup)
             )
-        case 4: self = .stable(try reader.read(), try reader.readLineage())
+        case 4: self = .onDisk(try reader.read(), try reader.readLineage())
         case 5: self = .notStored(try reader.read(), try reader.readText())
         case let kind: throw reader.failure("unknown CIB message type \(kind)")
         }

@@ -74,7 +74,7 @@ struct GrammarPattern {
 
     /// Describes what the element is missing, such as "no id attribute", to complete the sentence "ELEMENT has …".
     /// Returns `nil` if nothing is missing.
-    func lack(of element: XMLElement) -> String? {
+    func missingPart(of element: XMLElement) -> String? {
         for attribute in attributes where attribute.isRequired && element[attribute.name] == nil {
             return "no \(attribute.name) attribute"
         }
@@ -83,10 +83,10 @@ struct GrammarPattern {
             return "no \(child.names.joined(separator: " or ")) element"
         }
         for alternatives in choices {
-            let begun = alternatives.filter { $0.isBegun(by: element) }
-            let lacks = begun.map { $0.lack(of: element) }
+            let begun = alternatives.filter { $0.isPartlyMatched(by: element) }
+            let lacks = begun.map { $0.missingPart(of: element) }
             if lacks.contains(nil) { continue }
-            if let lack = lacks.first { return lack }
+            if let missingPart = lacks.first { return missingPart }
             return "none of these, but needs one: "
                 + alternatives.map { $0.needed.joined(separator: " with ") }.joined(separator: ", ")
         }
@@ -95,7 +95,7 @@ struct GrammarPattern {
 
     /// Whether the element appears to be meant for this pattern: it has at least one of the pattern's attributes or
     /// children, and no attribute value that the pattern forbids.
-    private func isBegun(by element: XMLElement) -> Bool {
+    private func isPartlyMatched(by element: XMLElement) -> Bool {
         var hasAny = element.children.contains { child in children.contains { $0.names.contains(child.name) } }
         for attribute in attributes {
             guard let value = element[attribute.name] else { continue }

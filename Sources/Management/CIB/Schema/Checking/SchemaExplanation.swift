@@ -62,7 +62,7 @@ struct SchemaExplanation {
                     + listed(values.flatMap(\.expectations))
             }
         }
-        return pattern.lack(of: element).map { "\(element.title) has \($0)" }
+        return pattern.missingPart(of: element).map { "\(element.title) has \($0)" }
     }
 
     private func listed(_ words: [String]) -> String {

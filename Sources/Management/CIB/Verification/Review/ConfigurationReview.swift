@@ -13,7 +13,7 @@ package struct ConfigurationReview {
     let options: [String: XMLElement]
     /// The IDs of the resources inside clones and bundles that have no operation history yet. A constraint that names
     /// such a resource has no effect until the resource has a history.
-    let unseenMembers: Set<String>
+    let membersWithoutHistory: Set<String>
     private(set) var problems: [CIBProblem] = []
     private var said: Set<String> = []
 
@@ -24,7 +24,7 @@ package struct ConfigurationReview {
         hasQuorum = root["have-quorum"].flatMap { Bool(flagText: $0) } ?? false
         index = ConfigurationIndex(configuration)
         let recorded = Self.recorded(in: status)
-        unseenMembers = status == nil ? [] : Self.members(in: configuration).subtracting(recorded)
+        membersWithoutHistory = status == nil ? [] : Self.members(in: configuration).subtracting(recorded)
         let sets = configuration.child("crm_config")?.children("cluster_property_set") ?? []
         options = MetaSets(sets, first: "cib-bootstrap-options").pairs
     }

@@ -21,7 +21,7 @@ extension ConfigurationReview {
         }
     }
 
-    private func isFound(_ name: String) -> Bool { index.isResource(name) && !unseenMembers.contains(name) }
+    private func isFound(_ name: String) -> Bool { index.isResource(name) && !membersWithoutHistory.contains(name) }
 
     /// Whether a name in a constraint is a resource, template or tag. Reports a problem if it is not.
     private mutating func knows(_ name: String, _ constraint: XMLElement, _ origin: String) -> Bool {

@@ -3,7 +3,7 @@ internal import Glibc
 internal import NetworkAddresses
 
 /// Opens TCP connections and listening sockets for joining a cluster.
-enum Connections {
+enum JoinSockets {
     /// Opens a TCP connection, trying each address of `host`, and returns the socket.
     ///
     /// - Throws: The last error, if no address accepts the connection.

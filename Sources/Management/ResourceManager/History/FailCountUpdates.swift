@@ -8,7 +8,7 @@ import XMLTree
 /// `last-failure-…`.
 ///
 /// - Source: Pacemaker Explained, "Handling Resource Failure"; the attributes that Pacemaker 2.1.5 writes.
-enum FailCounts {
+enum FailCountUpdates {
     private enum Increase { case none, one, infinity }
 
     /// Returns the CIB operations that update the fail count and last-failure time for a result; none if it does not
