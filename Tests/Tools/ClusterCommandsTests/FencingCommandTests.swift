@@ -112,6 +112,16 @@ import ToolReports
         #expect(try run("fencing status", on: cluster).output.contains(", but the devices have changed since"))
     }
 
+    @Test func aNodeThatMayHaveRebootedItselfProvesNothing() throws {
+        let cluster = try TestCluster(pair + ["property fencing-reaction=panic"])
+        let (both, one) = (NodeStatus(node: "n1", members: ["n1", "n2"]), NodeStatus(node: "n1", members: ["n1"]))
+        cluster.wasGone = false
+        cluster.activities = [both, both, both, one, one, both]
+        let outcome = try run("fencing test --for-real n2 --yes", on: cluster)
+        #expect(outcome.status == ExitCode.failure.rawValue && outcome.errors.contains("the test is inconclusive"))
+        #expect(cluster.calls == ["fence n2 reboot on trial"])
+    }
+
     @Test func aDeviceThatSwitchesAnotherMachineIsFoundOut() throws {
         let cluster = try TestCluster(pair)
         cluster.wasGone = false

@@ -5,6 +5,7 @@ internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import Fencing
 internal import Scheduler
 internal import ToolReports
@@ -128,6 +129,12 @@ struct FencingTest {
         if wasGone { session.console.note("\(node) was down when its fence device reported success: fencing works") }
         let isBack = try waitForRejoin(limit, wasGone: wasGone)
         guard wasGone || isBack else { throw wrongHostFailure("stopped only when it learned that it had been fenced") }
+        // A node that reboots itself also rejoins when the device has powered off the wrong host.
+        guard wasGone || ConfigurationDraft(document).clusterOption("fencing-reaction")?.lowercased() != "panic" else {
+            throw CommandFailure(
+                .failure, "the test is inconclusive: \(node) may have rebooted itself because fencing-reaction is panic",
+                advice: "Set fencing-reaction=stop and repeat the test.")
+        }
         if !wasGone { try remember(as: FencingTestRecord.attribute) }
         guard isBack else {
             throw CommandFailure(
