@@ -60,7 +60,8 @@ struct OperationInvocation {
         let provider = request.agent.provider ?? ""
         // The scheduler uses one name for a reload, but agents implement either `reload` or `reload-agent`.
         let operation =
-            request.isReload && !settings.servesIPCClients ? metadata?.reloadOperation ?? "reload-agent" : request.operation
+            request.isReload && !settings.servesIPCClients
+            ? metadata?.reloadOperation ?? "reload-agent" : request.operation
         var invocation = AgentInvocation(
             executables: settings.directories.ocfDirectories.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)

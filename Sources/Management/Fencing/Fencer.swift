@@ -230,8 +230,8 @@ extension Fencer {
         return configuration.devices.map(\.id).filter { context.mayFence($0, target) }
     }
 
-    /// Returns the value for `FencingRequest.life` in a new request to fence the named node. It identifies the current
-    /// run (incarnation) of that node's daemon, or the last known run if the node is not a member.
+    /// Returns the incarnation of the node's daemon that a new fencing request applies to: the current one, or the last
+    /// known one if the node is not a member.
     package func life(of name: String) -> TargetIncarnation {
         coordinator.life(of: name, context(.origin, WallTime(seconds: 0)))
     }

@@ -56,7 +56,8 @@ package struct FencingBackoff: Sendable, Equatable {
             if earlier.map({ $0.failures > 0 }) ?? false { new.recentCount = 1 }
         } else {
             new.failures = (earlier?.failures ?? 0) + 1
-            new.willBeRetried = !outcome.isSingleManualRequest || earlier.map { $0.failures > 0 && $0.willBeRetried } ?? false
+            new.willBeRetried =
+                !outcome.isSingleManualRequest || earlier.map { $0.failures > 0 && $0.willBeRetried } ?? false
         }
         attempts.append(new)
     }

@@ -58,7 +58,8 @@ struct FencingCoordinator: Sendable {
         operations[index].stepDelivered(step, executor)
     }
 
-    mutating func stepFinished(_ id: FencingStep.ID, _ result: FencingStep.Result, _ context: FencerContext) -> [Effect] {
+    mutating func stepFinished(_ id: FencingStep.ID, _ result: FencingStep.Result, _ context: FencerContext) -> [Effect]
+    {
         guard let index = operations.firstIndex(where: { $0.openStep?.id == id }) else { return [] }
         operations[index].record(result, context)
         operations[index].failIfQuorumLost(isQuorate)

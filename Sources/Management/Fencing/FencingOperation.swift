@@ -143,12 +143,14 @@ package struct FencingOperation: Sendable, Equatable {
     }
 
     /// Restarts the wait for the target's watchdog after a membership change, because the target may have pinged its
-    /// watchdog in the meantime. The new wait is a new step, so a result of the old wait is ignored even if it is
-    /// already in transit.
+    /// watchdog in the meantime. The new wait gets a new `FencingStep.ID`, so a late result of the old wait is
+    /// ignored.
     mutating func restartWatchdogWait(_ context: FencerContext) {
         executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, context)
         guard executors.isEmpty else { return tryNext(context) }
-        record(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), context)
+        record(
+            .unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), context
+        )
     }
 
     /// Records that the coordinator's request to run `step` on the node `executor` has been delivered to all members.

@@ -51,7 +51,8 @@ struct IPCMessageReader {
         }
         while text.last == 0 { text.removeLast() }
         do { return (header, try XMLElement(parsingUntrusted: text)) } catch {
-            throw UnreadableMessage(description: "a message is not valid XML: \(error)", requestNumber: header.requestNumber)
+            throw UnreadableMessage(
+                description: "a message is not valid XML: \(error)", requestNumber: header.requestNumber)
         }
     }
 

@@ -344,7 +344,9 @@ extension PacemakerDaemons {
         default: return
         }
         for id in ipcClients.keys.sorted() {
-            guard let ipcClient = ipcClients[id], ipcClient.service == .fencing, !ipcClient.topics.isEmpty else { continue }
+            guard let ipcClient = ipcClients[id], ipcClient.service == .fencing, !ipcClient.topics.isEmpty else {
+                continue
+            }
             let call = ClientCall(ipcClient: ipcClient, content: XMLElement("notify"), node: node, time: time)
             proceed(FencingCalls.notices(of: event, for: call), call, nil)
         }

@@ -28,7 +28,8 @@ extension KronosnetProtocol {
                 return nil
             }
             packetArrived(LinkIndex(peer: peer, link: link), now: now, into: &effects)
-            accept(header, UnsafeRawBufferPointer(rebasing: bytes[WireFormat.dataHeaderLength...]), peer, into: &effects)
+            accept(
+                header, UnsafeRawBufferPointer(rebasing: bytes[WireFormat.dataHeaderLength...]), peer, into: &effects)
             return nil
         case .ping(let ping):
             guard let index = index(ping.node, ping.link, source, place) else { return nil }

@@ -54,7 +54,9 @@ extension KronosnetProtocol {
     }
 
     /// Updates the encryption overhead after the crypto settings have changed.
-    package mutating func changeCryptoOverhead(_ cryptoOverhead: CryptoOverhead, now: Instant, into effects: inout [Effect]) {
+    package mutating func changeCryptoOverhead(
+        _ cryptoOverhead: CryptoOverhead, now: Instant, into effects: inout [Effect]
+    ) {
         guard cryptoOverhead != settings.cryptoOverhead else { return }
         var changed = settings
         changed.cryptoOverhead = cryptoOverhead

@@ -126,7 +126,8 @@ extension KronosnetProtocol {
     func path(of index: LinkIndex) -> PathMTUDiscovery.Path {
         let link = peers[index.peer].links[index.link]
         return PathMTUDiscovery.Path(
-            cryptoOverhead: settings.cryptoOverhead, overhead: link.parameters.networkOverhead, latency: link.health.latency,
+            cryptoOverhead: settings.cryptoOverhead, overhead: link.parameters.networkOverhead,
+            latency: link.health.latency,
             interval: settings.pathInterval, fixedMTU: settings.fixedMTU)
     }
 

@@ -103,7 +103,9 @@ package struct KronosnetProtocol {
 
     /// Returns a fragment payload size that works on any IP network: 576 bytes minus the longest headers and the
     /// encryption overhead.
-    static func smallestFragment(_ cryptoOverhead: CryptoOverhead) -> Int { cryptoOverhead.contentLength(inDatagram: 576 - 60) }
+    static func smallestFragment(_ cryptoOverhead: CryptoOverhead) -> Int {
+        cryptoOverhead.contentLength(inDatagram: 576 - 60)
+    }
 
     // MARK: Sending
 

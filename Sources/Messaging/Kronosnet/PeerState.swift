@@ -47,7 +47,9 @@ struct PeerState {
     mutating func answered(now: Instant) { silence.answered(now: now) }
 
     /// Records that the local node was paused for `duration`.
-    mutating func localNodePaused(by duration: Duration, now: Instant) { silence.localNodePaused(by: duration, now: now) }
+    mutating func localNodePaused(by duration: Duration, now: Instant) {
+        silence.localNodePaused(by: duration, now: now)
+    }
 
     /// Returns the time at which the peer becomes unreachable unless a packet arrives, or `nil` if it is already
     /// unreachable. `limit` is how long it may be silent.

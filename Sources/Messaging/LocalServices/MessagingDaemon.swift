@@ -225,7 +225,8 @@ package struct MessagingDaemon: Sendable {
                 notify(.groupEvent(event, processID: processID), at: now)
             case .deliverMessages(let messages, let processIDs):
                 notify(.groupMessages(messages, processIDs: processIDs), at: now)
-            case .deliverFragment(let piece, let processID): notify(.groupFragment(piece, processID: processID), at: now)
+            case .deliverFragment(let piece, let processID):
+                notify(.groupFragment(piece, processID: processID), at: now)
             case .synchronised(let membership):
                 notify(.synchronised(membership), at: now)
                 effects.append(.messaging(effect))

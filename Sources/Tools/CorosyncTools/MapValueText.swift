@@ -24,6 +24,7 @@ enum MapValueText {
     private static func read<Number>(_ kind: MapValue.Kind, _ text: String, _ number: Number?) throws(MapValueError)
         -> Number
     {
+        // The wording is that of corosync-cmapctl.
         guard let number else { throw MapValueError(message: "\(text) is not valid \(kind.name) type value") }
         return number
     }

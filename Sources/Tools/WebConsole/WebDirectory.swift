@@ -78,7 +78,8 @@ struct WebDirectory {
             key: try readFile(settings.key ?? ownKey))
     }
 
-    /// Creates a self-signed certificate for `names` and a metrics token, unless they already exist.
+    /// Creates the metrics token and a self-signed certificate, each only if it is missing. `names` are the host names
+    /// that the certificate covers.
     func prepare(names: [String]) throws(CommandFailure) {
         if !fileExists(ownCertificate) || !fileExists(ownKey) {
             let new: ServerCertificate

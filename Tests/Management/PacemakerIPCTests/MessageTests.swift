@@ -41,7 +41,9 @@ import XMLTree
         let size = IPCMessageReader().textSize(with: message)
         #expect(size == Self.root.compact().utf8.count + 1)
         var gate = LargeMessageGate()
-        let verdicts = [gate.handle([1], textSize: 1), gate.handle(message, textSize: size), gate.handle([2], textSize: 1)]
+        let verdicts = [
+            gate.handle([1], textSize: 1), gate.handle(message, textSize: size), gate.handle([2], textSize: 1),
+        ]
         #expect(verdicts == [.open, .ask(bytes: size), .held])
         #expect(gate.permit() == [Array(message), [2]])
         #expect(gate.handle(message, textSize: size) == .open)

@@ -61,7 +61,8 @@ import XMLTree
                 .arm(.attempt, after: .seconds(1))
             ])
         #expect(
-            connection.receive(.timerFired(.attempt)).first == .socket(.open(socket(2), RemoteAddress(host: "10.0.0.9"))))
+            connection.receive(.timerFired(.attempt)).first
+                == .socket(.open(socket(2), RemoteAddress(host: "10.0.0.9"))))
         // The former attempt has nothing to say any more.
         #expect(connection.receive(.socketChanged(.opened(socket(1)))) == [])
         _ = connection.receive(.socketChanged(.closed(socket(2), reason: "refused")))

@@ -99,10 +99,10 @@ import XMLTree
 
     @Test func whatEndsBetweenIsRecordedAgain() {
         var history = LocalHistory()
-        history.settled(history.note([.bump], of: "a"))
+        history.acknowledged(history.note([.bump], of: "a"))
         #expect(history.markRecorded().isEmpty)
         #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
-        history.settled(history.note([.bump], of: "a"))
+        history.acknowledged(history.note([.bump], of: "a"))
         #expect(history.markRecorded() == [.bump])
         #expect(history.markRecorded().isEmpty)
     }
@@ -112,7 +112,7 @@ import XMLTree
         var history = LocalHistory()
         let number = history.note([.bump], of: "a")
         #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
-        history.settled(number)
+        history.acknowledged(number)
         #expect(history.markRecorded() == [.bump])
     }
 }

@@ -20,7 +20,9 @@ import Testing
     }
 
     @Test mutating func aLostPingOnALinkThatWorksMeansPatience() {
-        for second in 0..<10 { #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil) }
+        for second in 0..<10 {
+            #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
+        }
         let changes = (10..<20).map { checkForLoss($0, sent: UInt64($0) * 5, answered: UInt64($0) * 5 - 1) }
         #expect(changes.compactMap { $0 } == [true])
         let later = 20 + Int(LinkLossDetector.memory.milliseconds / 1000)
@@ -28,7 +30,9 @@ import Testing
     }
 
     @Test mutating func theLastPingsToADeadNodeAreNoLosses() {
-        for second in 0..<10 { #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil) }
+        for second in 0..<10 {
+            #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
+        }
         #expect(checkForLoss(10, sent: 50, answered: 46) == nil)
         #expect(checkForLoss(11, sent: 55, answered: 46) == nil)
         #expect(checkForLoss(12, sent: 60, answered: 46, downs: 1, isConnected: false) == nil)

@@ -8,7 +8,8 @@ import Testing
 
     private func path(_ cryptoOverhead: CryptoOverhead) -> PathMTUDiscovery.Path {
         PathMTUDiscovery.Path(
-            cryptoOverhead: cryptoOverhead, overhead: 28, latency: .milliseconds(1), interval: .seconds(30), fixedMTU: nil)
+            cryptoOverhead: cryptoOverhead, overhead: 28, latency: .milliseconds(1), interval: .seconds(30),
+            fixedMTU: nil)
     }
 
     /// Looks on a path of which the interface takes `interface` bytes and the rest `width`, losing some probes.
@@ -42,7 +43,9 @@ import Testing
         #expect(found.mtu == cryptoOverhead.contentLength(inDatagram: 1472))
         #expect(found.probes == 2)
         #expect(found.time == .zero)
-        #expect(discover(cryptoOverhead, interface: 65536, width: 65536).mtu == cryptoOverhead.contentLength(inDatagram: 65507))
+        #expect(
+            discover(cryptoOverhead, interface: 65536, width: 65536).mtu
+                == cryptoOverhead.contentLength(inDatagram: 65507))
     }
 
     @Test(

@@ -70,6 +70,8 @@ import Testing
             """
         let settings = try ClusterSettings.parse(text, file: "c", logging: read.logging).settings.logging
         #expect(settings.logFile == "/other" && settings.syslogFacility == .local3 && settings.isVerbose)
-        #expect(read.overrideWarnings(by: settings) == ["PCMK_logfile has no effect: logfile in corosync.conf overrides it"])
+        #expect(
+            read.overrideWarnings(by: settings) == ["PCMK_logfile has no effect: logfile in corosync.conf overrides it"]
+        )
     }
 }

@@ -109,7 +109,8 @@ package struct CIBMutator {
             ("node-health-strategy", ["migrate-on-red", "only-green", "progressive", "custom", "none"]),
             ("node-pending-timeout", ["2h"]), ("have-watchdog", ["true"]), ("remove-after-stop", ["true"]),
         ]
-        guard let (name, values) = pick(options + (usesAllMutations ? wideOptions : [])), let value = pick(values) else { return }
+        guard let (name, values) = pick(options + (usesAllMutations ? wideOptions : [])), let value = pick(values)
+        else { return }
         cib.withChild("configuration") { configuration in
             configuration.withChild("crm_config") { section in
                 if section.child("cluster_property_set") == nil {

@@ -121,7 +121,9 @@ struct OrderChecker {
             client.awaited.removeFirst(place + 1)
         }
         clients[member] = client
-        if let incarnation = incarnationOfNode[member.node], incarnations[incarnation].last != id { incarnations[incarnation].append(id) }
+        if let incarnation = incarnationOfNode[member.node], incarnations[incarnation].last != id {
+            incarnations[incarnation].append(id)
+        }
     }
 
     /// Records that the client was notified of a new ring. This precedes the resulting changes to its group.

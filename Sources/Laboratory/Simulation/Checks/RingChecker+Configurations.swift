@@ -39,7 +39,9 @@ extension RingChecker {
             return install(change, incarnation)
         }
         checkMembers(of: change, transitional, node, at: time)
-        if let old = incarnations[incarnation].configuration { leave(old.ring, for: change.ring, transitional, incarnation, at: time) }
+        if let old = incarnations[incarnation].configuration {
+            leave(old.ring, for: change.ring, transitional, incarnation, at: time)
+        }
         install(change, incarnation)
     }
 
@@ -87,7 +89,9 @@ extension RingChecker {
     private mutating func leave(
         _ old: RingID, for next: RingID, _ transitional: RingConfiguration, _ incarnation: Int, at time: Instant
     ) {
-        let (node, position, tail) = (incarnations[incarnation].node, incarnations[incarnation].position, incarnations[incarnation].tail)
+        let (node, position, tail) = (
+            incarnations[incarnation].node, incarnations[incarnation].position, incarnations[incarnation].tail
+        )
         let departed = Departed(node: node, position: position, tail: tail)
         for place in rings[old]?.safe ?? [] {
             guard let message = rings[old]?.order[place] else { continue }

@@ -203,7 +203,8 @@ struct RingChecker {
         }
         let candidates = incarnations[sender].sentByDigest[message.digest] ?? []
         for index in candidates.count > 1 ? inOrder(candidates, of: sender, in: ring) : candidates {
-            let key = SenderLane(incarnation: sender, isSynchronisation: incarnations[sender].sent[index].lane == .synchronisation)
+            let key = SenderLane(
+                incarnation: sender, isSynchronisation: incarnations[sender].sent[index].lane == .synchronisation)
             if incarnations[incarnation].lastOfSender[key] ?? -1 < index {
                 incarnations[incarnation].lastOfSender[key] = index
                 return (sender, index)
@@ -217,7 +218,8 @@ struct RingChecker {
 
     /// Records that a node has delivered its next message in a ring, and checks that other nodes delivered the same
     /// message at that position.
-    private mutating func place(_ message: Message, _ incarnation: Int, _ ring: RingID, isSafe: Bool, at time: Instant) {
+    private mutating func place(_ message: Message, _ incarnation: Int, _ ring: RingID, isSafe: Bool, at time: Instant)
+    {
         let place = incarnations[incarnation].position
         incarnations[incarnation].position += 1
         guard let known = rings[ring]?.order.count else { return }
@@ -265,7 +267,9 @@ struct RingChecker {
             if let transitional = incarnations[incarnation].transitional {
                 report(.configurationChanges, at: time, "\(node) never completed its move to ring \(transitional.ring)")
             }
-            guard isStill, let ring = incarnations[incarnation].configuration?.ring, let known = rings[ring]?.order.count else {
+            guard isStill, let ring = incarnations[incarnation].configuration?.ring,
+                let known = rings[ring]?.order.count
+            else {
                 continue
             }
             if incarnations[incarnation].position != known {

@@ -36,7 +36,8 @@ extension SimulatedCluster {
         feed(node, .clientConnected(processID: Self.observer))
         updateLinks()
         if qnetd != nil {
-            schedule(.quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: true), after: token / 4)
+            schedule(
+                .quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: true), after: token / 4)
         }
         if hasManagers {
             startManager(node)

@@ -105,7 +105,9 @@ extension SimulatedCluster {
         fencingChecker.expectFencing(nodes[node].id)
         for other in nodes.indices where other != node { breakResource(other) }
         defer { groundTruth.allRepaired(at: now) }
-        return expect("a hung member is not fenced and replaced") { nodes[node].incarnation != incarnation && isSettled }
+        return expect("a hung member is not fenced and replaced") {
+            nodes[node].incarnation != incarnation && isSettled
+        }
     }
 
     private func surviveIncompatibleMember() -> Bool {
@@ -115,7 +117,8 @@ extension SimulatedCluster {
         protocolFaults.incompatibleNode = node
         stopCleanly(node, .zero)
         // The daemon restarts repeatedly and must be rejected each time.
-        guard expect("an incompatible member is not rejected", until: { nodes[node].incarnation > incarnation + 1 }) else {
+        guard expect("an incompatible member is not rejected", until: { nodes[node].incarnation > incarnation + 1 })
+        else {
             return false
         }
         for other in others { breakResource(other) }

@@ -68,7 +68,10 @@ extension SimulatedCluster {
 
     func quorumDevicePolls(_ node: Int, repeats: Bool) {
         guard let qnetd else { return }
-        if repeats { schedule(.quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: true), after: token / 2) }
+        if repeats {
+            schedule(
+                .quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: true), after: token / 2)
+        }
         if isInFaultPhase, qnetd.isGoneUntil <= now, adversary.chance(0.01) {
             self.qnetd?.isGoneUntil = now + adversary.duration(in: token...token * 20)
             traceCluster("the quorum device's server is temporarily unavailable")

@@ -219,11 +219,14 @@ final class SimulatedCluster {
             guard !isPaused(node, event) else { return }
             feed(node, .packetReceived(packet, from: nodes[from].id))
         case .timerExpires(let node, let incarnation, let timer, let generation):
-            guard isAlive(node, incarnation), !isPaused(node, event), nodes[node].timers[timer] == generation else { return }
+            guard isAlive(node, incarnation), !isPaused(node, event), nodes[node].timers[timer] == generation else {
+                return
+            }
             nodes[node].timers[timer] = nil
             feedDaemon(node, timer.event)
         case .linkChanges(let node, let incarnation, let peer, let isUp, let generation):
-            guard isAlive(node, incarnation), nodes[node].linkGeneration[peer] == generation, !isPaused(node, event) else {
+            guard isAlive(node, incarnation), nodes[node].linkGeneration[peer] == generation, !isPaused(node, event)
+            else {
                 return
             }
             nodes[node].trustedLinks[peer] = isUp
@@ -282,7 +285,9 @@ final class SimulatedCluster {
         }
     }
 
-    private func isAlive(_ node: Int, _ incarnation: UInt32) -> Bool { nodes[node].isUp && nodes[node].incarnation == incarnation }
+    private func isAlive(_ node: Int, _ incarnation: UInt32) -> Bool {
+        nodes[node].isUp && nodes[node].incarnation == incarnation
+    }
 
     func isAwake(_ node: Int) -> Bool { max(nodes[node].pausedUntil, nodes[node].daemonSuspendedUntil) <= now }
 

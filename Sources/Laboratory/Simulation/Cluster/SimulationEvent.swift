@@ -26,7 +26,8 @@ enum SimulationEvent {
     ///
     /// The other values describe the node `by` at the time when it ran the fence agent: the run of its daemon, its
     /// power cycle, and what it knew about the target.
-    case powerSwitched(action: String, target: Int, by: Int, incarnation: UInt32, powerCycle: UInt32, targetView: AgentTask.TargetView)
+    case powerSwitched(
+        action: String, target: Int, by: Int, incarnation: UInt32, powerCycle: UInt32, targetView: AgentTask.TargetView)
     case failCountCheckIsDue
     case faultIsDue
     case hardFaultIsDue

@@ -210,8 +210,8 @@ extension MergeModel {
         guard isEverywhere else { return nil }
         var state = state
         // The message that announces the lineage reaches all members.
-        for member in 0..<nodeCount where own.members.contains(member) && state[member].memory.reserved == own.memory.reserved
-        {
+        for member in 0..<nodeCount
+        where own.members.contains(member) && state[member].memory.reserved == own.memory.reserved {
             state[member].memory.lineage = own.memory.reserved
         }
         return (.lineageTaken(own.members), state)

@@ -108,7 +108,9 @@ extension SimulatedCluster {
     /// Carries out a fencing action on `victim` and checks that it was justified.
     ///
     /// - Parameter targetView: what `node` knew about the victim when it ran the fence agent.
-    func switchPower(_ action: String, _ victim: Int, by node: Int, incarnation: UInt32, _ targetView: AgentTask.TargetView) {
+    func switchPower(
+        _ action: String, _ victim: Int, by node: Int, incarnation: UInt32, _ targetView: AgentTask.TargetView
+    ) {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")
         if options.selfTest == .fenceNothing { return }
@@ -118,7 +120,8 @@ extension SimulatedCluster {
             // If the caller had not seen the target's current incarnation, the result confirms only that an earlier one
             // is gone.
             let hasMet = targetView.incarnation == nodes[victim].lastMember
-            let isReported = nodes[node].incarnation == incarnation && nodes[node].manager != nil && hasMet && !isBelated
+            let isReported =
+                nodes[node].incarnation == incarnation && nodes[node].manager != nil && hasMet && !isBelated
             fencingChecker.fenced(
                 nodes[victim].id, by: nodes[node].id, isForCurrentIncarnation: hasMet, isReported: isReported,
                 groundTruth, at: now)

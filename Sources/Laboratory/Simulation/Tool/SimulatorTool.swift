@@ -32,7 +32,8 @@ package enum SimulatorTool {
         var models = [3, 2].map { MergeModel(nodeCount: $0, rule: .present(nodeCount: $0)) }
         // Disk replacement needs three nodes: with two, the replaced disk may hold the only copy of a change made while
         // the peer was off.
-        models.append(MergeModel(nodeCount: 3, rule: .present(nodeCount: 3), replacesDisk: true, initialState: .afterPreviousRun))
+        models.append(
+            MergeModel(nodeCount: 3, rule: .present(nodeCount: 3), replacesDisk: true, initialState: .afterPreviousRun))
         models.append(MergeModel(nodeCount: 2, rule: .withDevice(), hasDevice: true))
         return await withTaskGroup(of: (MergeModel, MergeExploration).self) { group in
             for model in models { group.addTask { @concurrent in (model, MergeExploration(of: model)) } }

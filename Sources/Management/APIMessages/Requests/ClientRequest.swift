@@ -74,7 +74,8 @@ package enum ClientRequest: Sendable, Equatable {
     /// Fences a node. `isFencingTest` marks a fencing test, and `timeout` overrides `stonith-timeout`. `delay` is added to
     /// the fence device's own delay; if it is `nil`, there is no delay at all.
     case fence(
-        node: String, action: FencingAction, isFencingTest: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
+        node: String, action: FencingAction, isFencingTest: Bool = false, timeout: Duration? = nil,
+        delay: Duration? = .zero)
     /// Checks that a fence device works, without fencing anything. The first value is the device's ID. The node named
     /// `from` asks the device for the power status of the node `target`. If the check fails, the answer is `.refused`
     /// with the reason.
@@ -144,7 +145,8 @@ extension ClientRequest {
             change.node = spelled(change.node)
             return .setAttribute(change)
         case .fence(let node, let action, let isFencingTest, let timeout, let delay):
-            return .fence(node: spelled(node), action: action, isFencingTest: isFencingTest, timeout: timeout, delay: delay)
+            return .fence(
+                node: spelled(node), action: action, isFencingTest: isFencingTest, timeout: timeout, delay: delay)
         case .checkDevice(let device, let target, let member):
             return .checkDevice(device, target: spelled(target), from: spelled(member))
         case .forgetFencing(let node): return .forgetFencing(node: node.map(spelled))

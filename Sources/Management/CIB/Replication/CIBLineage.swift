@@ -56,7 +56,9 @@ extension CIBLineage: LosslessStringConvertible {
 
     /// The text stored in `cib.lineage`: the adopted and the reserved number, such as `4.5`. The suffix `.heard` is
     /// added if this node only learned the numbers from other nodes (`isRemembered` is false).
-    package var description: String { "\(number).\(reserved)\(isRemembered || reserved == 0 ? "" : ".\(Self.learnedSuffix)")" }
+    package var description: String {
+        "\(number).\(reserved)\(isRemembered || reserved == 0 ? "" : ".\(Self.learnedSuffix)")"
+    }
 
     /// Parses `NUMBER`, `NUMBER.RESERVED` or `NUMBER.RESERVED.heard`, as written by `description`. Returns `nil` for
     /// any other text.

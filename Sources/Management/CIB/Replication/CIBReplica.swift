@@ -85,8 +85,9 @@ package struct CIBReplica: Sendable {
     /// The members whose copy of the CIB was already synchronized in the previous membership, rather than just loaded
     /// from disk.
     private var previouslySynced: Set<GroupMember> = []
-    /// The number of members that have been in a primary partition before and still have that on disk
-    /// (`CIBLineage.isRemembered`). In a new cluster, all members count.
+    /// The number of members whose disk records that they have been in a partition that was allowed to change the CIB
+    /// (`CIBLineage.isRemembered`). A member with a new disk is not counted, because it may have lost acknowledged
+    /// changes. In a new cluster, all members count.
     private var remembering = 0
     /// Whether no member's CIB has a generation number (`CIBLineage`) yet, as in a new cluster.
     private var isNew = false
@@ -286,7 +287,8 @@ extension CIBReplica {
     ///
     /// Changes are applied in the meantime, so a hung disk delays only the guarantee that they are durable.
     private mutating func advanceLineage() {
-        guard isSynchronised, nextLineage != nil || diskWrites.hasReservedLineage, isPrimary || diskWrites.isBehind else {
+        guard isSynchronised, nextLineage != nil || diskWrites.hasReservedLineage, isPrimary || diskWrites.isBehind
+        else {
             return
         }
         if let next = nextLineage {

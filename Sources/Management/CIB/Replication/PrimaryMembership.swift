@@ -17,8 +17,9 @@ package import ClusterTypes
 package struct PrimaryMembership {
     /// The nodes whose resource manager belongs to this membership.
     private let nodes: [NodeID]
-    /// The number of members that have been in a primary partition before and still have that on disk. In a new
-    /// cluster, all members count.
+    /// The number of members whose disk records that they have been in a partition that was allowed to change the CIB
+    /// (`CIBLineage.isRemembered`). A member with a new disk is not counted, because it may have lost acknowledged
+    /// changes. In a new cluster, all members count.
     private let remembering: Int
     /// Whether none of the members has ever been in a primary partition, as in a new cluster.
     private let isNew: Bool

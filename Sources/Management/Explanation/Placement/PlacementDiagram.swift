@@ -21,7 +21,9 @@ package struct PlacementDiagram {
         var result: [Line] = []
         var outermostParent: String?
         for row in table.rows {
-            if row.outermostParent != outermostParent, let next = row.outermostParent { result.append(.outermostParent(next)) }
+            if row.outermostParent != outermostParent, let next = row.outermostParent {
+                result.append(.outermostParent(next))
+            }
             outermostParent = row.outermostParent
             result.append(.row(row))
         }

@@ -25,7 +25,9 @@ package struct PlacementText {
                 .heading))
         var outermostParent: String?
         for row in table.rows {
-            if row.outermostParent != outermostParent, let next = row.outermostParent { lines.append(style(next, .quiet)) }
+            if row.outermostParent != outermostParent, let next = row.outermostParent {
+                lines.append(style(next, .quiet))
+            }
             outermostParent = row.outermostParent
             let cells = table.nodes.indices.map { node -> String in
                 let text = leading(table.cell(row, node), widths[node])

@@ -17,7 +17,9 @@ struct WhatIfCandidates {
         self.leaves = leaves
         var own: Set<String> = []
         for leaf in leaves {
-            for member in cluster.selfAndAncestors(leaf) { own.insert(cluster.ledger.resources[member].configurationID) }
+            for member in cluster.selfAndAncestors(leaf) {
+                own.insert(cluster.ledger.resources[member].configurationID)
+            }
         }
         var reach = own
         for _ in 0..<3 {

@@ -254,7 +254,8 @@ struct WhatIfSearch {
         if case .runs(let node) = goal {
             return cluster.ledger.nodes[node].state.contains(.available) ? node : nil
         }
-        guard leaves.count == 1 || cluster.selfAndAncestors(leaf).count == 2, cluster.ledger.resources[leaf].assigned != nil,
+        guard leaves.count == 1 || cluster.selfAndAncestors(leaf).count == 2,
+            cluster.ledger.resources[leaf].assigned != nil,
             let choice = cluster.ledger.choices[leaf],
             !cluster.selfAndAncestors(leaf).contains(where: { cluster.ledger.resources[$0].kind == .clone })
         else { return nil }

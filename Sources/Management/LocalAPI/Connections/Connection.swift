@@ -231,7 +231,8 @@ extension Connection {
             let line = request.head.start
             let method = wantsHeadOnly ? "GET" : line.method
             switch try Route(method: method, target: line.target, body: request.body) {
-            case .request(let pendingRequest): self.pendingRequest = table.ask(pendingRequest, by: request.identity, for: self)
+            case .request(let pendingRequest):
+                self.pendingRequest = table.ask(pendingRequest, by: request.identity, for: self)
             case .events:
                 guard request.identity.subject != nil else { return beginStream() }
                 restrictedSubscriber = request.identity

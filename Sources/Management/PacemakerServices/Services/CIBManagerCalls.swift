@@ -28,7 +28,8 @@ enum CIBManagerCalls {
             return .introduce(
                 name: call["cib_clientname"] ?? call.ipcClient.identity.client,
                 then: .answer(
-                    XMLElement("cib_common_callback_worker", ["cib_op": operation, "cib_clientid": call.ipcClient.uuid])))
+                    XMLElement(
+                        "cib_common_callback_worker", ["cib_op": operation, "cib_clientid": call.ipcClient.uuid])))
         case "cib_notify":
             let isWanted = call["cib_notify_activate"] == "1"
             return .follow(

@@ -123,7 +123,8 @@ struct ActiveController: Sendable {
     private mutating func begin(
         _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in context: Context
     ) {
-        func earlier(_ entry: InFlightActions.Entry, _ status: TakenOverActions.Status) -> TakenOverActions.EarlierOperation?
+        func earlier(_ entry: InFlightActions.Entry, _ status: TakenOverActions.Status) -> TakenOverActions
+            .EarlierOperation?
         {
             let member = context.settings.nodes.first { $0.id == entry.node }
             return (entry.remote ?? member?.name).map { .init(node: $0, request: entry.request, status: status) }

@@ -94,8 +94,7 @@ struct ActiveTransition: Sendable {
     /// - The state of one of its resources has changed since the scheduler ran.
     /// - Another transition's action is still running on one of its resources. Recurring monitors do not count, because
     ///   any operation that changes the resource cancels them.
-    private func blockedComponents(_ takenOver: TakenOverActions, in context: Controller.Context) -> Set<Int>
-    {
+    private func blockedComponents(_ takenOver: TakenOverActions, in context: Controller.Context) -> Set<Int> {
         var held = staleComponents
         for entry in context.inFlight.entries(exceptOf: run.id, from: context.settings.node)
         where !entry.recurs && takenOver.action(entry.transitionKey) == nil {

@@ -43,7 +43,9 @@ struct ReadyActions: Sendable {
     func next(where isOpen: (Queue) -> Bool) -> Queue? {
         var next: (queue: Queue, sequence: Int)?
         for (queue, entries) in queues {
-            guard let sequence = entries.first?.sequence, sequence < next?.sequence ?? .max, isOpen(queue) else { continue }
+            guard let sequence = entries.first?.sequence, sequence < next?.sequence ?? .max, isOpen(queue) else {
+                continue
+            }
             next = (queue, sequence)
         }
         return next?.queue

@@ -63,7 +63,8 @@ struct TransitionRun: Sendable {
             }
         }
         self.dependents = dependents
-        postNotifications = Set(graph.synapses.lazy.filter { $0.priority >= Self.postNotifyPriority }.flatMap(\.actions))
+        postNotifications = Set(
+            graph.synapses.lazy.filter { $0.priority >= Self.postNotifyPriority }.flatMap(\.actions))
         synapseActions = graph.synapses.map { $0.actions.compactMap { indices[$0] } }
         for synapse in graph.synapses.indices where openInputs[synapse] == 0 { open(synapse) }
     }

@@ -125,7 +125,8 @@ struct ResourceCleanup {
         func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {
             entries.filter(isMeant).compactMap { $0["call-id"].flatMap { Int32($0) } }.max()
         }
-        guard let lastSuccess = lastCall({ $0["interval"] == "0" && !OperationEvaluation(recorded: $0).isFailure }) else {
+        guard let lastSuccess = lastCall({ $0["interval"] == "0" && !OperationEvaluation(recorded: $0).isFailure })
+        else {
             return false
         }
         let missing = lastCall { $0["rc-code"] == "7" && OperationEvaluation(recorded: $0).isFailure }

@@ -79,7 +79,9 @@ struct ClusterMembership: Sendable {
     ///   caller must pass the new membership to `record`.
     mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> DCElection.Establishment? {
         startStates[sender.node] = hello.startsInStandby
-        guard case .established(let change)? = election.receive(.helloDelivered(sender, hello)).first else { return nil }
+        guard case .established(let change)? = election.receive(.helloDelivered(sender, hello)).first else {
+            return nil
+        }
         return change
     }
 

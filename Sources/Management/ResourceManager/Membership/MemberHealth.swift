@@ -17,7 +17,9 @@ struct MemberHealth: Sendable {
 
     mutating func setLoad(_ level: LoadLevel, of node: String) { loads.levels[node] = level }
 
-    mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) { clocks.record(time, of: node, at: now) }
+    mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) {
+        clocks.record(time, of: node, at: now)
+    }
 
     mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }
 

@@ -73,7 +73,9 @@ extension Planner {
             let undoing: Task? =
                 plan.actions[after].task == .start ? .stop : plan.actions[after].task == .promote ? .demote : nil
             if let undoing {
-                restartStops += plan.find(resource, ActionKey(undoing)).filter { !plan.actions[$0].flags.contains(.pseudo) }
+                restartStops += plan.find(resource, ActionKey(undoing)).filter {
+                    !plan.actions[$0].flags.contains(.pseudo)
+                }
             }
         }
         var isInterleaved = false

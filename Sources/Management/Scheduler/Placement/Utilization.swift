@@ -52,7 +52,8 @@ extension Placer {
             need.sorted { $0.key < $1.key }.compactMap { name, needed in
                 let left = placement[node].utilization[name] ?? 0
                 return needed <= left
-                    ? nil : ScoreCause.Shortage(name: name, needed: needed, left: left, includesColocated: includesColocated)
+                    ? nil
+                    : ScoreCause.Shortage(name: name, needed: needed, left: left, includesColocated: includesColocated)
             })
     }
 

@@ -113,7 +113,8 @@ extension Planner {
             case .nothing: break
             case .fencing: plan.order(fencing, action, .ordered)
             case .quorum:
-                if plan.actions[action].task == .start, placement[index, target].isCandidate, !isKnown(index, on: target)
+                if plan.actions[action].task == .start, placement[index, target].isCandidate,
+                    !isKnown(index, on: target)
                 {
                     plan.order(fencing, action, [.ordered, .unrunnableFirstBlocks])
                 }

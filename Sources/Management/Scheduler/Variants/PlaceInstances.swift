@@ -42,7 +42,9 @@ extension Placer {
             guard placement[instance].flags.contains(.unassigned),
                 let current = preferredNode(instance, optimalPerNode: optimal)
             else { continue }
-            if assignToCurrentNode(instance, on: current, perNode: perNode, available: total - assigned) { assigned += 1 }
+            if assignToCurrentNode(instance, on: current, perNode: perNode, available: total - assigned) {
+                assigned += 1
+            }
         }
         for instance in instances where placement[instance].flags.contains(.unassigned) {
             if assigned >= total {
@@ -117,7 +119,9 @@ extension Placer {
     /// - Parameters:
     ///   - perNode: The maximum number of instances per node.
     ///   - available: The number of instances that may still be assigned.
-    private mutating func assignToCurrentNode(_ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int)
+    private mutating func assignToCurrentNode(
+        _ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int
+    )
         -> Bool
     {
         guard isAllowed(instance, current) else { return false }

@@ -60,7 +60,9 @@ extension VoteQuorum {
     /// the expected votes. The partition must include the tie-breaker node, and the lost nodes must have too few votes
     /// to be quorate on their own.
     private func winsTie(_ total: UInt32) -> Bool {
-        guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(quorateSurvivors) else { return false }
+        guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(quorateSurvivors) else {
+            return false
+        }
         let inherited = voters.filter { $0.state == .member && quorateSurvivors.contains($0.node) }
         let lost = voters.filter { $0.state != .member && tieBreaker.quorateMembers.contains($0.node) }
         return sum(inherited) == total && lost.reduce(0) { $0.addingSaturated($1.votes) } < quorum

@@ -196,7 +196,8 @@ extension VoteQuorum {
                 node: node, votes: info.votes, expectedVotes: isBetterInformed ? info.expectedVotes : expectedVotes,
                 state: isLeaving ? .leaving : members.contains(node) ? .member : .dead,
                 isQuorate: info.flags.contains(.quorate),
-                device: node == localNode ? deviceStatusToRecord(own: info.flags.deviceStatus) : info.flags.deviceStatus))
+                device: node == localNode ? deviceStatusToRecord(own: info.flags.deviceStatus) : info.flags.deviceStatus
+            ))
         if info.votes > 1 { endLastManStanding(because: node, votes: info.votes) }
         if rules.waitsForAll, info.flags.contains(.quorate), !info.flags.contains(.waitsForAll) {
             isWaitingForAll = false

@@ -137,7 +137,9 @@ struct Gathering: Sendable, Equatable {
 
     private func accuserCount(of node: NodeID) -> Int { accusations.values.count { $0.contains(node) } }
 
-    private func hasPacket(_ node: NodeID, since moment: Instant) -> Bool { lastPacketAt[node].map { moment <= $0 } ?? false }
+    private func hasPacket(_ node: NodeID, since moment: Instant) -> Bool {
+        lastPacketAt[node].map { moment <= $0 } ?? false
+    }
 
     /// Returns the proposed members to mark as failed after a consensus timeout.
     ///

@@ -182,7 +182,7 @@ package struct PackedRing: Sendable {
                 effects.append(.report(.packetRejected(from: sender, error)))
             }
         case .send, .broadcast, .arm, .cancel, .storeRingSequence, .report:
-            preconditionFailure("only deliveries and configuration changes are deferred")
+            preconditionFailure("internal error: a deferred effect is neither a delivery nor a membership change")
         }
         return true
     }

@@ -184,7 +184,8 @@ extension RingProtocol {
     /// - A link to the member is up, and its host has not refused a packet.
     /// - The token rotation time has not been measured yet, or this node is not in the gather phase.
     private func failureDeadline(of node: NodeID) -> Instant? {
-        guard node != settings.node, let lastPacket = failureDetector.lastPacketTime(node), let rotation = token.shortestRotation,
+        guard node != settings.node, let lastPacket = failureDetector.lastPacketTime(node),
+            let rotation = token.shortestRotation,
             let gatheringSince
         else { return nil }
         let answered = gatheringSince + FailureDetector.answerTime + rotation * 2
@@ -194,7 +195,8 @@ extension RingProtocol {
     }
 
     private func isRefused(_ node: NodeID) -> Bool {
-        guard let gatheringSince, let lastPacket = failureDetector.lastPacketTime(node), lastPacket < gatheringSince else {
+        guard let gatheringSince, let lastPacket = failureDetector.lastPacketTime(node), lastPacket < gatheringSince
+        else {
             return false
         }
         return failureDetector.isRefused(node, since: gatheringSince + .seconds(-1))

@@ -181,7 +181,9 @@ struct FailureSimulation {
             let service = FailoverPrediction.Service(
                 name: name, before: now, after: after.reduce([]) { $0.union($1) }, isPromoted: isPromoted)
             end.services.append(service)
-            if after.count(where: { !$0.isEmpty }) > 1, service.after.count > now.count { end.duplicated.append(service) }
+            if after.count(where: { !$0.isEmpty }) > 1, service.after.count > now.count {
+                end.duplicated.append(service)
+            }
         }
         return end
     }

@@ -80,7 +80,8 @@ package func banResource(_ session: Session, _ arguments: Arguments) throws {
 private func ban(_ request: MoveRequest, _ session: Session) throws {
     let status = try session.status(of: session.currentDraft().base)
     let present = status.places(of: request.resource).map(\.node).uniqued
-    let moveSources = present.count == 1 ? present : status.moveSources(of: request.resource, isPromoted: request.isPromoted)
+    let moveSources =
+        present.count == 1 ? present : status.moveSources(of: request.resource, isPromoted: request.isPromoted)
     let nodes = request.node.map { [$0] } ?? moveSources
     guard nodes.count == 1, let node = nodes.first else {
         throw CommandFailure(

@@ -60,7 +60,8 @@ package struct CommandLevel: Sendable {
     package var unsupported: [String: String]
 
     package init(
-        _ name: String, _ aliases: [String], _ summary: String, _ commands: [Command], unsupported: [String: String] = [:]
+        _ name: String, _ aliases: [String], _ summary: String, _ commands: [Command],
+        unsupported: [String: String] = [:]
     ) {
         self.unsupported = unsupported
         self.name = name

@@ -132,7 +132,8 @@ struct FencingTest {
         // A node that reboots itself also rejoins when the device has powered off the wrong host.
         guard wasGone || ConfigurationDraft(document).clusterOption("fencing-reaction")?.lowercased() != "panic" else {
             throw CommandFailure(
-                .failure, "the test is inconclusive: \(node) may have rebooted itself because fencing-reaction is panic",
+                .failure,
+                "the test is inconclusive: \(node) may have rebooted itself because fencing-reaction is panic",
                 advice: "Set fencing-reaction=stop and repeat the test.")
         }
         if !wasGone { try remember(as: FencingTestRecord.attribute) }

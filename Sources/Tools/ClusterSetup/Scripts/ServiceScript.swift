@@ -83,8 +83,9 @@ struct ServiceScript: Sendable {
             let parameter = colon.map { String(pair.name[pair.name.index(after: $0)...]) } ?? pair.name
             guard script == name || needs.contains(where: { $0.script == script }) else {
                 throw .usage(
-                    "script \(name): \"\(pair.name)\" does not refer to a component of this script",
-                    advice: suggestion(for: script, among: needs.map(\.script)))
+                    "script \(name): unknown prefix \"\(script):\" in \"\(pair.name)\"",
+                    advice: suggestion(for: script, among: needs.map(\.script))
+                        ?? "Valid prefixes: \(list([name] + needs.map(\.script), last: "and")).")
             }
             if parameter == "install" {
                 throw .usage(

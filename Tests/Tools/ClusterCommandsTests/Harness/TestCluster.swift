@@ -129,7 +129,8 @@ extension NodeStatus {
         func named(_ name: String) -> NamedNode { NamedNode(id: NodeID(UInt32(name.dropFirst()) ?? 1), name: name) }
         self.init(
             node: named(node), phase: phase, members: members.map(named), isQuorate: isQuorate,
-            isWaitingForAll: isWaitingForAll, nodesWithOtherKey: nodesWithOtherKey, controller: controller, activity: work,
+            isWaitingForAll: isWaitingForAll, nodesWithOtherKey: nodesWithOtherKey, controller: controller,
+            activity: work,
             pendingActions: pendingActions, fencing: fencing)
     }
 }
