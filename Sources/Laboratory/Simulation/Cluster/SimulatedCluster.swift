@@ -169,6 +169,10 @@ final class SimulatedCluster {
             // One partition may then have the device's vote before another has noticed losing it.
             outcome.violations.removeAll { $0.promise == .oneQuorum }
         }
+        if options.hasWatchdogs {
+            // Watchdog fencing of a running member works by making that member exit.
+            outcome.violations.removeAll { $0.promise == .noEndByItself }
+        }
         if options.isMild {
             outcome.violations.removeAll { Violation.Promise.onlyInHardRuns.contains($0.promise) }
         }
