@@ -185,6 +185,8 @@ class Machine(Node):
     def supervise(self):
         """Notices when the daemon has exited or the node was fenced, checks whether that was expected, and restarts them when due."""
         with self.lock:
+            if self.truth.take_fenced(self.name + ".killing"):
+                self.disk.thaw()
             if not self.pid() and self.truth.take_fenced(self.name):
                 self._was_fenced()
             if self.process and self.process.poll() is not None:

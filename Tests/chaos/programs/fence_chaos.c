@@ -86,12 +86,14 @@ int main(void) {
     report("FENCE begins %s by %s (%s)", target, fencer, action);
     if (strcmp(target, fencer) == 0) step_out();
     pause_for(150);
-    char events[500], mark[700];
+    char events[500], mark[700], killing[710];
     snprintf(events, sizeof events, "%s/cgroup.events", group);
     snprintf(mark, sizeof mark, "%s/fenced/%s", truth, target);
+    snprintf(killing, sizeof killing, "%s.killing", mark);
     for (int attempt = 0; attempt < 500 && !is_broken; attempt++) {
         int is_lie = control("fencing-lies");  // Report success without fencing, to test the checks.
         if (!is_lie) end_processes();
+        if (!is_lie && attempt == 1) create(killing);  // Asks the harness to thaw a frozen disk, which blocks the kill.
         if (is_lie || strstr(contents(events), "populated 0")) {
             if (!is_lie) {
                 forget("active");
