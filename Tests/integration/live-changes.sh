@@ -80,7 +80,7 @@ diff "$scratch/corosync.txt" "$scratch/lockstep.txt" || fail "settings work diff
 
 # What differs: corosync takes values that its own file may not have.
 if in_node n1 corosync-cmapctl -s totem.token u32 10 2>/dev/null; then fail "a token of 10 ms was taken"; fi
-grep -q "token" <<<"$(grep -A 3 'not possible' "$scratch/n1/daemon.log")" || fail "the log does not say why the token was refused"
+grep -q "token" <<<"$(grep -A 3 'rejected a client.s cmap change' "$scratch/n1/daemon.log")" || fail "the log does not say why the token was refused"
 in_node n1 corosync-cmapctl -s logging.logfile str "$scratch/n1/other.log"
 in_node n1 corosync-cmapctl -s logging.to_logfile str yes
 in_node n1 corosync-cmapctl -s totem.join u32 60

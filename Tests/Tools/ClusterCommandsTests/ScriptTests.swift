@@ -47,7 +47,7 @@ import ToolReports
             ("script run", "no script specified"), ("script run apahce id=w", "Did you mean \"apache\"?"),
             ("script run apache", "For example: id=web virtual-ip:ip=10.0.0.10"),
             ("script run apache id=web", "\"ip\" is required"),
-            ("script run apache id=web vip:ip=1", "does not refer to a component"),
+            ("script run apache id=web vip:ip=1", "unknown prefix \"vip:\""),
             ("script run apache id=web install=true", "does not install packages"),
         ] {
             let outcome = try run(line, on: cluster)
