@@ -43,7 +43,7 @@ inside() {
     nsenter -t "$pid" -m -n -- "$@"
 }
 
-incumbents="" ours=""
+corosync_nodes="" ours=""
 
 # sees NODE MEMBERS: the node's present ring has these members ("1 2 3"), whichever daemon it runs.
 sees() {
@@ -72,25 +72,25 @@ ring_of() {
 
 end_all() {
     local node
-    for node in $ours $incumbents; do power_off "$node"; done
-    ours="" incumbents=""
+    for node in $ours $corosync_nodes; do power_off "$node"; done
+    ours="" corosync_nodes=""
 }
 
 # form DESCRIPTION LINKS OURS INCUMBENTS [TOTEM_LINE ...]: one ring of these nodes, seen by all.
 form() {
     local what=$1 links=$2 all node
-    ours=$3 incumbents=$4
+    ours=$3 corosync_nodes=$4
     shift 4
     # shellcheck disable=SC2086
-    all=$(printf '%s\n' $ours $incumbents | sort)
+    all=$(printf '%s\n' $ours $corosync_nodes | sort)
     ring_members=$(printf '%s\n' "$all" | sed 's/n//' | paste -sd ' ')
     configure "$(wc -w <<<"$ring_members")" "$links" "$@"
     for node in $all; do : >"$scratch/$node/daemon.log"; done
-    for node in $incumbents; do start_corosync "$node"; done
+    for node in $corosync_nodes; do start_corosync "$node"; done
     for node in $ours; do start_node "$node"; done
     # shellcheck disable=SC2086
     wait_for 20 "one ring: $what" all_see "$ring_members" $all
-    for node in $incumbents; do wait_for 5 "quorum on $node: $what" quorate "$node"; done
+    for node in $corosync_nodes; do wait_for 5 "quorum on $node: $what" quorate "$node"; done
     for node in $all; do
         [ "$(ring_of "$node")" = "$(ring_of n1)" ] || fail "$what: n1 is in ring $(ring_of n1), $node in $(ring_of "$node")"
     done

@@ -11,7 +11,7 @@ import Testing
         Secret(resource: "d", parameter: "passwd", value: value, changed: WallTime(seconds: seconds, nanoseconds: 5))
     }
 
-    /// Gives a folder that is not there yet, below one that is not either.
+    /// Provides a path whose directory and parent directory do not exist yet.
     private func withDirectory(_ body: (SecretDirectory, String) throws -> Void) throws {
         var template = Array("/tmp/lockstep-secrets-XXXXXX".utf8CString)
         try #require(mkdtemp(&template) != nil)

@@ -16,28 +16,28 @@ struct SimulatedClusterTests {
     }
 
     /// Seeds 109 and 202 once found messages that were cut by a ring change and complete at some members only.
-    static let stories: [RandomScenario] =
+    static let scenarios: [RandomScenario] =
         (1...4).map { RandomScenario(seed: UInt64($0)) }
         + [101, 102, 109].map { RandomScenario(seed: $0, loss: 0.02) }
         + [201, 202].map { RandomScenario(seed: $0, firstSequence: 0xffff_ff00, loss: 0.01) }
         + [RandomScenario(seed: 301, loss: 0.1, isCrashing: false)]
 
-    @Test("Order, virtual synchrony, self delivery and convergence hold", arguments: stories)
-    func story(_ story: RandomScenario) {
-        var generator = SeededGenerator(seed: story.seed &* 7919)
+    @Test("Order, virtual synchrony, self delivery and convergence hold", arguments: scenarios)
+    func survivesRandomScenario(_ scenario: RandomScenario) {
+        var generator = SeededGenerator(seed: scenario.seed &* 7919)
         var faults = RingNetwork.Faults()
-        faults.loss = story.loss
-        faults.duplication = story.loss / 2
+        faults.loss = scenario.loss
+        faults.duplication = scenario.loss / 2
         faults.latency = .microseconds(30)...(.microseconds(generator.below(2) == 0 ? 200 : 3000))
         let packetSize = [1500, 9000, 65535][generator.below(3)]
         let count = 2 + generator.below(4)
-        var network = RingNetwork(nodeCount: count, seed: story.seed, faults: faults) {
-            $0.firstSequence = story.firstSequence
+        var network = RingNetwork(nodeCount: count, seed: scenario.seed, faults: faults) {
+            $0.firstSequence = scenario.firstSequence
             $0.packetSizeLimit = packetSize
         }
         network.startAll()
         network.run(for: .milliseconds(300))
-        for _ in 0..<25 { step(&network, &generator, packetSize: packetSize, crashes: story.isCrashing) }
+        for _ in 0..<25 { step(&network, &generator, packetSize: packetSize, crashes: scenario.isCrashing) }
         network.heal()
         for id in network.ids where network.nodes[id]?.isAlive == false { network.start(id) }
         network.faults.loss = 0
