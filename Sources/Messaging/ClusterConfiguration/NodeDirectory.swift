@@ -46,6 +46,8 @@ package struct NodeDirectory: Sendable, Equatable {
     package var agentTools: String { run + "/tools" }
     /// The socket of the local API.
     package var socket: String { run + "/lockstep.sock" }
+    /// The socket of the AIS services. The C libraries in `Libraries/` compute the same path.
+    package var aisSocket: String { run + "/ais.sock" }
     /// The lock file that the running daemon holds.
     package var lock: String { run + "/lockstepd.lock" }
     /// The sysrq trigger file, which resets the node when written to. With `--root`, this is a regular file instead, so

@@ -10,6 +10,9 @@ package struct ByteWriter: Sendable {
         withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
     }
 
+    /// Writes bytes as they are, without a length prefix.
+    package mutating func append(_ raw: [UInt8]) { bytes.append(contentsOf: raw) }
+
     package mutating func write(_ flag: Bool) { bytes.append(flag ? 1 : 0) }
 
     /// Writes a string as a 32-bit length followed by its UTF-8 bytes.
