@@ -2,7 +2,8 @@
  * The part that all AIS libraries share: the connection to the daemon, handles, and the callback queue. It is linked
  * into each library with hidden visibility. Sources/AIS/AISTypes/ClientProtocol.swift is the daemon's counterpart.
  *
- * All functions are thread-safe, and none may be called from a signal handler.
+ * All functions are thread-safe, and none may be called from a signal handler. `admit` can run on any thread that is
+ * sending a request or dispatching, so do not hold a mutex that it needs during those calls.
  */
 #ifndef LOCKSTEP_AIS_CLIENT_H
 #define LOCKSTEP_AIS_CLIENT_H
@@ -92,12 +93,16 @@ struct ais_object {
     uint64_t handle;
     struct ais_object *parent; /* stays valid as long as this object does; NULL for a session */
     /* The other members belong to handles.c. */
+    void (*close)(struct ais_object *object); /* closes a session's connection after `destroy` */
     unsigned references;
     bool is_removed;
     struct ais_object *first_child, *next_sibling, *previous_sibling, *next_in_bucket;
 };
 
-/* Creates a zeroed object with a new handle, and returns a reference. Returns NULL if out of memory. */
+/*
+ * Creates a zeroed object with a new handle, and returns a reference. Returns NULL if out of memory. If the parent has
+ * been removed, the handle is invalid from the start.
+ */
 void *ais_object_create(const struct ais_class *class, struct ais_object *parent);
 /* Returns a reference to an object, or NULL if the handle is invalid, was removed, or is of another class. */
 void *ais_object_get(const struct ais_class *class, uint64_t handle);
@@ -126,6 +131,8 @@ struct ais_library {
     /* Optional. Called when a message arrives, before it is queued for `dispatch`. It may set the message's rank or
      * change handles, but must not block or call the daemon. Returns false to discard the message. */
     bool (*admit)(struct ais_session *session, struct ais_message *message);
+    /* Only for ais_initialize_local. Reads from the descriptor without blocking, and queues the callbacks that are due. */
+    void (*receive)(struct ais_session *session, int descriptor);
 };
 
 /* The first member of a library's session struct. */
@@ -142,6 +149,9 @@ struct ais_session {
  * and with ACCESS if the user may not connect.
  */
 SaAisErrorT ais_initialize(const struct ais_library *library, struct ais_session **session);
+
+/* Creates a session that gets its events from `descriptor` instead of the daemon. It takes over the descriptor. */
+SaAisErrorT ais_initialize_local(const struct ais_library *library, int descriptor, struct ais_session **session);
 
 /* These implement saXxxFinalize, saXxxSelectionObjectGet and saXxxDispatch, including their argument checks. */
 SaAisErrorT ais_finalize(const struct ais_library *library, uint64_t handle);
@@ -179,7 +189,10 @@ SaAisErrorT ais_post(struct ais_session *session, uint32_t operation, struct ais
 /* Allocates a message of kind AIS_CALLBACK from `body`, which is consumed, and queues it as if the daemon had sent it. */
 SaAisErrorT ais_queue_callback(struct ais_session *session, uint16_t code, struct ais_writer *body);
 
-/* Discards the queued messages for which `matches` returns true. It sees each with its read position at the start. */
+/*
+ * Discards the queued messages for which `matches` returns true. It sees each with its read position at the start, and
+ * runs with the queue locked, so it must not call a function that takes the session.
+ */
 void ais_discard_callbacks(struct ais_session *session, bool (*matches)(struct ais_message *, void *), void *argument);
 
 /* Returns BAD_HANDLE if the connection has been lost, and otherwise OK. */
