@@ -187,7 +187,7 @@ static void test_groups(void)
     SaNameT group = make_name("group"), names[] = {make_name("here"), make_name("there")};
     SaMsgQueueHandleT here = create(local, &names[0], 0), there = create(peer, &names[1], 0);
     EXPECT(SA_AIS_OK, saMsgQueueGroupCreate(local, &group, SA_MSG_QUEUE_GROUP_ROUND_ROBIN));
-    EXPECT(SA_AIS_ERR_QUEUE_NOT_AVAILABLE, send_text(&group, "nobody", 0));
+    EXPECT(SA_AIS_ERR_QUEUE_NOT_AVAILABLE, send_text(&group, "early", 0));
     EXPECT(SA_AIS_OK, saMsgQueueGroupTrack(local, &group, SA_TRACK_CHANGES, NULL));
     for (unsigned i = 0; i < 2; i++) {
         EXPECT(SA_AIS_OK, saMsgQueueGroupInsert(peer, &group, &names[i]));

@@ -37,7 +37,7 @@ package enum QueueOperation: UInt16, Sendable, CaseIterable {
     /// Ends all waiting `receive` requests with `interrupt`. The body is a handle. Fails with `notExist` if none waits.
     case cancel
     /// Sends a message and waits for a `reply`. The body is the size of the client's buffer (8 bytes), a timeout, and
-    /// then the body of `send`. The reply is like that of `receive`, except that a reply that is too large is discarded.
+    /// then the body of `send`. The reply is like that of `receive`, but an oversized reply is discarded.
     case sendReceive
     /// Answers a `sendReceive`. The body is the sender ID (8 bytes) and a message. Fails with `notExist` if the sender
     /// is no longer waiting, and with `noSpace` if its buffer is too small.
@@ -62,7 +62,7 @@ package enum QueueOperation: UInt16, Sendable, CaseIterable {
     /// Reports a group's members, or starts tracking them, or both. The body is the group's name, the track flags
     /// (1 byte) and the number of members that the client's buffer holds (4 bytes; 0 if it has no buffer).
     ///
-    /// With `SA_TRACK_CURRENT` and a buffer, the reply is a member list (see `QueueCallback.groupChanged`), or `noSpace`
+    /// With `SA_TRACK_CURRENT` and a buffer, the reply is a member list (see ``QueueCallback``), or `noSpace`
     /// with the number of members (4 bytes). Without a buffer, the list is sent as a callback.
     case track
     /// The body is the group's name.

@@ -16,7 +16,7 @@ struct QueueOwner: Sendable {
     private let wantsCallbacks: Bool
     /// The waiting requests, oldest first.
     private var receivers: [Receiver] = []
-    /// The last message that each slot received. It is kept in case the client stopped waiting before the reply arrived.
+    /// The last message that each slot received. It is kept in case the client had already stopped waiting.
     private var received: [UInt8: (ticket: UInt64, envelope: Envelope)] = [:]
 
     init(handle: ClientKey, wantsCallbacks: Bool) {

@@ -44,10 +44,10 @@ struct QueueGroupTests {
 
     @Test(arguments: QueueGroupPolicy.allCases) func fullQueuesAreSkipped(policy: QueueGroupPolicy) {
         createMembers(policy)
-        let stranger = SessionID(node: NodeID(3), number: 1)
+        let remote = SessionID(node: NodeID(3), number: 1)
         for name in ["a", "b"] { test.send("0123456789", to: name) }
-        #expect(test.send("abcdef", to: "g", from: stranger) == nil)
-        #expect(test.send("abcdef", to: "g", from: stranger) == .queueFull)
+        #expect(test.send("abcdef", to: "g", from: remote) == nil)
+        #expect(test.send("abcdef", to: "g", from: remote) == .queueFull)
         #expect(contents.last == "abcdef")
     }
 
