@@ -24,8 +24,7 @@ for file in passwd group; do
 done
 
 make_pair
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes online" both_online n1
+start_pair
 on n1 configure load update - <<'CRM'
 property stonith-enabled=false
 primitive d ocf:pacemaker:Dummy params fake=open-sesame op monitor interval=10s

@@ -61,8 +61,7 @@ tell() {
 }
 
 make_pair
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes online" both_online n1
+start_pair
 tell ours in_node n1 env LOCKSTEP_ROOT="$scratch/n1" PATH="$scratch/n1/run/tools:$PATH"
 
 for node in n1 n2; do start_stack $node; done

@@ -45,8 +45,7 @@ echo "the set: $(cibadmin -Q -o status | grep -c 'instance_attributes id="place"
 COMMANDS
 
 make_pair
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes online" both_online n1
+start_pair
 in_node n1 env LOCKSTEP_ROOT="$scratch/n1" PATH="$scratch/n1/run/tools:$PATH" bash "$scratch/commands" >"$scratch/ours"
 for node in n1 n2; do power_off $node; done
 

@@ -26,9 +26,7 @@ sed 's/^nodelist {/nodelist/' "$scratch/n1/etc/corosync.conf" >"$scratch/bad/etc
 refused "a broken section" 'corosync.conf:[0-9]+' "$bin/lockstepd" --root "$scratch/bad" --node n1 --check
 rm -rf "$scratch/bad"
 
-start_node n1
-start_node n2
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 on n1 configure property stonith-enabled=false
 on n1 configure primitive good ocf:lockstep:Dummy op monitor interval=1s
 wait_for 20 "the good resource to run" sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -q 'good.*Started'"

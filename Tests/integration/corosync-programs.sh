@@ -7,10 +7,8 @@ need cc python3 /usr/include/corosync/cpg.h /usr/include/corosync/quorum.h /usr/
 
 daemon_options=(--corosync-ipc)
 make_pair
-for node in n1 n2; do
-    printf 'lockstep {\n    resource_manager: none\n}\n' >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
+set_daemon_options "n1 n2" "resource_manager: none"
+for node in n1 n2; do start_node $node; done
 inside() {
     local node=$1
     shift

@@ -14,11 +14,8 @@ AGENT
 chmod 755 "$scratch/agents/fence_in_vain"
 
 write_configuration n1=127.65.7.1 n2=127.65.7.2
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n    panic_action: crash\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents" "panic_action: crash"
+start_pair
 on n1 configure load update - >/dev/null <<'LINES'
 primitive f stonith:fence_in_vain params pcmk_host_list="n1 n2"
 property fence-reaction=panic

@@ -52,10 +52,8 @@ supply() {
         rm -f "$scratch/power/10.0.9.9"
     done
 }
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
+for node in n1 n2; do start_node $node; done
 supply &
 supply=$!
 trap 'kill $supply 2>/dev/null; clean_up' EXIT

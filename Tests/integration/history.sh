@@ -28,12 +28,8 @@ AGENT
 chmod 755 "$scratch/fence/fence_known" "$scratch/agents/resource.d/test/ticker"
 
 write_configuration n1=127.65.8.1 n2=127.65.8.2
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n    ocf_root: %s\n}\n' "$scratch/fence" "$scratch/agents" \
-        >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/fence" "ocf_root: $scratch/agents"
+start_pair
 on n1 configure load update - >/dev/null <<'LINES'
 primitive f stonith:fence_known params pcmk_host_list="n1 n2"
 primitive ticker ocf:test:ticker

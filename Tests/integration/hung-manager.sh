@@ -8,11 +8,8 @@ need python3 /usr/lib/ocf/resource.d/pacemaker/Dummy
 
 write_configuration n1=127.65.41.1 n2=127.65.41.2
 recording_fence_agent
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n    member_timeout: 5000\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents" "member_timeout: 5000"
+start_pair
 on n1 configure load update - >/dev/null 2>&1 <<'LINES'
 primitive f stonith:fence_record params pcmk_host_list="n1 n2"
 primitive d ocf:pacemaker:Dummy

@@ -5,8 +5,7 @@
 need python3 /usr/lib/ocf/resource.d/pacemaker/Dummy
 
 make_pair
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 
 # Each operation takes two seconds: long enough to lose patience.
 on n1 configure property stonith-enabled=false

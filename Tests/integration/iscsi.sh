@@ -12,8 +12,7 @@ mkdir "$scratch/shared" "$scratch/mounted"
 truncate -s 64M "$scratch/shared/disk"
 # The daemon of the targets belongs to the machine, not to the cluster.
 node_mounts='tgtd'
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 
 # Without allowed_initiators the agent lets nobody in, on every cluster: findings/iscsitarget-on-tgt-admits-nobody.sh.
 cat >"$scratch/lines" <<LINES

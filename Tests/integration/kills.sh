@@ -7,9 +7,7 @@ kills=${KILLS:-10}
 RANDOM=${SEED:-$$}
 
 write_configuration n1=127.65.2.1 n2=127.65.2.2
-start_node n1
-start_node n2
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 cat >"$scratch/start.crm" <<CRM
 primitive app ocf:lockstep:Process params command="sleep 100000" pidfile=app.pid op monitor interval=2s
 primitive fence-n1 stonith:fence_lockstep_demo params root=$scratch/n1 pcmk_host_list=n1

@@ -145,6 +145,19 @@ status_says() { on "$1" status | tr -s '[:space:]' ' ' | grep -qE "$2"; }
 
 both_online() { on "$1" status | grep -q "Online: \[ n1 n2 \]"; }
 
+# start_pair: starts n1 and n2, and waits until both are online.
+start_pair() {
+    start_node n1
+    start_node n2
+    wait_for 20 "both nodes to be online" both_online n1
+}
+
+# set_daemon_options NODES SETTING...: adds a lockstep section to corosync.conf on each of the space-separated nodes.
+set_daemon_options() {
+    local name
+    for name in $1; do printf 'lockstep {\n%s\n}\n' "$(printf '    %s\n' "${@:2}")" >>"$scratch/$name/etc/corosync.conf"; done
+}
+
 # runs_on VIEWER RESOURCE NODE: succeeds if the status on VIEWER shows the resource as started on NODE.
 runs_on() { on "$1" status | grep -E "\* $2[[:space:]].*Started $3" >/dev/null; }
 

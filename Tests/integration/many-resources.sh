@@ -18,11 +18,8 @@ meta-data) echo '<resource-agent name="tiny"><version>1.0</version><parameters/>
 esac
 AGENT
 chmod 755 "$scratch/ocf/resource.d/test/tiny"
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n    ocf_root: %s\n}\n' "$scratch/agents" "$scratch/ocf" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents" "ocf_root: $scratch/ocf"
+start_pair
 {
     echo 'primitive f stonith:fence_record params pcmk_host_list="n1 n2"'
     echo 'rsc_defaults resource-stickiness=100'

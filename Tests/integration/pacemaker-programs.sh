@@ -8,8 +8,7 @@ need cc python3 /usr/include/pacemaker/crm/lrmd.h /usr/sbin/crm_mon /usr/sbin/ci
 
 daemon_options=(--corosync-ipc)
 make_pair
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 
 # The incumbent's programs, found by their place: ours may have the same names.
 say() { ip netns exec "$(namespace_of "${place:-n1}")" timeout 60 env -u CIB_file "/usr/sbin/$1" "${@:2}"; }

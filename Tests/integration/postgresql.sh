@@ -45,8 +45,7 @@ copy_from 10.97.0.1 n2
 at_home n1 "$programs/pg_ctl" -D "$data" -w stop >/dev/null
 
 # 2. The cluster takes over.
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 cat >"$scratch/lines" <<LINES
 primitive fence-n1 stonith:fence_lockstep_demo params root=$scratch/n1 pcmk_host_list=n1
 primitive fence-n2 stonith:fence_lockstep_demo params root=$scratch/n2 pcmk_host_list=n2

@@ -32,8 +32,7 @@ DocumentRoot $scratch/mounted
     SetHandler server-status
 </Location>
 CONF
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 
 cat >"$scratch/lines" <<LINES
 property stonith-enabled=false

@@ -26,8 +26,7 @@ promoted_on() { on "${2:-n1}" status | grep -q "Promoted: \[ $1 \]"; }
 follows() { redis info replication | grep -q '^connected_slaves:1' && redis info replication | grep -q 'state=online'; }
 counts() { [ "$(redis incr count)" -gt 0 ]; }
 
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 cat >"$scratch/lines" <<LINES
 primitive fence-n1 stonith:fence_lockstep_demo params root=$scratch/n1 pcmk_host_list=n1
 primitive fence-n2 stonith:fence_lockstep_demo params root=$scratch/n2 pcmk_host_list=n2

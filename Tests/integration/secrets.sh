@@ -12,11 +12,8 @@ sed 's/^/fence: /' >>"$scratch/fence-input"
 [ "\$1" != -o ] || exit 0
 AGENT
 chmod 755 "$scratch/agents/fence_test"
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
+start_pair
 cibsecret() { in_node n1 env LOCKSTEP_ROOT="$scratch/n1" "$scratch/n1/run/tools/cibsecret" "$@"; }
 file() { echo "$scratch/$1/var/lib/pacemaker/lrm/secrets/$2"; }
 same() { cmp -s "$(file n1 "$1")" "$(file n2 "$1")" && cmp -s "$(file n1 "$1.sign")" "$(file n2 "$1.sign")"; }

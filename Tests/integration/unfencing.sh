@@ -20,11 +20,8 @@ AGENT
 chmod 755 "$scratch/agents/fence_gate"
 
 write_configuration n1=127.65.9.1 n2=127.65.8.2
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
+start_pair
 on n1 configure load update - >/dev/null <<LINES
 primitive red stonith:fence_gate params disk=red log=$scratch/calls pcmk_host_list="n1 n2" meta provides=unfencing
 primitive blue stonith:fence_gate params disk=blue log=$scratch/calls pcmk_host_list="n1 n2" meta provides=unfencing

@@ -35,11 +35,8 @@ stop_node() {
 
 write_configuration n1=127.65.43.1 n2=127.65.43.2
 recording_fence_agent
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
+start_pair
 on n1 configure load update - >/dev/null 2>&1 <<LINES
 primitive f stonith:fence_record params pcmk_host_list="n1 n2"
 primitive d ocf:pacemaker:Dummy params state=$scratch/state-on-n1 op monitor interval=1s

@@ -7,15 +7,9 @@ package struct Greeting: Sendable, Equatable {
     package var versions: ClosedRange<ProtocolVersion>
     /// The time since the sender finished joining the group (see `GroupChannel.beginServing`), in milliseconds; 0 if it
     /// is still joining.
-    package var seniority: UInt64
+    package var seniority: UInt64 = 0
     /// The sender's software release, for display only.
-    package var release: String
-
-    package init(versions: ClosedRange<ProtocolVersion>, seniority: UInt64 = 0, release: String = "") {
-        self.versions = versions
-        self.seniority = seniority
-        self.release = release
-    }
+    package var release = ""
 
     var isServing: Bool { seniority > 0 }
 }

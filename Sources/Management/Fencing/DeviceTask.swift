@@ -50,13 +50,6 @@ struct DeviceTask: Sendable {
     /// Whether to pause before a retry. This is set for manual requests, where no resource recovery is waiting.
     var pausesBeforeRetry = false
 
-    init(id: ID, device: String, kind: Kind, timeout: Duration) {
-        self.id = id
-        self.device = device
-        self.kind = kind
-        self.timeout = timeout
-    }
-
     var isFencing: Bool {
         if case .fence = kind { return true }
         return false

@@ -31,8 +31,7 @@ package struct PacemakerClient: Sendable, Equatable {
     /// The connection ID in the UUID format that clients expect.
     var uuid: String {
         func digits(_ number: UInt64, _ count: Int) -> String {
-            let text = String(number, radix: 16)
-            return String(repeating: "0", count: max(0, count - text.count)) + text
+            String(number, radix: 16).leftPadded(to: count, with: "0")
         }
         return "\(digits(UInt64(UInt32(bitPattern: processID)), 8))-0000-4000-8000-\(digits(id & 0xFFFF_FFFF_FFFF, 12))"
     }

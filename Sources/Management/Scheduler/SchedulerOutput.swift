@@ -38,23 +38,6 @@ package struct SchedulerOutput: Sendable {
     package var drawableGraph: DrawableGraph
     /// The reasons for every decision, or `nil` unless `SchedulerOptions.explains` is set.
     package var ledger: Ledger?
-
-    init(
-        placement: [PlacedResource], graph: TransitionGraph, summary: TransitionSummary, scores: [ReportEntry],
-        recheckAt: WallTime?, notices: [SchedulerNotice], status: ClusterStatus?, recordedNames: Set<String>,
-        drawableGraph: DrawableGraph, ledger: Ledger?
-    ) {
-        self.recordedNames = recordedNames
-        self.placement = placement
-        self.graph = graph
-        self.summary = summary
-        self.scores = scores
-        self.recheckAt = recheckAt
-        self.notices = notices
-        self.status = status
-        self.drawableGraph = drawableGraph
-        self.ledger = ledger
-    }
 }
 
 /// A resource instance and its assigned node.
@@ -64,12 +47,6 @@ package struct PlacedResource: Sendable, Equatable {
     /// The name of the assigned node, or `nil` if the resource cannot or must not run.
     package var node: String?
     package var role: Role
-
-    package init(resource: String, node: String?, role: Role) {
-        self.resource = resource
-        self.node = node
-        self.role = role
-    }
 }
 
 /// The current or target role of a resource.
@@ -99,14 +76,9 @@ package enum Role: UInt8, Sendable, Comparable, CaseIterable, CustomStringConver
 /// The lines that `crm_simulate` prints under "Transition Summary:".
 package struct TransitionSummary: Sendable, Equatable {
     /// The summary lines without the leading `  * `. Empty if the transition changes nothing.
-    package var lines: [String]
+    package var lines: [String] = []
     /// The summary as XML, with one `node_action` or `rsc_action` element per line.
-    package var elements: [XMLElement]
-
-    package init(lines: [String] = [], elements: [XMLElement] = []) {
-        self.lines = lines
-        self.elements = elements
-    }
+    package var elements: [XMLElement] = []
 
     /// The lines as `crm_simulate` prints them, each with its bullet and a final newline.
     package var text: String { lines.map { "  * \($0)\n" }.joined() }

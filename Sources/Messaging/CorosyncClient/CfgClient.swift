@@ -21,8 +21,6 @@ package final class CfgClient {
         package var isReachable: Bool
         package var isRemote: Bool
         package var isExternal: Bool
-        /// The minimum, maximum and current knet protocol versions.
-        package var wireVersions: [UInt8]
         /// The status of each link to the node, indexed by link number. There are always eight entries.
         package var links: [Link]
     }
@@ -65,7 +63,7 @@ package final class CfgClient {
             }
             return NodeStatus(
                 node: node, isReachable: flags[0] != 0, isRemote: flags[1] != 0, isExternal: flags[2] != 0,
-                wireVersions: Array(flags[3...]), links: links)
+                links: links)
         }
     }
 

@@ -44,11 +44,6 @@ package struct TransportSettings: Sendable, Equatable {
         package var choice: CryptoSettings.Choice
         /// The contents of a corosync-keygen(8) key file. Its length must be in ``TransportSettings/keyLengths``.
         package var key: [UInt8]
-
-        package init(choice: CryptoSettings.Choice, key: [UInt8]) {
-            self.choice = choice
-            self.key = key
-        }
     }
 
     /// The settings of ``DatagramTransport``, which uses plain UDP instead of knet.

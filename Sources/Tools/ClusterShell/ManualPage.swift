@@ -73,10 +73,6 @@ struct ManualPage {
         return (String(content[..<gap.lowerBound]), trimmed(String(content[gap.lowerBound...])))
     }
 
-    private static func trimmed(_ line: String) -> String {
-        String(line.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
-    }
-
     /// Escapes text so that it cannot start a roff request, and so that hyphens can be copied and pasted.
     private static func escaped(_ line: String) -> String {
         let plain = line.reduce(into: "") { text, character in

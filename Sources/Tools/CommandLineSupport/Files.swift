@@ -79,6 +79,3 @@ package func fileExists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 package func directoryEntries(_ path: String) -> [String] {
     Directory.names(in: path).filter { !$0.hasPrefix(".") }
 }
-
-/// Returns the description of the current `errno`.
-package func systemError() -> String { String(cString: strerror(errno)) }

@@ -19,10 +19,3 @@ package func trimmed(_ text: String) -> String {
     while slice.last?.isWhitespace == true { slice.removeLast() }
     return String(slice)
 }
-
-extension String {
-    /// Returns the string padded with trailing spaces to `width`.
-    package func padded(to width: Int) -> String {
-        count >= width ? self : self + String(repeating: " ", count: width - count)
-    }
-}

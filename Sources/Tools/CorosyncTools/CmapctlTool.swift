@@ -156,7 +156,7 @@ struct CmapctlTool {
 
     private func load(_ path: String) throws {
         guard let file = fopen(path, "r") else {
-            streams.complain("Couldn't open file.: \(systemError())")
+            streams.complain(SystemCallFailure.latest("Couldn't open file.").description)
             return
         }
         defer { fclose(file) }

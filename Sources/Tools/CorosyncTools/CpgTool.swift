@@ -21,8 +21,6 @@ private struct CpgTool {
     var escapes = true
     var showsNamesOnly = false
 
-    init(streams: ToolStreams) { self.streams = streams }
-
     mutating func read(_ arguments: [String]) throws {
         var options = OptionReader(arguments, program: streams.program, letters: "hd:ne")
         while let item = options.next() {
@@ -85,14 +83,14 @@ private struct CpgTool {
     private func showMembers(_ groups: CPGClient, _ administration: CfgClient) throws(ServiceError) {
         let members = try groups.members()
         guard delimiter == nil else { return showFields(members) }
-        streams.print("Group Name\t\(NumberText.padded("PID", to: 10))\t\(NumberText.padded("Node ID", to: 10))")
+        streams.print("Group Name\t\("PID".leftPadded(to: 10))\t\("Node ID".leftPadded(to: 10))")
         var last: [UInt8] = []
         for member in members {
             if member.group != last { streams.print(name(member.group)) }
             last = member.group
             let addresses = (try? administration.addresses(of: member.node)) ?? []
-            let process = NumberText.padded(String(member.process), to: 10)
-            let node = NumberText.padded(String(member.node), to: 10)
+            let process = String(member.process).leftPadded(to: 10)
+            let node = String(member.node).leftPadded(to: 10)
             streams.print("\t\t\(process)\t\(node) (\(addresses.map(AddressText.text).joined(separator: " ")))")
         }
     }

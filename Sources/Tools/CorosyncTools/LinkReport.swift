@@ -99,7 +99,7 @@ struct LinkReport {
             } else {
                 streams.print("\tstatus:")
                 for node in observed.nodes {
-                    let id = NumberText.padded(String(node.status?.node ?? 0), to: 10)
+                    let id = String(node.status?.node ?? 0).leftPadded(to: 10)
                     streams.print("\t\tnodeid: \(id):\t\(word(node, number))")
                 }
             }

@@ -40,13 +40,7 @@ enum NumberText {
 
     /// Formats a number as `0x` and eight hexadecimal digits.
     static func hexadecimal(_ number: UInt32) -> String {
-        let digits = String(number, radix: 16)
-        return "0x" + String(repeating: "0", count: 8 - digits.count) + digits
-    }
-
-    /// Right-aligns text in a field of the given width.
-    static func padded(_ text: String, to width: Int) -> String {
-        String(repeating: " ", count: max(0, width - text.count)) + text
+        "0x" + String(number, radix: 16).leftPadded(to: 8, with: "0")
     }
 }
 

@@ -96,7 +96,7 @@ struct QuorumReport {
         let members = members(streams)
         let device = members.first { $0.information?.flags.contains(.deviceRegistered) == true }?.information
         let showsDevice = votes != nil && (device != nil || order.usesMachineReadableFormat)
-        func column(_ text: String) -> String { NumberText.padded(text, to: 10) + " " }
+        func column(_ text: String) -> String { text.leftPadded(to: 10) + " " }
         streams.print("\nMembership information")
         streams.print("----------------------")
         streams.print(

@@ -55,6 +55,3 @@ struct ToolExit: Error {
     static let success = ToolExit(status: 0)
     static let failure = ToolExit(status: 1)
 }
-
-/// Returns the description of the current `errno`.
-func systemError() -> String { String(cString: strerror(errno)) }

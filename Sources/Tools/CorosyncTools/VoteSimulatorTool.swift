@@ -26,11 +26,6 @@ private struct VoteSimulatorTool {
     var file: ToolStreams?
     var printsAtOnce = false
 
-    init(configuration: String, streams: ToolStreams) {
-        self.configuration = configuration
-        self.streams = streams
-    }
-
     mutating func read(_ arguments: [String]) throws {
         var options = OptionReader(arguments, program: streams.program, letters: "c:o:nh")
         while let item = options.next() {
@@ -69,7 +64,7 @@ private struct VoteSimulatorTool {
     private func openOutput(_ path: String) throws -> ToolStreams {
         let descriptor = open(path, O_CREAT | O_WRONLY | O_TRUNC | O_CLOEXEC, 0o666)
         guard descriptor >= 0 else {
-            streams.complain("Unable to open \(path) for output: \(systemError())")
+            streams.complain(SystemCallFailure.latest("Unable to open \(path) for output").description)
             throw Self.outputFailed
         }
         return ToolStreams(program: streams.program) { _, text in

@@ -27,7 +27,7 @@ struct DemoCluster: Sendable {
         port = UInt16(20_000 + number % 10_000)
         for node in nodes {
             for path in [node.root, "\(node.root)/etc"] where mkdir(path, 0o700) != 0 {
-                throw DemoFailure("cannot create \(path): \(String(cString: strerror(errno)))")
+                throw DemoFailure(SystemCallFailure.latest("cannot create \(path)").description)
             }
             try write(configuration(of: node), to: node.directory.configuration)
         }
@@ -90,7 +90,7 @@ private func makeTemporaryDirectory() throws(DemoFailure) -> String {
         guard let base = buffer.baseAddress, let path = mkdtemp(base) else { return nil }
         return String(cString: path)
     }
-    guard let made else { throw DemoFailure("cannot create a directory in /tmp: \(String(cString: strerror(errno)))") }
+    guard let made else { throw DemoFailure(SystemCallFailure.latest("cannot create a directory in /tmp").description) }
     return made
 }
 

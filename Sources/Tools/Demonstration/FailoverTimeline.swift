@@ -28,9 +28,8 @@ package struct FailoverTimeline {
     package var lines: [String] {
         entries.sorted { $0.offset < $1.offset }.map { offset, words in
             let milliseconds = Int(offset * 1000)
-            let fraction = String(milliseconds % 1000)
-            return "+\(milliseconds / 1000)." + String(repeating: "0", count: 3 - fraction.count)
-                + "\(fraction) s  \(words)"
+            let fraction = String(milliseconds % 1000).leftPadded(to: 3, with: "0")
+            return "+\(milliseconds / 1000).\(fraction) s  \(words)"
         }
     }
 

@@ -32,7 +32,7 @@ let crmErrorProgram = Command(
         for number in kind.known {
             let meaning = ErrorMeaning(number, kind)
             let name = showsNames ? meaning.name.padded(to: 28) : ""
-            say(number, padded(number) + ": " + name + meaning.description, meaning)
+            say(number, String(number).leftPadded(to: 5) + ": " + name + meaning.description, meaning)
         }
     } else {
         for number in arguments.words.map(leadingNumber) {
@@ -41,11 +41,6 @@ let crmErrorProgram = Command(
         }
     }
     try session.show(&output, arguments)
-}
-
-private func padded(_ number: Int) -> String {
-    let text = String(number)
-    return String(repeating: " ", count: max(0, 5 - text.count)) + text
 }
 
 /// Returns the number at the start of a word, or `Int32.min` if there is none.

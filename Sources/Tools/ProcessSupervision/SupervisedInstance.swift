@@ -46,7 +46,7 @@ final class SupervisedInstance {
     )? {
         guard let name = command.first else { return ("no command was given", 127) }
         var ends: [Int32] = [-1, -1]
-        if hasHeartbeat, lockstep_pipe(&ends) != 0 { return ("pipe2: \(describeError())", 126) }
+        if hasHeartbeat, lockstep_pipe(&ends) != 0 { return (SystemCallFailure.latest("pipe2").description, 126) }
         defer { if ends[1] >= 0 { close(ends[1]) } }
         let variables = environment.map { "\($0.key)=\($0.value)" }
         var child = Subprocess(name, Array(command.dropFirst()), environment: variables, mode: .supervised)
@@ -134,5 +134,3 @@ final class SupervisedInstance {
         heartbeats = -1
     }
 }
-
-func describeError() -> String { String(cString: strerror(errno)) }

@@ -39,5 +39,5 @@ private func decimal(_ seconds: Double, places: Int) -> String {
     let scale = places == 2 ? 100.0 : 1_000_000.0
     let scaled = Int64((seconds * scale).rounded())
     let fraction = String(scaled % Int64(scale))
-    return "\(scaled / Int64(scale))." + String(repeating: "0", count: max(0, places - fraction.count)) + fraction
+    return "\(scaled / Int64(scale))." + fraction.leftPadded(to: places, with: "0")
 }

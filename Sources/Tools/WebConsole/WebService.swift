@@ -48,7 +48,8 @@ private func dropPrivileges(root: String?) throws(CommandFailure) {
     var groups = [group, directory.st_gid]
     guard setgroups(groups.count, &groups) == 0, setgid(group) == 0, setuid(account.number) == 0 else {
         throw CommandFailure(
-            .insufficientPrivileges, "the web server could not switch to user hacluster: \(systemError())")
+            .insufficientPrivileges,
+            SystemCallFailure.latest("the web server could not switch to user hacluster").description)
     }
 }
 
@@ -65,7 +66,7 @@ private func listen(_ settings: WebDirectory.Settings) throws(CommandFailure) ->
             if address.withPointer({ bind(descriptor, $0, $1) }) == 0, Glibc.listen(descriptor, 64) == 0 {
                 return descriptor
             }
-            reason = systemError()
+            reason = SystemCallFailure.latest("bind").reason
             close(descriptor)
         }
     }

@@ -48,17 +48,13 @@ private struct TimeConversion {
     func adjusted(_ field: TimeField) -> String {
         switch field {
         case .text(let text):
-            let padded = Self.padded(text, to: width ?? 0, with: flag == "0" ? "0" : " ")
+            let padded = text.leftPadded(to: width ?? 0, with: flag == "0" ? "0" : " ")
             return flag == "^" || flag == "#" ? padded.uppercased() : padded
         case .number(let number, let usualWidth, let usualPadding):
             let padding: Character = flag == "0" ? "0" : flag == "_" ? " " : usualPadding
-            return Self.padded(String(number), to: flag == "-" ? 0 : width ?? usualWidth, with: padding)
+            return String(number).leftPadded(to: flag == "-" ? 0 : width ?? usualWidth, with: padding)
         case .fraction(let text): return text
         }
-    }
-
-    private static func padded(_ text: String, to width: Int, with padding: Character) -> String {
-        String(repeating: padding, count: max(0, width - text.count)) + text
     }
 }
 

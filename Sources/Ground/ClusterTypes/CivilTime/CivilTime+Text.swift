@@ -77,7 +77,4 @@ extension CivilDuration {
     }
 }
 
-private func padded(_ value: Int64, _ width: Int) -> String {
-    let digits = String(value)
-    return String(repeating: "0", count: max(0, width - digits.utf8.count)) + digits
-}
+private func padded(_ value: Int64, _ width: Int) -> String { String(value).leftPadded(to: width, with: "0") }

@@ -23,11 +23,6 @@ package struct ReferenceScheduler {
     /// The directory for temporary files.
     let directory: String
 
-    package init(program: String, directory: String) {
-        self.program = program
-        self.directory = directory
-    }
-
     /// Returns the program's decisions and the CIB after the transition, or `nil` if the program rejects the CIB.
     package func decide(_ cib: XMLElement) -> (decisions: Decisions, after: XMLElement?)? {
         let input = directory + "/input.xml"

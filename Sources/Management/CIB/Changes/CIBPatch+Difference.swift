@@ -8,7 +8,7 @@ extension CIBPatch {
     package init(from old: CIBDocument, to new: CIBDocument) {
         self.init(source: old.version, target: new.version, changes: [])
         var builder = DifferenceBuilder()
-        builder.compare(old.root, new.root, path: PatchPath.text(of: new.root))
+        builder.compare(old.root, new.root, path: new.root.patchStep)
         changes = builder.changes
     }
 }
@@ -28,11 +28,11 @@ private struct DifferenceBuilder {
         let kept = Set(new.children.map(key))
         var present = old.children
         for index in present.indices.reversed() where !kept.contains(key(present[index])) {
-            changes.append(.delete(path: path + PatchPath.text(of: present[index]), position: index))
+            changes.append(.delete(path: path + present[index].patchStep, position: index))
             present.remove(at: index)
         }
         for (index, child) in new.children.enumerated() {
-            let childPath = path + PatchPath.text(of: child)
+            let childPath = path + child.patchStep
             guard let position = present[index...].firstIndex(where: { key($0) == key(child) }) else {
                 changes.append(.create(path: path, position: index, child))
                 present.insert(child, at: index)
@@ -88,7 +88,7 @@ private struct DifferenceBuilder {
         for (index, node) in after.enumerated() where !created.contains(index) {
             guard case .element(let child) = node, let former = old.children.first(where: { key($0) == key(child) })
             else { continue }
-            compare(former.withoutCommentsBefore, child, path: path + PatchPath.text(of: child))
+            compare(former.withoutCommentsBefore, child, path: path + child.patchStep)
         }
     }
 
@@ -100,7 +100,7 @@ private struct DifferenceBuilder {
     }
 
     private mutating func delete(_ node: XMLNode, _ path: String, _ position: Int) {
-        let step = if case .element(let element) = node { PatchPath.text(of: element) } else { PatchPath.comment }
+        let step = if case .element(let element) = node { element.patchStep } else { PatchPath.comment }
         changes.append(.delete(path: path + step, position: position))
     }
 

@@ -115,11 +115,13 @@ struct PatchPath {
         }
         return found
     }
+}
 
-    /// Returns the path step that selects an element, such as `/primitive[@id='a']`.
-    static func text(of element: XMLElement) -> String {
-        guard let id = element.id else { return "/" + element.name }
+extension XMLElement {
+    /// The path step that selects this element among its siblings in a patch, such as `/primitive[@id='a']`.
+    package var patchStep: String {
+        guard let id else { return "/" + name }
         let quote = id.contains("'") ? "\"" : "'"
-        return "/\(element.name)[@id=\(quote)\(id)\(quote)]"
+        return "/\(name)[@id=\(quote)\(id)\(quote)]"
     }
 }

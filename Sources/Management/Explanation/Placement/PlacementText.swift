@@ -20,8 +20,8 @@ package struct PlacementText {
         }
         lines.append(
             style(
-                padded("RESOURCE", nameWidth) + "  "
-                    + zip(headers, widths).map { leading($0, $1) }.joined(separator: "  "),
+                "RESOURCE".padded(to: nameWidth) + "  "
+                    + zip(headers, widths).map { $0.leftPadded(to: $1) }.joined(separator: "  "),
                 .heading))
         var outermostParent: String?
         for row in table.rows {
@@ -30,13 +30,13 @@ package struct PlacementText {
             }
             outermostParent = row.outermostParent
             let cells = table.nodes.indices.map { node -> String in
-                let text = leading(table.cell(row, node), widths[node])
+                let text = table.cell(row, node).leftPadded(to: widths[node])
                 if row.chosen == node { return style(text, .chosen) }
                 if row.scores[node].map({ $0.isMinusInfinite }) ?? false { return style(text, .rejected) }
                 return text
             }
             let remark = row.outcome.isChange ? "  " + row.outcome.rawValue : ""
-            lines.append(padded(name(row), nameWidth) + "  " + cells.joined(separator: "  ") + remark)
+            lines.append(name(row).padded(to: nameWidth) + "  " + cells.joined(separator: "  ") + remark)
         }
         lines.append("→ assigned node   · current node   -∞ not allowed   – not a candidate")
         return lines.joined(separator: "\n") + "\n"
@@ -44,13 +44,5 @@ package struct PlacementText {
 
     private func name(_ row: PlacementTable.Row) -> String {
         (row.outermostParent == nil ? "" : "  ") + row.resource + (row.isPromoted ? "*" : "")
-    }
-
-    private func padded(_ text: String, _ width: Int) -> String {
-        text + String(repeating: " ", count: max(0, width - text.count))
-    }
-
-    private func leading(_ text: String, _ width: Int) -> String {
-        String(repeating: " ", count: max(0, width - text.count)) + text
     }
 }

@@ -133,6 +133,4 @@ extension Reasoning {
         }
         return ""
     }
-
-    func capitalised(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }
 }

@@ -89,7 +89,7 @@ package struct ExplanationText {
         var lines = [style("Nodes", .heading)]
         for (position, (candidate, score)) in zip(subject.candidates, scores).enumerated() {
             let mark = candidate.isChosen ? "→" : candidate.isCurrent ? "·" : " "
-            let row = "  \(mark) \(padded(candidate.node, nodeWidth))  \(leading(score, scoreWidth))  "
+            let row = "  \(mark) \(candidate.node.padded(to: nodeWidth))  \(score.leftPadded(to: scoreWidth))  "
             let indent = 4 + nodeWidth + 2 + scoreWidth + 2
             // If nodes share the same list of reasons, print it only for the first one.
             let like = subject.candidates[..<position].first { candidate.terms.count > 1 && candidate.resembles($0) }
@@ -108,7 +108,7 @@ package struct ExplanationText {
             for term in terms {
                 let suffix = term.isForPromotion ? " [promotion]" : ""
                 lines += wrapped(
-                    String(repeating: " ", count: indent) + leading(amount(term), amountWidth) + "  " + term.text
+                    String(repeating: " ", count: indent) + amount(term).leftPadded(to: amountWidth) + "  " + term.text
                         + suffix,
                     indent: 0, hanging: indent + amountWidth + 2
                 ).map { style($0, .quiet) }
@@ -176,16 +176,6 @@ package struct ExplanationText {
     }
 
     // MARK: - Layout
-
-    private func capitalised(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }
-
-    private func padded(_ text: String, _ width: Int) -> String {
-        text + String(repeating: " ", count: max(0, width - text.count))
-    }
-
-    private func leading(_ text: String, _ width: Int) -> String {
-        String(repeating: " ", count: max(0, width - text.count)) + text
-    }
 
     private func wrapped(_ text: String, indent: Int, hanging: Int) -> [String] {
         wrappedLines(text, indent: indent, hanging: hanging, width: width)

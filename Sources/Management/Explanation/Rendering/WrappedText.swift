@@ -29,3 +29,5 @@ private func visibleCount(_ text: some StringProtocol) -> Int {
     }
     return count
 }
+
+func capitalised(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }

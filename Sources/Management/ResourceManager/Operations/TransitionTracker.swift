@@ -15,9 +15,8 @@ struct TransitionTracker: Sendable {
     /// Returns the UUID in this node's transition keys. It differs at every start of the daemon.
     static func uuid(in cluster: ClusterView) -> String {
         var generator = SeededGenerator(seed: cluster.incarnation ^ UInt64(cluster.settings.node.rawValue) << 32)
-        var digits = [generator.next(), generator.next()].flatMap { number in
-            let text = String(number, radix: 16)
-            return String(repeating: "0", count: 16 - text.count) + text
+        var digits = [generator.next(), generator.next()].flatMap {
+            String($0, radix: 16).leftPadded(to: 16, with: "0")
         }
         for position in [20, 16, 12, 8] { digits.insert("-", at: position) }
         return String(digits)

@@ -22,16 +22,8 @@ extension PlanReader {
 
     private func ledgerCluster() -> Ledger.Cluster {
         let options = state.options
-        let policy =
-            switch options.quorumPolicy {
-            case .stop: "stop"
-            case .freeze: "freeze"
-            case .ignore: "ignore"
-            case .demote: "demote"
-            case .fence: "fence"
-            }
         return Ledger.Cluster(
-            isQuorate: options.isQuorate, quorumPolicy: policy, isSymmetric: options.isSymmetric,
+            isQuorate: options.isQuorate, quorumPolicy: options.quorumPolicy.rawValue, isSymmetric: options.isSymmetric,
             isFencingEnabled: options.isFencingEnabled, fencingOption: options.fencingOption,
             hasFencing: options.hasFencing,
             isInMaintenance: options.maintenanceMode, stopsAll: options.stopAllResources,
@@ -61,25 +53,22 @@ extension PlanReader {
             (.internalResource, .internal), (.fenceDevice, .fenceDevice), (.migratable, .migratable),
             (.needsFencing, .needsFencing),
         ]
-        let standingFlags: [(ResourceWorkingState.Flags, Ledger.ResourceState)] = [
+        let workingFlags: [(ResourceWorkingState.Flags, Ledger.ResourceState)] = [
             (.managed, .managed), (.blocked, .blocked), (.failed, .failed), (.startPending, .startPending),
         ]
         var known: Ledger.ResourceState = plan.reloads.contains(index) ? .reload : []
-        for (flag, shown) in standingFlags where working.flags.contains(flag) { known.insert(shown) }
+        for (flag, shown) in workingFlags where working.flags.contains(flag) { known.insert(shown) }
         for (flag, shown) in flags where resource.flags.contains(flag) { known.insert(shown) }
         if resource.isPrimitive, activity(of: index).clean > 1 { known.insert(.multiplyActive) }
         var promotedMaximum = 0
-        var maximum = 1
         let kind: Ledger.Resource.Kind
         switch resource.variant {
         case .primitive: kind = .primitive
         case .group: kind = .group
         case .clone(let traits):
             kind = .clone
-            (promotedMaximum, maximum) = (traits.promotedMaximum, traits.maximum)
-        case .bundle(let traits):
-            kind = .bundle
-            maximum = traits.count
+            promotedMaximum = traits.promotedMaximum
+        case .bundle: kind = .bundle
         }
         return Ledger.Resource(
             id: resource.id, configurationID: resource.configurationID, kind: kind,
@@ -92,7 +81,7 @@ extension PlanReader {
             activeNodes: resource.activeNodes.map(\.int), assigned: working.assignedNode?.int,
             stickiness: resource.stickiness, threshold: resource.banAfterFailures, utilization: resource.utilization,
             migrationSource: working.migrationSource?.int, migrationTarget: working.migrationTarget?.int,
-            promotionPriority: working.promotionPriority, promotedMaximum: promotedMaximum, instanceMaximum: maximum)
+            promotionPriority: working.promotionPriority, promotedMaximum: promotedMaximum)
     }
 
     private func ledgerAction(

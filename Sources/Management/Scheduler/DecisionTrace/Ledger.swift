@@ -78,10 +78,8 @@ package struct Ledger: Sendable {
         package var migrationSource: Int?
         package var migrationTarget: Int?
         package var promotionPriority: Score
-        /// The `promoted-max` of a clone, or 0 for any other resource. (`instanceMaximum`, below, is a clone's
-        /// `clone-max` or a bundle's number of replicas.)
+        /// The `promoted-max` of a clone, or 0 for any other resource.
         package var promotedMaximum: Int
-        package var instanceMaximum: Int
     }
 
     package struct ResourceState: OptionSet, Sendable, Hashable {

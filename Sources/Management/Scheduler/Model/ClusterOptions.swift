@@ -1,7 +1,7 @@
 import ClusterTypes
 
 /// The values of `no-quorum-policy`.
-enum QuorumPolicy: Sendable { case stop, freeze, ignore, demote, fence }
+enum QuorumPolicy: String, Sendable { case stop, freeze, ignore, demote, fence }
 
 enum PlacementStrategy: Sendable { case standard, utilization, balanced, minimal }
 

@@ -7,10 +7,10 @@ extension PlanReader {
         let drawableGraph = state.input.options.drawsGraph ? picture(of: graph) : DrawableGraph()
         var output = SchedulerOutput(
             placement: placedResources(), graph: graph, summary: summary, scores: shared.scoreLines,
-            recheckAt: shared.recheckAt.map { WallTime(seconds: $0) }, notices: shared.notices,
+            recheckAt: shared.recheckAt.map { WallTime(seconds: $0) },
             status: state.input.options.reportsStatus ? clusterStatus(of: state, shared) : nil,
             recordedNames: Set(state.resources.elements.flatMap { [$0.id, $0.historyID].compactMap { $0 } }),
-            drawableGraph: drawableGraph, ledger: buildLedger())
+            notices: shared.notices, drawableGraph: drawableGraph, ledger: buildLedger())
         output.stalledCount = shared.stalledCount
         // An unclean node also puts this input in the warning series.
         let hasUncleanNode = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }

@@ -75,14 +75,7 @@ struct StatusReader: DecidingPhase {
 
     private func options() -> ClusterStatus.Options {
         let options = state.options
-        let policy =
-            switch options.quorumPolicy {
-            case .stop: "stop"
-            case .freeze: "freeze"
-            case .ignore: "ignore"
-            case .demote: "demote"
-            case .fence: "suicide"
-            }
+        let policy = options.quorumPolicy == .fence ? "suicide" : options.quorumPolicy.rawValue
         return ClusterStatus.Options(
             isFencingEnabled: options.isFencingEnabled, hasFencing: options.hasFencing,
             countsOnWatchdogs: options.countsOnWatchdogs, isSymmetric: options.isSymmetric, quorumPolicy: policy,

@@ -20,11 +20,6 @@ struct RuleEvaluator {
     /// The earliest time at which an evaluated rule will change its result, in seconds since the epoch.
     private(set) var nextChange: Int64?
 
-    init(clock: CivilClock, references: References) {
-        self.clock = clock
-        self.references = references
-    }
-
     private mutating func noteChange(at epoch: Int64) {
         if let nextChange, nextChange <= epoch { return }
         nextChange = epoch

@@ -117,12 +117,6 @@ package struct MapChange: Sendable, Equatable {
     package var key: String
     package var old: MapValue?
     package var new: MapValue?
-
-    package init(key: String, old: MapValue?, new: MapValue?) {
-        self.key = key
-        self.old = old
-        self.new = new
-    }
 }
 
 extension ConfigurationMap {

@@ -2,13 +2,8 @@
 ///
 /// - Source: cmap_keys(8), "read only"; `set_icmap_ro_keys_flag` and votequorum's list in corosync.
 package struct ReadOnlyKeys: Sendable, Equatable {
-    package var prefixes: [String]
-    package var keys: Set<String>
-
-    package init(prefixes: [String] = [], keys: Set<String> = []) {
-        self.prefixes = prefixes
-        self.keys = keys
-    }
+    package var prefixes: [String] = []
+    package var keys: Set<String> = []
 
     package func contains(_ key: String) -> Bool {
         keys.contains(key) || prefixes.contains { key.utf8.starts(with: $0.utf8) }

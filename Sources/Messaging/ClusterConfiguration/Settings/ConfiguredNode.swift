@@ -10,11 +10,6 @@ package struct ConfiguredNode: Sendable, Equatable {
         package var link: Int
         /// An IP address or a host name, exactly as it appears in `ringX_addr`.
         package var address: String
-
-        package init(link: Int, address: String) {
-            self.link = link
-            self.address = address
-        }
     }
 
     package var id: NodeID
@@ -26,15 +21,7 @@ package struct ConfiguredNode: Sendable, Equatable {
     /// The node's address on each link, sorted by link number.
     package var addresses: [LinkAddress]
     /// The node's `quorum_votes`. Default 1. A node with 0 votes never counts toward quorum.
-    package var votes: Int
+    package var votes = 1
     /// The line of corosync.conf on which this node's section starts.
-    package var line: Int
-
-    package init(id: NodeID, name: String, addresses: [LinkAddress], votes: Int = 1, line: Int = 0) {
-        self.id = id
-        self.name = name
-        self.addresses = addresses
-        self.votes = votes
-        self.line = line
-    }
+    package var line = 0
 }

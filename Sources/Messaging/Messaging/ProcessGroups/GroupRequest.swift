@@ -23,12 +23,6 @@ package struct GroupDelivery: Sendable, Equatable {
     package var group: GroupName
     package var sender: GroupMember
     package var payloads: ByteStrings
-
-    package init(group: GroupName, sender: GroupMember, payloads: ByteStrings) {
-        self.group = group
-        self.sender = sender
-        self.payloads = payloads
-    }
 }
 
 /// A fragment of a message that was too large for cpg_mcast_joined(3) to send in one piece.
@@ -45,12 +39,4 @@ package struct GroupMessageFragment: Sendable, Equatable {
     /// The size of the complete message in bytes, as claimed by the sender.
     package var messageSize: UInt32
     package var payload: ArraySlice<UInt8>
-
-    package init(group: GroupName, sender: GroupMember, place: Place, messageSize: UInt32, payload: ArraySlice<UInt8>) {
-        self.group = group
-        self.sender = sender
-        self.place = place
-        self.messageSize = messageSize
-        self.payload = payload
-    }
 }

@@ -20,14 +20,6 @@ package struct RingConfiguration: Sendable, Equatable {
     package var left: [NodeID]
     /// The members that were not in this node's old ring, in ascending order. Only a regular configuration lists them.
     package var joined: [NodeID]
-
-    package init(kind: Kind, ring: RingID, members: [NodeID], left: [NodeID], joined: [NodeID]) {
-        self.kind = kind
-        self.ring = ring
-        self.members = members
-        self.left = left
-        self.joined = joined
-    }
 }
 
 /// The condition under which a message may be delivered.

@@ -81,12 +81,3 @@ extension CIBPatch.Change {
         }
     }
 }
-
-extension XMLElement {
-    /// The XPath step that identifies this element among its siblings in a patch.
-    fileprivate var patchStep: String {
-        guard let id else { return "/" + name }
-        let quote = id.contains("'") ? "\"" : "'"
-        return "/\(name)[@id=\(quote)\(id)\(quote)]"
-    }
-}

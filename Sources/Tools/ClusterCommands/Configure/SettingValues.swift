@@ -76,7 +76,7 @@ extension ConfigurationDraft {
 
     /// Sets operation timeouts to the agent's advised values, adding start and stop operations if they are missing.
     fileprivate mutating func applyTimeouts(of metadata: AgentMetadata, for id: String) throws(CommandFailure) {
-        _ = try requirePrimitive(id)
+        _ = try requireResource(id, ofKind: "primitive")
         var identifiers = IDGenerator(configuration)
         configuration.withChild("resources") { resources in
             _ = resources.editResource(id) { resource in
@@ -106,7 +106,7 @@ func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
     }
     let draft = try session.currentDraft()
     let metadata = try arguments.words.map { (id) throws(CommandFailure) in
-        let element = try draft.requirePrimitive(id)
+        let element = try draft.requireResource(id, ofKind: "primitive")
         guard let agent = draft.agent(of: element), let known = session.agents.metadata(of: agent) else {
             throw CommandFailure(
                 .notInstalled, "\(id): the agent is not installed on this node, or advises no timeouts")
@@ -124,7 +124,7 @@ func validateParameters(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage("configure validate-all: no resource specified")
     }
     let draft = try session.currentDraft()
-    let element = try draft.requirePrimitive(id)
+    let element = try draft.requireResource(id, ofKind: "primitive")
     let template = try element["template"].map { (name) throws(CommandFailure) in try draft.requireResource(name) }
     guard let agent = AgentReference(of: template ?? element) else {
         throw CommandFailure(.configuration, "resource \(id) has no agent")

@@ -120,7 +120,7 @@ final class ReportCollection {
         var analysis = ""
         for path in logs {
             guard let bytes = try? readFile(path) else {
-                missing.append("\(path): \(systemError())")
+                missing.append(SystemCallFailure.latest(path).description)
                 continue
             }
             let end = redaction.text(String(decoding: bytes.suffix(Self.logLimit), as: UTF8.self))
@@ -138,7 +138,7 @@ final class ReportCollection {
     }
 
     private func copy(_ path: String, as name: String, hiding: (String) -> String) {
-        guard let bytes = try? readFile(path) else { return missing.append("\(path): \(systemError())") }
+        guard let bytes = try? readFile(path) else { return missing.append(SystemCallFailure.latest(path).description) }
         write(name, hiding(String(decoding: bytes, as: UTF8.self)))
     }
 }

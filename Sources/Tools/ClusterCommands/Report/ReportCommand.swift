@@ -51,7 +51,9 @@ private let reportOptions = [
 private func makeReport(_ session: Session, _ arguments: Arguments) throws {
     let order = try ReportRequest(session, arguments)
     var template = Array("/tmp/report.XXXXXX".utf8CString)
-    guard mkdtemp(&template) != nil else { throw CommandFailure(.cannotCreate, "/tmp: \(systemError())") }
+    guard mkdtemp(&template) != nil else {
+        throw CommandFailure(.cannotCreate, SystemCallFailure.latest("/tmp").description)
+    }
     let work = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     defer { _ = runShellLine("rm -rf '\(work)'") }
     let destination = "\(work)/\(order.name)"

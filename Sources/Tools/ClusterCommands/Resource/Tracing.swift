@@ -41,7 +41,7 @@ struct TraceRequest {
 func traceResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL] [DIRECTORY]]")
     let draft = try session.currentDraft()
-    let agent = draft.agent(of: try draft.requirePrimitive(request.resource))
+    let agent = draft.agent(of: try draft.requireResource(request.resource, ofKind: "primitive"))
     if let agent, !session.options.forces, session.agents.writesTraces(agent) == false {
         throw CommandFailure(
             .unavailable, "\(agent) does not support tracing, which requires an OCF agent that uses ocf-shellfuncs",
@@ -56,7 +56,7 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
 
 func untraceResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL]]")
-    _ = try session.currentDraft().requirePrimitive(request.resource)
+    _ = try session.currentDraft().requireResource(request.resource, ofKind: "primitive")
     try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in try draft.untrace(request) }
     session.console.note(
         "Stop tracing \(request.resource)" + (request.operation.map { " for operation \($0)" } ?? ""))
@@ -65,19 +65,12 @@ func untraceResource(_ session: Session, _ arguments: Arguments) throws {
 private let traceParameters: Set<String> = ["trace_ra", "trace_dir"]
 
 extension ConfigurationDraft {
-    package func requirePrimitive(_ id: String) throws(CommandFailure) -> XMLElement {
-        let element = try requireResource(id)
-        guard element.name == "primitive" else {
-            throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a primitive")
-        }
-        return element
-    }
-
     /// Adds the tracing parameters to the selected operations.
     ///
     /// A recurring monitor must already be configured. Other operations are added if they are missing.
     fileprivate mutating func trace(_ request: TraceRequest) throws(CommandFailure) {
-        let present = try requirePrimitive(request.resource).child("operations")?.children("op") ?? []
+        let present =
+            try requireResource(request.resource, ofKind: "primitive").child("operations")?.children("op") ?? []
         var missing: [String] = []
         if request.operation == nil {
             missing = ["start", "stop"].filter { name in !present.contains { $0["name"] == name } }

@@ -28,11 +28,6 @@ package struct ProgramOutput: Sendable {
     package var status: Int32
     package var text: [UInt8]
 
-    package init(status: Int32, text: [UInt8]) {
-        self.status = status
-        self.text = text
-    }
-
     /// The exit reason that an agent printed, if any.
     package var exitReason: String? {
         let reason = AgentOutcome(.exited(status), errorOutput: String(decoding: text, as: UTF8.self)).exitReason

@@ -76,7 +76,8 @@ package struct ShadowCIBStore {
 
     package func delete(_ name: String) throws(CommandFailure) {
         guard unlink(directory.file(of: name)) == 0 || errno == ENOENT else {
-            throw CommandFailure(.cannotCreate, "cannot remove \(directory.file(of: name)): \(systemError())")
+            throw CommandFailure(
+                .cannotCreate, SystemCallFailure.latest("cannot remove \(directory.file(of: name))").description)
         }
         unlink(originFile(of: name))
     }

@@ -16,7 +16,7 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage("maintenance action: expected RESOURCE ACTION [ssh]")
     }
     let (id, action) = (words[0], words[1])
-    let element = try session.currentDraft().requirePrimitive(id)
+    let element = try session.currentDraft().requireResource(id, ofKind: "primitive")
     let status = try session.status()
     let isHeld =
         status.summary.options.isInMaintenance

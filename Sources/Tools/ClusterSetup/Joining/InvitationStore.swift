@@ -109,7 +109,7 @@ struct InvitationStore {
     /// Runs `body` with an exclusive lock on the directory.
     private func withLock<Result>(_ body: () throws -> Result) throws -> Result {
         let lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        guard lock >= 0 else { throw CommandFailure(.cannotCreate, "\(path): \(systemError())") }
+        guard lock >= 0 else { throw CommandFailure(.cannotCreate, SystemCallFailure.latest(path).description) }
         defer { close(lock) }
         flock(lock, LOCK_EX)
         return try body()

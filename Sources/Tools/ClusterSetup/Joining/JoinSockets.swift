@@ -34,7 +34,7 @@ enum JoinSockets {
             throw JoinConnectionError("\(host) has no address")
         }
         let descriptor = socket(address.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        guard descriptor >= 0 else { throw JoinConnectionError(systemError()) }
+        guard descriptor >= 0 else { throw JoinConnectionError(SystemCallFailure.latest("socket").reason) }
         var isOn: Int32 = 1
         setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
         if address.withPointer({ bind(descriptor, $0, $1) }) == 0, Glibc.listen(descriptor, 8) == 0 {

@@ -68,6 +68,15 @@ extension ConfigurationDraft {
         throw .noSuchObject("resource \"\(id)\" does not exist", advice: suggestion(for: id, among: resourceIDs))
     }
 
+    /// Returns a resource that must be of a particular kind, such as `primitive` or `group`.
+    package func requireResource(_ id: String, ofKind kind: String) throws(CommandFailure) -> XMLElement {
+        let element = try requireResource(id)
+        guard element.name == kind else {
+            throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a \(kind)")
+        }
+        return element
+    }
+
     /// The names of all nodes, in document order.
     package var nodeNames: [String] {
         configuration.child("nodes")?.children("node").compactMap { $0["uname"] } ?? []

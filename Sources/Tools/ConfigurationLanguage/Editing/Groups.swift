@@ -7,7 +7,7 @@ extension ConfigurationDraft {
     package mutating func addMember(
         _ id: String, toGroup group: String, _ place: (isAfter: Bool, member: String)?
     ) throws(CommandFailure) {
-        let holder = try requireGroup(group)
+        let holder = try requireResource(group, ofKind: "group")
         let member = try requireResource(id)
         guard member.name == "primitive", container(of: id) == nil else {
             throw CommandFailure(
@@ -31,7 +31,7 @@ extension ConfigurationDraft {
 
     /// Removes a member from a group, making it a top-level resource.
     package mutating func removeMember(_ id: String, fromGroup group: String) throws(CommandFailure) {
-        let holder = try requireGroup(group)
+        let holder = try requireResource(group, ofKind: "group")
         guard holder.children.contains(where: { $0.id == id }) else {
             throw .noSuchObject("group \(group) has no member \"\(id)\"")
         }
@@ -50,13 +50,5 @@ extension ConfigurationDraft {
         for index in configuration.children.indices where configuration.children[index].name != "nodes" {
             configuration.children[index].children = []
         }
-    }
-
-    private func requireGroup(_ id: String) throws(CommandFailure) -> XMLElement {
-        let group = try requireResource(id)
-        guard group.name == "group" else {
-            throw CommandFailure(.configuration, "\"\(id)\" is a \(group.name), expected a group")
-        }
-        return group
     }
 }

@@ -16,19 +16,6 @@ package struct ToolConsole: Sendable {
     package var clusterCIB: @Sendable () -> Result<[UInt8], ToolCIBFailure>
     /// Returns the seconds since the epoch, and the local UTC offset in seconds.
     package var clock: @Sendable () -> (seconds: Int64, offset: Int64)
-
-    package init(
-        write: @escaping @Sendable (Stream, String) -> Void, save: @escaping @Sendable (String, String) -> Bool,
-        read: @escaping @Sendable (String) -> [UInt8]?,
-        clusterCIB: @escaping @Sendable () -> Result<[UInt8], ToolCIBFailure>,
-        clock: @escaping @Sendable () -> (seconds: Int64, offset: Int64)
-    ) {
-        self.write = write
-        self.save = save
-        self.read = read
-        self.clusterCIB = clusterCIB
-        self.clock = clock
-    }
 }
 
 /// The reason why the cluster's CIB is unavailable.

@@ -19,7 +19,7 @@ struct ToolOutputWriter {
             return nil
         }
         let program = console.program.split(separator: "/").last.map(String.init) == name ? console.program : name
-        let request = ([program] + words).map(Self.quoted).joined(separator: " ")
+        let request = requestText([program] + words)
         output = ToolOutput(form, request: request)
         let destination = arguments.value("output-to")
         self.destination = destination == "-" ? nil : destination
@@ -38,11 +38,5 @@ struct ToolOutputWriter {
             return code.rawValue
         }
         return console.save(text, destination) ? code.rawValue : ExitCode.cannotCreate.rawValue
-    }
-
-    /// Quotes an argument as Pacemaker's tools do when they echo the command line.
-    private static func quoted(_ word: String) -> String {
-        guard word.contains(" ") else { return word }
-        return "'" + word.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "\\'") + "'"
     }
 }
