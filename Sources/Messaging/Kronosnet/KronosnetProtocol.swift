@@ -40,6 +40,11 @@ package struct KronosnetProtocol {
     package struct LinkIndex: Sendable, Hashable {
         package var peer: Int
         package var link: Int
+
+        package init(peer: Int, link: Int) {
+            self.peer = peer
+            self.link = link
+        }
     }
 
     package enum Effect: Equatable {
