@@ -52,7 +52,7 @@ def compare(ours, theirs, directory, graph, repeat, every=1):
     checked = dict(measure(programs, again, graph, max(7, repeat))[0])
     rows = [(name, checked.get(name, times)) for name, times in rows]
     totals = [sum(times[i] for _, times in rows) for i in range(2)]
-    print(f"\n{len(rows)} recorded cases, milliseconds of processor time (lockstep, pacemaker):")
+    print(f"\n{len(rows)} recorded cases, milliseconds of CPU time (lockstep, pacemaker):")
     print(f"{'start of the process':44}{starts[0] * 1e3:8.1f}{starts[1] * 1e3:8.1f}")
     print(f"{'all cases':44}{totals[0] * 1e3:8.0f}{totals[1] * 1e3:8.0f}   ratio {totals[0] / totals[1]:.2f}")
 

@@ -1,4 +1,4 @@
-// calls COUNT PROGRAM NAME WORDS...: calls a program by a name so many times; prints the medians of processor time and of duration, in
+// calls COUNT PROGRAM NAME WORDS...: calls a program by a name so many times; prints the medians of CPU time and of duration, in
 // microseconds, and the last exit status. What it measures is a millisecond or two, which a script around it would blur.
 #include <fcntl.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@ need_root
 need unshare setpriv curl
 
 # Accounts that only this test has: a member of haclient with a read-only role, one with a role of his group, one without any,
-# and somebody who is no member.
+# and a user who is not a member.
 accounts=(watcher runner guest outsider)
 for file in passwd group; do cp /etc/$file "$scratch/$file"; done
 grep -q '^haclient:' "$scratch/group" || echo 'haclient:x:60999:' >>"$scratch/group"
@@ -104,13 +104,13 @@ done
 for command in 'history events' 'history changes' 'history outages' 'events --until 2100-01-01' 'explain d --at 0s'; do
     ! attempt guest "lockstep $command" || fail "guest: $command: $(head -n 3 "$scratch/said")"
 done
-# Nobody but root gets another's rights.
+# Only root can act as another user.
 status=$(as guest curl -s -o "$scratch/answer" -w '%{http_code}' -H 'Lockstep-User: root' \
     --unix-socket "$scratch/n1/run/lockstep.sock" http://localhost/v1/cib)
 [ "$status" = 403 ] || fail "guest got the CIB in root's name"
 in_node n1 env LOCKSTEP_ROOT="$scratch/n1" "$scratch/n1/run/tools/cibadmin" -Q -U watcher >"$scratch/said"
 ! grep -q open-sesame "$scratch/said" || fail "cibadmin -U shows what is hidden from that user"
-[ "$(configuration)" = "$before" ] || fail "somebody without rights changed the configuration"
+[ "$(configuration)" = "$before" ] || fail "an unauthorized user changed the configuration"
 
 # The group's role: the service may be moved, stopped and started, and nothing else.
 for command in 'lockstep resource move d n2' 'lockstep resource clear d' 'crm_resource -r d --meta -p target-role -v Stopped'; do

@@ -14,7 +14,7 @@ echo "the agent that hangs went on" >>"$CRM_alert_recipient"
 AGENT
 chmod 755 "$scratch/hangs"
 
-# configuration LOG: a resource with its home, and who is told of what.
+# configuration LOG: a resource with a preferred node, and the alerts.
 configuration() {
     cat <<XML
 <configuration><crm_config><cluster_property_set id="o"><nvpair id="o-1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
@@ -29,8 +29,8 @@ configuration() {
 XML
 }
 
-# story LOG: what happens, told through commands that both have.
-cat >"$scratch/story" <<'STORY'
+# scenario LOG: the steps, using commands that both stacks have.
+cat >"$scratch/scenario" <<'SCENARIO'
 log=$1
 says() { for _ in $(seq 200); do [ "$(grep -c "$2" "$log")" -lt "$1" ] || return 0; sleep 0.1; done; echo "missing: $2" >>"$log"; }
 cibadmin --replace --scope configuration --xml-file "$log.xml"
@@ -42,20 +42,20 @@ crm_attribute -N n1 -l reboot -n colour -v blue
 says 1 colour
 crm_resource -r d -m -p target-role -v Stopped
 says 2 "'stop' for 'd'"
-STORY
+SCENARIO
 
-# tell NAME COMMAND...: the story on a cluster, with what its agents wrote, as far as it does not depend on time.
+# tell NAME COMMAND...: the scenario on a cluster, with what its agents wrote, as far as it does not depend on time.
 tell() {
     local log=$scratch/$1.log
     shift
     : >"$log"
     chmod 666 "$log"
     configuration "$log" >"$log.xml"
-    "$@" bash "$scratch/story" "$log" >"$log.out" 2>&1
+    "$@" bash "$scratch/scenario" "$log" >"$log.out" 2>&1
     power_off n2
     wait_for 20 "the alert that n2 is lost" grep -q "Node 'n2' is now 'lost'" "$log"
     sleep 3
-    # Pacemaker sometimes tells of one change of an attribute twice.
+    # Pacemaker sometimes reports one change of an attribute twice.
     sed 's/^[0-9:.]*: //' "$log" | sort | awk '!/colour/ || !told[$0]++' >"${log%.log}"
     power_off n1
 }

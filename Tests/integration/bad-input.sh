@@ -32,7 +32,7 @@ on n1 configure primitive good ocf:lockstep:Dummy op monitor interval=1s
 wait_for 20 "the good resource to run" sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -q 'good.*Started'"
 before=$(on n1 configure show)
 
-# The signals that ask the incumbents for their flight recorders, sent by name, and so to the scheduler's worker too.
+# The signals that make Corosync and Pacemaker dump their blackboxes. They are sent by name, so the scheduler worker gets them too.
 daemons() { for pid in $(processes_of "$scratch/n1") $(processes_of "$scratch/n2"); do grep -qs '^lockstepd' "/proc/$pid/comm" && echo "$pid"; done | sort; }
 signalled=$(daemons || true)
 for signal in USR1 USR2 TRAP; do
@@ -53,7 +53,7 @@ refused "a constraint on an absent resource" 'nowhere' on n1 configure colocatio
 refused "an unknown command" 'unknown|did you mean|usage' on n1 ressource start good
 [ "$before" = "$(on n1 configure show)" ] || fail "refused changes left something: $(on n1 configure show)"
 
-# An agent that is missing here may be on another node: whoever insists gets a warning, and a failure in words where it was tried.
+# An agent that is missing here may exist on another node. Forcing the change gives a warning, and a clear failure where it was tried.
 refused "an agent that is not installed" 'installed only on other nodes, use --force' on n1 configure primitive missing ocf:lockstep:NoSuchAgent
 said=$(on n1 configure primitive missing ocf:lockstep:NoSuchAgent --force 2>&1) || fail "a missing agent was refused: $said"
 grep -q 'NoSuchAgent is not installed' <<<"$said" || fail "nothing was said about a missing agent: $said"

@@ -25,7 +25,7 @@ compare() {
     fi
 }
 
-# Whoever is called by a name that nobody answers to is the shell, and offers commands.
+# A program that is called by an unknown name acts as the shell and offers commands.
 for name in $names; do
     [ "$name" != bin/crm ] || continue
     answer=$("$ours/${name##*/}" --help 2>&1 || true)
@@ -34,7 +34,7 @@ for name in $names; do
     esac
 done
 for daemon in based controld fenced schedulerd; do
-    "$ours/pacemaker-$daemon" metadata | grep -q '<parameter name=' || fail "pacemaker-$daemon tells of no options"
+    "$ours/pacemaker-$daemon" metadata | grep -q '<parameter name=' || fail "pacemaker-$daemon lists no options"
 done
 
 # What errors mean.
@@ -182,4 +182,4 @@ EOF
         diff <(shape "$scratch/theirs.xml") <(shape "$scratch/ours.xml") || fail "upgrades of $schema differ"
     done
 done
-echo "dates, rules, verification and upgrades are the incumbent's"
+echo "dates, rules, verification and upgrades match Pacemaker's"

@@ -97,7 +97,7 @@ happens() {
     "service runs") wait_for 20 "the service on one of two" runs alpha ;;
     "ten seconds") sleep 11 ;; # The page tells the reader to wait.
     pacemaker) start_pacemaker_pair ;;
-    *) fail "the page tells of '$1', which this test cannot do" ;;
+    *) fail "the page mentions '$1', which this test cannot do" ;;
     esac
 }
 

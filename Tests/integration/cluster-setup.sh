@@ -42,7 +42,7 @@ wait_for 20 "the pair" online alpha "alpha beta"
 took=$((($(date +%s%N) - began) / 1000000))
 same_lists alpha beta
 [ "$(votes alpha)" = 1 ] || fail "the pair has no two_node"
-# The one who waited for them notices within a second that nobody is invited any more.
+# The inviting node notices within a second that no invitation is left.
 is_closed() { ! in_node gamma bash -c ': </dev/tcp/10.97.0.1/2224'; }
 wait_for 5 "the door to close" is_closed
 # shellcheck disable=SC2086
@@ -57,9 +57,9 @@ runs() { crm alpha status | grep -q "srv.*Started alpha"; }
 wait_for 20 "the service" runs
 state=$scratch/alpha/run/resource-agents/Dummy-srv.state
 touch -d '2001-01-01' "$state"
-untouched() { [ "$(date -r "$state" +%Y)" = 2001 ] || fail "the service was started anew: $1"; }
+untouched() { [ "$(date -r "$state" +%Y)" = 2001 ] || fail "the service was restarted: $1"; }
 
-# 3. Without an invitation nobody gets in, nor with one that was withdrawn. All use one port.
+# 3. A node cannot join without an invitation, or with a withdrawn one. All use the same port.
 withdrawn=$(crm alpha cluster invite --quiet)
 crm alpha cluster invite --withdraw
 first=$(crm alpha cluster invite --quiet)

@@ -30,17 +30,17 @@ if command -v corosync-cpgtool >/dev/null; then
     ln -s "$bin/lockstep" "$scratch/corosync-cpgtool"
     for options in "" -n -e "-d ,"; do
         # shellcheck disable=SC2086
-        inside n1 corosync-cpgtool $options >"$scratch/incumbent"
+        inside n1 corosync-cpgtool $options >"$scratch/reference"
         # shellcheck disable=SC2086
-        inside n1 "$scratch/corosync-cpgtool" $options | diff "$scratch/incumbent" - || fail "corosync-cpgtool $options of lockstep (>)"
+        inside n1 "$scratch/corosync-cpgtool" $options | diff "$scratch/reference" - || fail "corosync-cpgtool $options of lockstep (>)"
     done
 fi
 
-# Traffic goes on while others misbehave.
+# Traffic continues while other clients misbehave.
 inside n1 "$scratch/groups" send 320 12 >"$scratch/throughput" &
 sender=$!
 inside n1 python3 "$top/Tests/integration/programs/misbehave.py" || fail "rubbish on the sockets"
-wait $sender || fail "traffic beside programs that misbehave"
+wait $sender || fail "traffic alongside misbehaving clients"
 [ "$(cut -d. -f1 "$scratch/throughput" | cut -d' ' -f1)" -gt 100 ] || fail "too little traffic: $(cat "$scratch/throughput")"
 inside n1 "$scratch/session" || fail "the session after programs that misbehaved"
 kill $member 2>/dev/null || true

@@ -30,7 +30,7 @@ ask() {
     cat "$scratch/err" "$scratch/out"
 }
 
-# Asks the node everything and keeps the answers; figures, times and ring numbers are left out.
+# Asks the node everything and keeps the answers; statistics, times and ring numbers are left out.
 interview() {
     {
         local options
@@ -100,7 +100,6 @@ LINES
     } | grep -vE "$known_differences|^(Date|Ring ID):" >"$1" || true
 }
 
-has_pair() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Nodes: *2'; }
 # Lockstep's pair is there before kronosnet has found out how large packets may be.
 knows_packet_size() { in_node n1 corosync-cfgtool -n 2>/dev/null | grep -q 'mtu: 1[0-9][0-9][0-9]'; }
 
@@ -154,7 +153,6 @@ diff "$scratch/lockstep.txt" "$scratch/lockstep-own.txt" || fail "on lockstepd, 
 diff "$scratch/corosync.txt" "$scratch/lockstep.txt" || fail "the tools say something else on lockstepd (>) than on corosync (<)"
 
 # A reload on all nodes: a timeout and a second link, without a new ring.
-ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
 before=$(ring)
 for number in 1 2; do in_node n$number ip addr add "10.98.0.$number/24" dev eth0; done
 configure totem.token=2500 n1=10.97.0.1,10.98.0.1 n2=10.97.0.2,10.98.0.2
@@ -170,7 +168,7 @@ sed -i 's/10.98.0.1/10.98.0.77/' "$scratch/n1/etc/corosync.conf"
 if on n1 corosync reload >"$scratch/said" 2>&1; then fail "an address was accepted that the machine lacks"; fi
 grep -q 10.98.0.77 "$scratch/said" || fail "the address is not named: $(cat "$scratch/said")"
 sed -i 's/10.98.0.77/10.98.0.1/' "$scratch/n1/etc/corosync.conf"
-on n1 corosync reload >"$scratch/said" 2>&1 || fail "the mended file was refused: $(cat "$scratch/said")"
+on n1 corosync reload >"$scratch/said" 2>&1 || fail "the corrected file was refused: $(cat "$scratch/said")"
 
 # A broken file on one node: it keeps what it has and says where the mistake is.
 echo 'nonsense' >>"$scratch/n1/etc/corosync.conf"

@@ -6,11 +6,7 @@
 need python3 taskset
 
 make_pair
-for node in n1 n2; do
-    ip netns exec "$(namespace_of $node)" python3 "$top/Tests/integration/bad-network.py" --whole-checksums eth0 ||
-        skip "the checksums of this kernel's network cannot be set"
-done
-for index in 1 2; do ip link set "lst$$v$index" nomaster; done
+detach_pair
 echo 0 >"$scratch/loss"
 timeout 120 python3 "$top/Tests/integration/bad-network.py" "lst$$v1" "lst$$v2" "@$scratch/loss" 0 0 &
 network=$!
@@ -60,7 +56,7 @@ before=$(rings)
 stop_for 0.7 young
 stop_for 0.9 young
 
-# Before loops of the highest priority nobody runs, on any processor.
+# Busy loops at the highest priority starve every other process on every CPU.
 starve="import os, time
 os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(99))
 end = time.monotonic() + 0.7

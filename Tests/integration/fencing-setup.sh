@@ -7,7 +7,7 @@
 make_pair
 mkdir "$scratch/agents" "$scratch/power"
 
-# The management board of each machine, by address: 10.0.9.1 switches n1. The machine of 10.0.9.9 is none of ours.
+# Each node's BMC, by address: 10.0.9.1 powers n1. The host at 10.0.9.9 is not in the cluster.
 cat >"$scratch/agents/fence_board" <<AGENT
 #!/bin/bash
 power=$scratch/power
@@ -40,7 +40,7 @@ case $action in
 esac
 AGENT
 chmod 755 "$scratch/agents/fence_board"
-# The power supply: a machine that is switched off starts again, with its daemon.
+# The power supply: a node that is powered off starts again, with its daemon.
 supply() {
     while sleep 0.05; do
         for node in 1 2; do
@@ -82,12 +82,12 @@ says "has not been tested" on n1 status
 
 on n1 fencing test --for-real n2 --yes --return 20 2>"$scratch/said" || fail "the proof: $(cat "$scratch/said")"
 on n2 fencing test --for-real n1 --yes --return 20 2>"$scratch/said" || fail "the other proof: $(cat "$scratch/said")"
-[ "$(on n2 fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ] || fail "not both are proven: $(on n2 fencing status)"
+[ "$(on n2 fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ] || fail "fencing was not tested for both nodes: $(on n2 fencing status)"
 on n2 status | grep -q Attention && fail "something is still to be done: $(on n2 status)"
 
-# Somebody gives n1's device the address of another machine.
+# The administrator gives n1's device the address of another host.
 on n1 resource param fence-n1 set ip 10.0.9.9 2>/dev/null
 says "but the devices have changed since" on n2 fencing status
 wait_for 20 "the changed device" started
 says "but n1 kept running" on n2 fencing test --for-real n1 --yes --return 2
-echo "two devices by one command, both nodes switched off and on, and a wrong address found out"
+echo "two devices by one command, both nodes powered off and on, and a wrong address detected"

@@ -3,14 +3,8 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 
-mkdir -p "$scratch/fence" "$scratch/agents/resource.d/test"
-cat >"$scratch/fence/fence_known" <<'AGENT'
-#!/bin/sh
-# The machine is off already: the test has killed it.
-case $(cat) in
-*metadata*) echo '<resource-agent name="fence_known"><parameters/><actions><action name="off"/><action name="reboot"/></actions></resource-agent>' ;;
-esac
-AGENT
+no_op_fence_agent
+mkdir -p "$scratch/agents/resource.d/test"
 cat >"$scratch/agents/resource.d/test/ticker" <<AGENT
 #!/bin/bash
 # Writes down every hundredth of a second that it lives.
@@ -25,7 +19,7 @@ monitor) alive || exit 7 ;;
 *) exit 3 ;;
 esac
 AGENT
-chmod 755 "$scratch/fence/fence_known" "$scratch/agents/resource.d/test/ticker"
+chmod 755 "$scratch/agents/resource.d/test/ticker"
 
 write_configuration n1=127.65.8.1 n2=127.65.8.2
 set_daemon_options "n1 n2" "fence_agents: $scratch/fence" "ocf_root: $scratch/agents"
@@ -37,7 +31,7 @@ location home ticker 100: n1
 LINES
 wait_for 20 "the ticker on n1" runs_on n2 ticker n1
 
-# The death of a node, as often as asked for: what the survivor says, beside the longest silence that was heard.
+# Kills a node the requested number of times, and compares the outage that the survivor reports with the longest measured gap.
 for ((death = 1; death <= ${DEATHS:-1}; death++)); do
     : >"$scratch/ticks"
     sleep 0.2
@@ -50,7 +44,7 @@ for ((death = 1; death <= ${DEATHS:-1}; death++)); do
     heard=$(sed -n 1p <<<"$silences") doubt=$(sed -n 2p <<<"$silences")
     told=$(on n2 history outages ticker | grep 'n1 was lost' | tail -n 1 | sed -E 's/.*for ([0-9]+)\.([0-9]+) s.*/\1\20/')
     difference=$((10#$told - heard)) # it may begin with 0
-    [ ${difference#-} -le $((${TOLERANCE:-1000} + doubt)) ] || fail "the node tells of $told ms, $heard ms were heard: $(on n2 history outages)"
+    [ ${difference#-} -le $((${TOLERANCE:-1000} + doubt)) ] || fail "the node reports $told ms, but $heard ms were measured: $(on n2 history outages)"
     differences+=" $difference(±$doubt)"
     start_node n1
     wait_for 20 "n1 again" runs_on n2 ticker n1
@@ -75,17 +69,17 @@ on n2 history undo "$number" >/dev/null
 on n2 configure show | grep -q 'primitive other' || fail "a later change went with it"
 if on n2 configure show | grep -q 'cluster-delay'; then fail "change $number is still there: $(on n2 configure show)"; fi
 
-# Changes on trial: one that nobody confirms, and one that stays.
+# Commit-confirm: one change that is not confirmed, and one that is.
 has_option() { on n2 configure show | grep -q "$1"; }
 lacks_option() { ! has_option "$1"; }
 on n2 --confirm-within 3s configure property cluster-delay=81s 2>"$scratch/trial" || fail "a change on trial: $(cat "$scratch/trial")"
-grep -q "will be rolled back at" "$scratch/trial" || fail "nobody says that it is on trial: $(cat "$scratch/trial")"
+grep -q "will be rolled back at" "$scratch/trial" || fail "the pending rollback was not announced: $(cat "$scratch/trial")"
 has_option cluster-delay=81s || fail "the change on trial was not made"
-wait_for 20 "the change on trial to be taken back" lacks_option cluster-delay=81s
+wait_for 20 "the unconfirmed change to be rolled back" lacks_option cluster-delay=81s
 on n2 --confirm-within 3s configure property cluster-delay=82s 2>/dev/null
 on n2 history confirm 2>/dev/null
 sleep 4 # longer than the trial would have been
-has_option cluster-delay=82s || fail "a confirmed change was taken back"
+has_option cluster-delay=82s || fail "a confirmed change was rolled back"
 
 # A report, without passwords.
 on n2 configure primitive guarded ocf:test:ticker params password=hush42 meta target-role=Stopped >/dev/null 2>&1 ||
@@ -107,4 +101,4 @@ sh -c "printf '%s\n' $(cat "$scratch/asked")" | grep -qxF "it's|to k" ||
     fail "the other node is asked: $(cat "$scratch/asked")"
 if on n2 report --single-node --hide "(" "$scratch/never" 2>/dev/null; then fail "a report was made that hides nothing"; fi
 tar -tf "$scratch"/packed.tar.* | grep -q 'packed/n2/cib.xml' || fail "no archive: $(ls "$scratch")"
-echo "outages told are off by$differences ms; changes are shown and taken back; a report holds no password"
+echo "reported outages are off by$differences ms; changes are shown and rolled back; a report holds no password"

@@ -20,7 +20,7 @@ for signal in HUP TERM; do
     status=0
     wait $pid || status=$?
     [ $status -gt 128 ] || fail "SIG$signal gave the exit status $status: $(cat "$scratch/errors")"
-    grep -q 'slow was set to start again' "$scratch/errors" || fail "SIG$signal was not told of: $(cat "$scratch/errors")"
+    grep -q 'slow was set to start again' "$scratch/errors" || fail "SIG$signal was not reported: $(cat "$scratch/errors")"
     role Started || fail "after SIG$signal the target role is $(on n1 resource meta slow show target-role)"
     wait_for 20 "slow to start again" sh -c "'$bin/lockstep' --root '$scratch/n1' resource locate slow | grep -q 'running on'"
 done

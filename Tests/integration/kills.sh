@@ -28,7 +28,7 @@ acknowledged=0
 for number in $(seq 1 "$kills"); do
     victim=n$((RANDOM % 2 + 1))
     survivor=$([ $victim = n1 ] && echo n2 || echo n1)
-    # Changes go on while the daemon dies; those that were acknowledged must survive.
+    # Changes continue while the daemon dies; those that were acknowledged must survive.
     (
         for change in $(seq 1 30); do
             if on $victim configure property "test-$number=$change" >/dev/null 2>&1; then

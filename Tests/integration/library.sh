@@ -145,6 +145,37 @@ status_says() { on "$1" status | tr -s '[:space:]' ' ' | grep -qE "$2"; }
 
 both_online() { on "$1" status | grep -q "Online: \[ n1 n2 \]"; }
 
+# all_online: succeeds if n1 reports n1, n2 and n3 as online.
+all_online() { on n1 status | grep -q "Online: \[ n1 n2 n3 \]"; }
+
+# ring: prints the ring ID that n1 reports.
+ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
+
+# has_pair: succeeds if the ring of n1 has two nodes.
+has_pair() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Nodes: *2'; }
+
+# detach_pair: takes n1 and n2 off their bridge, so that bad-network.py can carry their packets.
+detach_pair() {
+    local node index
+    for node in n1 n2; do
+        ip netns exec "$(namespace_of $node)" python3 "$top/Tests/integration/bad-network.py" --whole-checksums eth0 ||
+            skip "the checksums of this kernel's network cannot be set"
+    done
+    for index in 1 2; do ip link set "lst$$v$index" nomaster; done
+}
+
+# no_op_fence_agent: creates the agent fence_known, which always succeeds. The test kills the node itself.
+no_op_fence_agent() {
+    mkdir -p "$scratch/fence"
+    cat >"$scratch/fence/fence_known" <<'AGENT'
+#!/bin/sh
+case $(cat) in
+*metadata*) echo '<resource-agent name="fence_known"><parameters/><actions><action name="off"/><action name="reboot"/></actions></resource-agent>' ;;
+esac
+AGENT
+    chmod 755 "$scratch/fence/fence_known"
+}
+
 # start_pair: starts n1 and n2, and waits until both are online.
 start_pair() {
     start_node n1

@@ -17,7 +17,6 @@ configure() {
 daemon_options=(--corosync-ipc)
 votes() { in_node "$1" corosync-quorumtool -s | sed -n 's/^Expected votes: *//p; s/^Total votes: *//p' | tr '\n' ' '; }
 votes_are() { [ "$(votes n1)" = "$1 " ]; }
-ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
 
 # 1. Settings through the map: every line is a call of corosync-cmapctl, then what holds.
 settings() {

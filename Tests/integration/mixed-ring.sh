@@ -34,7 +34,7 @@ corosync_of() {
     done
 }
 
-# inside NODE COMMAND...: a tool of the incumbent beside its daemon.
+# inside NODE COMMAND...: runs a Corosync tool alongside its daemon.
 inside() {
     local pid
     pid=$(corosync_of "$1" | head -n 1)
@@ -76,7 +76,7 @@ end_all() {
     ours="" corosync_nodes=""
 }
 
-# form DESCRIPTION LINKS OURS INCUMBENTS [TOTEM_LINE ...]: one ring of these nodes, seen by all.
+# form DESCRIPTION LINKS OURS COROSYNC_NODES [TOTEM_LINE ...]: one ring of these nodes, seen by all.
 form() {
     local what=$1 links=$2 all node
     ours=$3 corosync_nodes=$4
@@ -97,7 +97,7 @@ form() {
     echo "formed: $what"
 }
 
-# exchange SIZE...: libcpg programs on two incumbents send at once; the orders of what they get must be the same.
+# exchange SIZE...: libcpg programs on two Corosync nodes send at once; the orders of what they get must be the same.
 exchange() {
     local first=$1 second=$2
     shift 2

@@ -31,7 +31,6 @@ reload() { # [-SECONDS] NODE...: with a pause between them
 
 configure "0" 5405 key1
 for node in "${nodes[@]}"; do start_node "$node"; done
-all_online() { on n1 status | grep -q "Online: \[ n1 n2 n3 \]"; }
 wait_for 30 "three nodes to be online" all_online
 sleep 1
 (on n1 events >"$scratch/events" 2>&1 &)

@@ -10,7 +10,7 @@ daemon_options=(--corosync-ipc)
 make_pair
 start_pair
 
-# The incumbent's programs, found by their place: ours may have the same names.
+# Pacemaker's programs, called by path because Lockstep's may have the same names.
 say() { ip netns exec "$(namespace_of "${place:-n1}")" timeout 60 env -u CIB_file "/usr/sbin/$1" "${@:2}"; }
 must() { say "$@" >"$scratch/output" 2>&1 || fail "$* ended with status $?: $(cat "$scratch/output")"; }
 shows() {
@@ -23,7 +23,7 @@ ends_with() {
     [ "$status" = "$1" ] || fail "${*:2} ended with status $status, expected $1: $(cat "$scratch/output")"
 }
 
-# Configuring, with the incumbent's exit codes for what cannot be.
+# Configuration changes, with Pacemaker's exit codes for errors.
 must crm_attribute -n stonith-enabled -v false
 must cibadmin -C -o resources -X '<primitive id="d" class="ocf" provider="pacemaker" type="Dummy"><operations>
     <op id="d-m" name="monitor" interval="10s"/></operations></primitive>'

@@ -72,7 +72,7 @@ dpkg-deb --fsys-tarfile "$disks/new/packages/node.deb" | tar t | sed -n 's|^\.\(
 taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^lockstep:') || true
 [ -z "$taken" ] || fail "files of other packages: $taken"
 
-# 1. The pair of the README. Each machine has a management board, of which only the power switch is not real.
+# 1. The pair of the README. Each node has a BMC, of which only the power switch is simulated.
 begin boards
 apt_get boards install python3-pyghmi >"$scratch/boards.log" 2>&1 || fail "no boards: $(tail "$scratch/boards.log")"
 power=$disks/boards/root/root
@@ -158,7 +158,7 @@ done < <(grep -E '^(alpha|beta)# ' "$top/README.md")
 proven() { [ "$(at beta crm fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ]; }
 answers() { nsenter --target "$(init boards)" --net curl -sf -m 1 http://10.0.0.10/ | grep -q Apache; }
 both() { at beta crm status | grep -q 'Online: \[ alpha beta \]'; }
-wait_for 60 "both nodes to be proven: $(cat "$screen")" proven
+wait_for 60 "both nodes to pass the fencing test: $(cat "$screen")" proven
 wait_for 60 "the web server" answers
 took=$(($(date +%s) - began))
 wait_for 60 "alpha to be back" both
@@ -220,7 +220,7 @@ runs_web() { inside crm resource locate web | grep -q 'running on'; }
 daemon() { inside systemctl show -P MainPID lockstepd; }
 first=$(daemon)
 
-# The web page is a service of its own, for those who may log in at the machine.
+# The web UI is a separate service, for users who may log in to the node.
 inside crm web enable >"$scratch/web" 2>&1 || fail "no web page: $(cat "$scratch/web"; inside journalctl -u lockstep-web)"
 echo root:open-sesame | inside chpasswd
 log_in() {
@@ -237,7 +237,7 @@ untouched "the upgrade"
 [ "$(daemon)" = "$first" ] || fail "the upgrade has restarted the daemon"
 # The commands that the upgrade prints must work as they are.
 advice=$(tr -d '\r' <"$scratch/upgrade.log" | sed -n 's/^  \(lockstep maintenance on;.*\)/\1/p')
-[ -n "$advice" ] || fail "the upgrade does not say how to go on: $(cat "$scratch/upgrade.log")"
+[ -n "$advice" ] || fail "the upgrade does not say how to continue: $(cat "$scratch/upgrade.log")"
 inside sh -ec "$advice" >"$scratch/advice" 2>&1 || fail "\"$advice\" does not work: $(cat "$scratch/advice"; inside journalctl -n 30 -u lockstepd)"
 [ "$(daemon)" != "$first" ] || fail "the daemon is still the old one"
 wait_for 20 "the new daemon to know the service" runs_web
@@ -266,17 +266,17 @@ left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journa
 # died. There is no real watchdog here.
 install install /packages/node.deb procps sbd >"$scratch/install.log" 2>&1 || fail "no sbd: $(cat "$scratch/install.log")"
 printf 'SBD_WATCHDOG_DEV=/dev/null\nSBD_MOVE_TO_ROOT_CGROUP=no\nSBD_OPTS=-R\n' | inside tee /etc/default/sbd >/dev/null
-inside lockstep cluster init --yes >"$scratch/init.log" 2>&1 || fail "no cluster beside sbd: $(cat "$scratch/init.log"; inside journalctl -n 30)"
+inside lockstep cluster init --yes >"$scratch/init.log" 2>&1 || fail "no cluster alongside sbd: $(cat "$scratch/init.log"; inside journalctl -n 30)"
 sbd_is() { [ "$(inside systemctl is-active sbd)" = "$1" ]; }
 sbd_is active || fail "the node runs without its sbd"
 for name in corosync pacemaker; do
-    [ "$(inside systemctl is-active $name.service)" = active ] || fail "where no incumbent is, the node is not $name.service"
+    [ "$(inside systemctl is-active $name.service)" = active ] || fail "without Corosync and Pacemaker installed, the node is not $name.service"
 done
 inside lockstep --force cluster stop
 wait_for 4 "sbd to end with the node" sbd_is inactive
 install install /packages/names.deb >"$scratch/install.log" 2>&1 || fail "no names: $(cat "$scratch/install.log")"
 for verb in start restart; do
-    inside timeout 30 systemctl $verb pacemaker || fail "no $verb beside sbd: $(inside journalctl -n 30)"
+    inside timeout 30 systemctl $verb pacemaker || fail "no $verb alongside sbd: $(inside journalctl -n 30)"
 done
 is_watched() { inside journalctl "_SYSTEMD_INVOCATION_ID=$(inside systemctl show -P InvocationID sbd)" | grep -q 'Servant pcmk is healthy'; }
 wait_for 20 "sbd to find the node healthy" is_watched

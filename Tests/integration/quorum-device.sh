@@ -16,7 +16,7 @@ begin_node() {
     start_program "$1" corosync-qdevice -f -d
 }
 
-# Lets the nodes of the pair hear each other, or only the third machine.
+# Lets the nodes of the pair reach each other, or only the third machine.
 cut() {
     local port
     for port in 1 2; do bridge link set dev "lst$$v$port" isolated "$1"; done
@@ -32,8 +32,8 @@ tell() {
     done
 }
 
-# What the nodes say in the course of the story.
-story() {
+# What the nodes report during the scenario.
+scenario() {
     start_program client corosync-qnetd -f -d -s off
     begin_node n1
     begin_node n2
@@ -63,7 +63,7 @@ clusterctl configure "${pair_addresses[@]}" totem.token=1000 "${messaging_only[@
     quorum.device.{model=net,votes=1,timeout=4000,sync_timeout=8000} quorum.device.net.{host=10.97.0.100,algorithm=ffsplit,tls=off}
 daemon_options=(--corosync-ipc)
 for stack in ${STACKS:-corosync lockstep}; do
-    story >"$scratch/$stack.txt"
+    scenario >"$scratch/$stack.txt"
 done
 diff "$scratch/corosync.txt" "$scratch/lockstep.txt" || fail "votes are others on lockstepd (>) than on corosync (<)"
 echo "the same votes as on corosync, $(grep -c == "$scratch/lockstep.txt") situations"

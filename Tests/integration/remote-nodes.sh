@@ -7,7 +7,7 @@ need_root
 need unshare attrd_updater crm_attribute crm_node /usr/lib/ocf/resource.d/pacemaker/{Dummy,remote}
 remoted=$(command -v pacemaker-remoted || true)
 if [ -z "$remoted" ]; then
-    # The package cannot be installed beside pacemaker: its program is taken out of it.
+    # The package cannot be installed alongside pacemaker: its program is taken out of it.
     (cd "$scratch" && apt-get download pacemaker-remote && dpkg-deb -x pacemaker-remote_*.deb package) >"$scratch/download" 2>&1 ||
         skip "package pacemaker-remote is not installed, and cannot be downloaded"
     remoted=$scratch/package/usr/sbin/pacemaker-remoted

@@ -5,12 +5,12 @@
 need python3
 
 make_pair
-strangers=$top/Tests/integration/programs/forge-packets.py
+forger=$top/Tests/integration/programs/forge-packets.py
 rings() { grep -c "Forming a new ring" "$scratch/n1/daemon.log"; }
 has_ended() { [ -z "$(processes_of "$scratch/n2")" ]; }
 
 start_node n1
-python3 "$strangers" listen "${bridge}v2" "$scratch/packets" 4 &
+python3 "$forger" listen "${bridge}v2" "$scratch/packets" 4 &
 listener=$!
 start_node n2
 wait_for 20 "both nodes online" both_online n1
@@ -20,7 +20,7 @@ wait_for 20 "the end of n2" has_ended
 start_node n2
 wait_for 20 "both nodes online again" both_online n2
 before=$(rings)
-in_node client python3 "$strangers" replay "$scratch/packets" 10.97.0.1 10.97.0.2 3 >"$scratch/sent" || fail "no packet was sent"
+in_node client python3 "$forger" replay "$scratch/packets" 10.97.0.1 10.97.0.2 3 >"$scratch/sent" || fail "no packet was sent"
 on n2 configure property stonith-enabled=false >/dev/null || fail "n2 cannot change the CIB"
 [ "$(rings)" = "$before" ] || fail "replayed packets ended the ring"
 cat "$scratch/sent"

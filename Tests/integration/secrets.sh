@@ -32,7 +32,7 @@ on n1 configure show d | grep -q 'state="lrm://"' || fail "the CIB does not refe
 cibsecret check d state
 on n1 resource start d
 wait_for 20 "the service, with its secret" test -e "$scratch/open-sesame"
-[ "$(stat -c %a "$scratch/open-sesame")" = 640 ] || fail "everybody may read what agents write"
+[ "$(stat -c %a "$scratch/open-sesame")" = 640 ] || fail "any user may read what agents write"
 
 # An agent that complains of a secret, under another name of its resource.
 on n1 configure primitive old ocf:heartbeat:Filesystem params device=/dev/herring directory=/nowhere fstype=ext4 meta target-role=Stopped

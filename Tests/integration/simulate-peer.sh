@@ -5,8 +5,8 @@
 need crm_simulate python3
 
 mkdir "$scratch/cases"
-for folder in "$top"/Tests/Management/SchedulerTests/Scenarios/*/; do
-    cp "$folder/cib.xml" "$scratch/cases/$(basename "$folder").xml"
+for directory in "$top"/Tests/Management/SchedulerTests/Scenarios/*/; do
+    cp "$directory/cib.xml" "$scratch/cases/$(basename "$directory").xml"
 done
 cp "$top/Tests/Tools/SimulateCommandTests/Scenarios/cib.xml" "$scratch/cases/injections.xml"
 ln -s "$bin/lockstep" "$scratch/crm_simulate"

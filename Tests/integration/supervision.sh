@@ -13,7 +13,7 @@ is_blocked() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Quorate
 keys() { in_node n1 corosync-cmapctl resources.process 2>/dev/null | sed 's/process\.[0-9]*/process.PID/; s/last_updated (u64) = .*/last_updated (u64) = TIME/' | sort; }
 says() { grep -q "$1" "$scratch/said"; }
 
-# session FILE: every policy, one after the other.
+# session FILE: every policy, one at a time.
 session() {
     local policy
     for policy in "quit" "restart" "mark" "quit quorum" "restart quorum"; do

@@ -15,7 +15,6 @@ done
 cp -p "$scratch/n3/etc/authkey" "$scratch/good-key"
 members() { in_node n1 corosync-quorumtool -s 2>/dev/null | sed -n 's/^Nodes: *//p'; }
 members_are() { [ "$(members)" = "$1" ]; }
-ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
 daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
     for node in n1 n2; do start_daemon $daemon $node; done
@@ -32,13 +31,13 @@ for daemon in corosync lockstep; do
     in_node n1 timeout 30 "$scratch/groups" send 1600 5 >"$scratch/$daemon.throughput" &
     sender=$!
     # Rubbish, meanwhile, from a machine that is no node, and in the name of the second node.
-    strangers=$top/Tests/integration/programs/forge-packets.py
-    python3 "$strangers" listen "${bridge}v1" "$scratch/packets" 1 || fail "no packet was heard on $daemon"
-    in_node client python3 "$strangers" send "$scratch/packets" 10.97.0.1 10.97.0.2 2 >"$scratch/sent" || fail "no packet was sent"
+    forger=$top/Tests/integration/programs/forge-packets.py
+    python3 "$forger" listen "${bridge}v1" "$scratch/packets" 1 || fail "no packet was captured on $daemon"
+    in_node client python3 "$forger" send "$scratch/packets" 10.97.0.1 10.97.0.2 2 >"$scratch/sent" || fail "no packet was sent"
     wait $sender || fail "the traffic ended on $daemon"
     kill $member 2>/dev/null || true
     members_are 2 || fail "a node with another key joined on $daemon"
-    [ "$(ring)" = "$before" ] || fail "strangers made a new ring on $daemon"
+    [ "$(ring)" = "$before" ] || fail "unauthenticated peers caused a new ring on $daemon"
     power_off n3
 
     # Another cluster name with the right key: as in corosync, the node list and the key decide who belongs together.

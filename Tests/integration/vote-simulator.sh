@@ -34,11 +34,11 @@ shown() {
     awk '/^(#vqsim> )?show$/ { on = 1; print "-- show"; next } /^#vqsim>/ { on = 0 } on && /^[0-9]+:[0-9]+: q=/' "$1"
 }
 
-# compare NAME NODES QUORUM-SETTINGS VOTES-OF-NODE-1 COMMAND...: leaves "equal" in a folder of that name.
+# compare NAME NODES QUORUM-SETTINGS VOTES-OF-NODE-1 COMMAND...: leaves "equal" in a directory of that name.
 compare() {
     mkdir -p "$scratch/$1"
     cd "$scratch/$1"
-    # The incumbent takes no longer name than this.
+    # Corosync does not accept a longer name.
     configuration "$2" "$3" "$4" >c.conf
     # Its nodes may be slow on a busy machine, and then it shows what they had decided before; seldom it crashes.
     for settling in 0.4 1 2; do
@@ -56,8 +56,8 @@ compare() {
     done
 }
 
-# What is compared stays clear of two faults of the incumbent: it may miss the end of one of two nodes that end at the same time,
-# and its nodes decide before they have each other's votes, so that wait_for_all forgets to wait when a node is left alone.
+# What is compared stays clear of two bugs in corosync-vqsim: it may miss the end of one of two nodes that end at the same time,
+# and its nodes decide before they have each other's votes, so that wait_for_all forgets to wait when a node is isolated.
 # scenarios HOW: each is handed to the function HOW.
 scenarios() {
     "$1" plain 3 "" "" "move 1:3" "down 2" "up 2" "join 0 1" "move 1:1 2:2" "join 2 0 1" "up 9" "down 1"
@@ -82,7 +82,7 @@ at_once() {
     names+=("$1")
     compare "$@" &
 }
-# What was unequal beside the others is tried again by itself: the incumbent needs its time.
+# Scenarios that differed in the parallel run are repeated one at a time, because corosync-vqsim is timing-sensitive.
 alone() { [ -e "$scratch/$1/equal" ] || (compare "$@"); }
 scenarios at_once
 wait
@@ -91,7 +91,7 @@ scenarios alone
 different="" missed=0
 for name in "${names[@]}"; do
     [ ! -e "$scratch/$name/equal" ] || continue
-    # The incumbent gives up, or crashes, when the machine is busy: then there is nothing to compare with.
+    # corosync-vqsim gives up, or crashes, when the machine is busy: then there is nothing to compare with.
     if grep -qE "not stable within timeout|corosync-vqsim ended with status" "$scratch/$name/complaints"; then
         missed=$((missed + 1))
         flaky "$name could not be compared, because Debian's corosync-vqsim gave up"
@@ -100,10 +100,10 @@ for name in "${names[@]}"; do
     cat "$scratch/$name/"{difference,complaints} >&2 || true
     different+=" $name"
 done
-[ "$missed" -lt 5 ] || fail "the incumbent gave up in $missed scenarios"
+[ "$missed" -lt 5 ] || fail "corosync-vqsim gave up in $missed scenarios"
 [ -z "$different" ] || fail "corosync-vqsim says something else:$different"
 
-# What the incumbent has no command for.
+# Features for which corosync-vqsim has no command.
 configuration 4 "last_man_standing: 1" >"$scratch/own.conf"
 printf '%s\n' "down 4" "wait 11000" "down 3" "votes 1 3" "expected 1 6" show |
     "$bin/lockstep" corosync-vqsim -c "$scratch/own.conf" -o "$scratch/states" >/dev/null

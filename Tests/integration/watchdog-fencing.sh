@@ -35,7 +35,6 @@ CONF
     start_node $node
     hardware $node &
 done
-all_online() { on n1 status | grep -q "Online: \[ n1 n2 n3 \]"; }
 wait_for 20 "all nodes online" all_online
 if on n1 configure property stonith-watchdog-timeout=3s 2>"$scratch/refusal"; then fail "an unsafe timeout was accepted"; fi
 grep -q "The minimum is 4s" "$scratch/refusal" || fail "the refusal does not name the minimum: $(cat "$scratch/refusal")"

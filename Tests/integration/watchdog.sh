@@ -39,7 +39,7 @@ no_pings() {
     [ "$(pings)" = "$before" ] || fail "$1, but the watchdog is pinged"
 }
 
-# 1. The keys, beside corosync's. Figures and times are left out. Corosync passes over a reading of 0 %, which an idle machine with
+# 1. The keys, compared with Corosync's. Statistics and times are left out. Corosync passes over a reading of 0 %, which an idle machine with
 # much memory gives: so the test holds 2 % for a while.
 memory() { awk -v name="$1:" '$1 == name { print $2 }' /proc/meminfo; }
 uses_memory() { [ $((100 * ($(memory MemTotal) - $(memory MemFree) - $(memory Cached)))) -gt "$(memory MemTotal)" ]; }
@@ -111,7 +111,7 @@ wait_for 10 "three pings" has_pings 3
 kill -STOP "$(daemon)"
 no_pings "the daemon stands still"
 kill -CONT "$(daemon)"
-wait_for 10 "pings of the daemon that goes on" has_pings "$(($(pings) + 2))"
+wait_for 10 "pings of the daemon that keeps running" has_pings "$(($(pings) + 2))"
 stop
 [ "$(tail -c 1 "$device")" = V ] || fail "the watchdog stays armed after a clean end"
 : >"$device"

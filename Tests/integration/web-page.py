@@ -1,4 +1,4 @@
-"""The story of web.sh in Chromium. What shall happen to the cluster meanwhile is printed: `kill n1`, `start n1`."""
+"""The scenario of web.sh in Chromium. What shall happen to the cluster meanwhile is printed: `kill n1`, `start n1`."""
 
 import re
 import sys
@@ -16,14 +16,14 @@ def say(*words):
 
 
 def browser(width, height, *options):
-    wishes = webdriver.ChromeOptions()
+    settings = webdriver.ChromeOptions()
     for option in (
         "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--ignore-certificate-errors",
         "--no-first-run", "--disable-background-networking", f"--window-size={width},{height}", *options,
     ):
-        wishes.add_argument(option)
-    wishes.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-    return webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=wishes)
+        settings.add_argument(option)
+    settings.set_capability("goog:loggingPrefs", {"browser": "ALL"})
+    return webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=settings)
 
 
 page = browser(1200, 1000)
@@ -123,19 +123,19 @@ try:
         press(f"^Move to {target}$", "#choices")
         until("the preview", lambda: f"moves shop from {origin} to {target}" in text("#foretold"))
         picture(f"preview-{target}")
-        assert "shop" in node(origin), "it moved before anybody agreed"
+        assert "shop" in node(origin), "it moved before the user confirmed"
         press(f"^Move to {target}$", "#foretold")
         until("the move", lambda: "shop" in node(target) and "shop" not in node(origin))
         picture(f"moving-{target}")
     # A node is emptied, after a look at what that does, and filled again.
-    for action, wish in (("Put in standby", "moves shop from n1 to n2"), ("Take out of standby", "moves shop from n2 to n1")):
+    for action, expected in (("Put in standby", "moves shop from n1 to n2"), ("Take out of standby", "moves shop from n2 to n1")):
         until("rest", rests)
         press("^n1$", "[data-node=n1]")
         press(action, "#choices")
-        until("the preview", lambda: wish in text("#foretold"))
+        until("the preview", lambda: expected in text("#foretold"))
         picture(f"preview-{action.split()[0]}")
         find("#foretold .main").click()
-        target = wish.split()[-1]
+        target = expected.split()[-1]
         until("the move", lambda: "shop" in node(target))
     say("told a reader watched, an operator moved the service there and back")
 

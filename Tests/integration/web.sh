@@ -1,5 +1,5 @@
 #!/bin/bash
-# The web page of a node, in Chromium: a reader watches a node die and a service move, and reads why; an operator moves it back after a
+# The web UI of a node, in Chromium: a reader watches a node die and a service move, and reads why; an operator moves it back after a
 # look at what would happen. Besides: who may log in, what the rules leave to him, and the metrics as Prometheus reads them.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 [ "$(id -u)" != 0 ] || [ -n "${OWN_ACCOUNTS:-}" ] || exec env OWN_ACCOUNTS=yes unshare --mount bash "$0"
@@ -8,7 +8,7 @@ need_root
 need unshare curl perl chromium chromedriver promtool
 /usr/bin/python3 -c 'import selenium' 2>/dev/null || skip "python3-selenium is not installed"
 
-# Accounts that only this test has, with passwords: somebody who may look, an operator, and somebody who is no member.
+# Accounts that only this test has, with passwords: a reader, an operator, and a user who is not a member.
 password=open-sesame
 for file in passwd group shadow; do cp /etc/$file "$scratch/$file"; done
 grep -q '^haclient:' "$scratch/group" || echo 'haclient:x:60999:' >>"$scratch/group"
@@ -25,15 +25,7 @@ chmod 644 "$scratch/passwd" "$scratch/group"
 chmod 600 "$scratch/shadow"
 for file in passwd group shadow; do mount --bind "$scratch/$file" /etc/$file; done
 
-mkdir -p "$scratch/fence"
-cat >"$scratch/fence/fence_known" <<'AGENT'
-#!/bin/sh
-# The machine is off already: the test has killed it.
-case $(cat) in
-*metadata*) echo '<resource-agent name="fence_known"><parameters/><actions><action name="off"/><action name="reboot"/></actions></resource-agent>' ;;
-esac
-AGENT
-chmod 755 "$scratch/fence/fence_known"
+no_op_fence_agent
 make_pair
 for node in n1 n2; do
     printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/fence" >>"$scratch/$node/etc/corosync.conf"
@@ -58,7 +50,7 @@ wait_for 20 "the service" runs_on n1 shop n1
 chmod 755 "$scratch/n2" "$scratch/n2/run"
 
 on_page() { in_node n2 env LOCKSTEP_ROOT="$scratch/n2" "$bin/lockstep" web "$@"; }
-on_page status | grep -q 'is disabled' || fail "the page is on before anybody wanted it: $(on_page status)"
+on_page status | grep -q 'is disabled' || fail "the web UI is enabled by default: $(on_page status)"
 on_page enable >"$scratch/said" || fail "no page: $(cat "$scratch/said")"
 grep -q 'Fingerprint: *[0-9A-F:]\{95\}$' "$scratch/said" || fail "no fingerprint: $(cat "$scratch/said")"
 served=$(cat "$scratch/n2/run/web.pid")
@@ -127,11 +119,11 @@ for line in 'login of reader from .* succeeded' 'login of stranger from .* faile
     grep -q "web $line" "$scratch/n2/var/log/lockstep.log" || fail "the log lacks: $line"
 done
 
-# Nobody looks: nothing asks the daemon, or waits for it to tell something.
+# With no client connected, the web UI neither queries the daemon nor follows its events.
 asked=$(in_node n2 grep -c 'lockstep.sock$' /proc/net/unix)
-[ "$asked" = 1 ] || fail "nobody looks at the page, and the daemon's socket has $((asked - 1)) connections"
+[ "$asked" = 1 ] || fail "no client is connected, but the daemon's socket has $((asked - 1)) connections"
 
-# The story in the browser, which says what shall happen to the cluster meanwhile.
+# The scenario in the browser, which says what shall happen to the cluster meanwhile.
 coproc browser {
     in_node client /usr/bin/python3 "$top/Tests/integration/web-page.py" https://10.97.0.2:7630/ $password "${PICTURES:-}" 2>&1
 }
@@ -145,14 +137,14 @@ while read -r order words <&"${browser[0]}"; do
         wait_for 30 "both nodes online" both_online n2
         ;;
     told) told+="$words; " ;;
-    *) story+="$order $words"$'\n' ;;
+    *) scenario+="$order $words"$'\n' ;;
     esac
 done
-wait "$browser_process" || fail "in the browser: $story"
+wait "$browser_process" || fail "in the browser: $scenario"
 is_unsubscribed() { [ "$(in_node n2 grep -c 'lockstep.sock$' /proc/net/unix)" = 1 ]; }
 wait_for 30 "the event streams of the closed browser to end" is_unsubscribed
 
-# Figures: only for who has the word, and as Prometheus likes them.
+# Metrics: they require the token, and use the Prometheus format.
 expect 401 /metrics
 token=(-H "Authorization: Bearer $(cat "$scratch/n2/var/lib/lockstep/web/metrics-token")")
 expect 200 /metrics "${token[@]}"

@@ -7,11 +7,7 @@ need python3
 seconds=${WIDE_AREA_SECONDS:-25} loss=${LOSS:-5}
 
 make_pair
-for node in n1 n2; do
-    ip netns exec "$(namespace_of $node)" python3 "$top/Tests/integration/bad-network.py" --whole-checksums eth0 ||
-        skip "the checksums of this kernel's network cannot be set"
-done
-for index in 1 2; do ip link set "lst$$v$index" nomaster; done
+detach_pair
 timeout $((seconds + 90)) python3 "$top/Tests/integration/bad-network.py" "lst$$v1" "lst$$v2" "$loss" 40 20 &
 network=$!
 end_network() { kill "$network" 2>/dev/null || true; }

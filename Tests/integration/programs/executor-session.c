@@ -1,4 +1,4 @@
-// Has the executor run an agent for a resource of its own, and prints all that it hears: executor-session STATE-FILE
+// Has the executor run an agent for a resource of its own, and prints all events: executor-session STATE-FILE
 // executor-session.txt is what it prints on Pacemaker 2.1.5.
 #include <stdio.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-// Calls of libcpg, libcmap, libquorum, libvotequorum and libcfg, one after the other; prints what each gives, so that two daemons can be
+// Calls of libcpg, libcmap, libquorum, libvotequorum and libcfg, one at a time; prints what each gives, so that two daemons can be
 // compared. What differs from run to run (process ids, ring numbers, times) is not printed.
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>

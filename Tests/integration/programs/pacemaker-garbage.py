@@ -1,4 +1,4 @@
-"""Speaks to the sockets of Pacemaker's daemons as no library would, while an orderly program goes on working."""
+"""Speaks to the sockets of Pacemaker's daemons as no library would, while an orderly program keeps working."""
 import bz2
 import struct
 import subprocess

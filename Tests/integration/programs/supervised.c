@@ -40,9 +40,9 @@ static void rest(long milliseconds) {
 
 int main(int count, char **arguments) {
     if (count < 2) return 64;
-    const char *wish = arguments[1];
+    const char *mode = arguments[1];
     int follows_quorum = count > 2;
-    int restarts = strcmp(wish, "quit") != 0 && strcmp(wish, "mark") != 0;
+    int restarts = strcmp(mode, "quit") != 0 && strcmp(mode, "mark") != 0;
     int policy = restarts ? SAM_RECOVERY_POLICY_RESTART : SAM_RECOVERY_POLICY_QUIT;
     if (follows_quorum) policy |= SAM_RECOVERY_POLICY_QUORUM;
     need(sam_initialize(400, (sam_recovery_policy_t)(policy | SAM_RECOVERY_POLICY_CMAP)), "sam_initialize");
@@ -60,7 +60,7 @@ int main(int count, char **arguments) {
     need(sam_start(), "sam_start");
     say("starts");
     need(sam_data_store("remembr", 8), "sam_data_store");
-    if (strcmp(wish, "mark") == 0) {
+    if (strcmp(mode, "mark") == 0) {
         need(sam_mark_failed(), "sam_mark_failed");
         rest(5000);
         return 9;
@@ -74,7 +74,7 @@ int main(int count, char **arguments) {
         return 0;
     }
     // Well for a second, or until quorum is lost; then silent.
-    int rounds = strcmp(wish, "wait") == 0 ? 200 : 10;
+    int rounds = strcmp(mode, "wait") == 0 ? 200 : 10;
     for (int round = 0; round < rounds; round++) {
         need(sam_hc_send(), "sam_hc_send");
         rest(100);
