@@ -254,9 +254,8 @@ let package = Package(
                 library(
                     "CorosyncTools",
                     [
-                        "ClusterConfiguration", "CorosyncClient", "CorosyncIPC", "LocalServices", "SystemAccess",
-                        "ToolReports",
-                        "VoteSimulation",
+                        "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "CorosyncIPC", "LocalServices",
+                        "SystemAccess", "ToolReports", "VoteSimulation",
                     ]),
                 tests("CorosyncTools", ["ClusterConfiguration"]),
                 library("Supervision", ["ClusterTypes"]),
@@ -335,8 +334,7 @@ let package = Package(
                     [
                         "Accounts", "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "LineEditing", "PacemakerTools", "ToolReports",
-                        "WebConsole", "XMLTree",
+                        "ConfigurationLanguage", "LineEditing", "PacemakerTools", "ToolReports", "WebConsole",
                     ]),
                 library("ConfigurationConversion", ["ClusterConfiguration", "SystemAccess", "XMLTree"]),
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),

@@ -42,19 +42,19 @@ import Testing
     @Test func targetsStaySmall() {
         for (target, files) in Dictionary(grouping: SourceRules.sources, by: \.target) {
             let lines = files.map(\.lines.count).reduce(0, +)
-            #expect(lines <= (files[0].wing == "Tools" ? 9_000 : 15_000), "split the target \(target) by purpose")
+            #expect(lines <= (files[0].layer == "Tools" ? 9_000 : 15_000), "split the target \(target) by purpose")
         }
     }
 
     /// The scheduler's phases are exempt because their input is immutable, and the simulator because it does not ship.
     @Test func typesStaySmall() {
-        let checked = SourceRules.sources.filter { $0.target != "Scheduler" && $0.wing != "Laboratory" }
-        for (wing, files) in Dictionary(grouping: checked, by: \.wing) {
+        let checked = SourceRules.sources.filter { $0.target != "Scheduler" && $0.layer != "Laboratory" }
+        for (layer, files) in Dictionary(grouping: checked, by: \.layer) {
             for (name, size) in Self.typeSizes(in: files.map(\.lines)) {
-                #expect(size.lines <= 1_000, "\(name) in \(wing) is too long; compose it from smaller types")
+                #expect(size.lines <= 1_000, "\(name) in \(layer) is too long; compose it from smaller types")
                 #expect(
                     size.writableVariables <= 20 || Self.records.contains(name),
-                    "\(name) in \(wing) has too much state that is not private")
+                    "\(name) in \(layer) has too much state that is not private")
             }
         }
     }

@@ -1,9 +1,9 @@
 import Foundation
 import Testing
 
-/// Rules of the house that the compiler doesn't check.
+/// The project's coding rules that the compiler does not check.
 @Suite struct SourceRules {
-    /// Targets that are values: they may import each other and what is below them, never an edge or a system library.
+    /// The targets that contain only pure logic. They may not import I/O code or system libraries.
     static let cores: Set<String> = [
         "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages",
         "JSONText",
@@ -13,7 +13,7 @@ import Testing
     ]
     static let allowedInCores: Set<String> = cores.union(["RegularExpressions", "XMLTree"])
 
-    /// The wings under `Sources/`, each above those that it may import.
+    /// The layers under `Sources/`, each with the lower layers that it may import.
     static let below: [String: Set<String>] = [
         "Ground": [], "Messaging": ["Ground"], "Management": ["Ground"], "Node": ["Ground", "Messaging", "Management"],
         "Tools": ["Ground", "Messaging", "Management"],
@@ -21,13 +21,13 @@ import Testing
     ]
 
     struct SourceFile: CustomTestStringConvertible {
-        var wing: String
+        var layer: String
         var target: String
         var name: String
         var lines: [Substring]
         var testDescription: String { "\(target)/\(name)" }
 
-        /// The modules that it imports, with the line of each.
+        /// The modules that the file imports, with their line numbers.
         var imports: [(line: Int, module: String)] {
             lines.enumerated().compactMap { number, line in
                 let pattern = #"^\s*(@\w+ )?(package |internal |public )?import (\w+ )?"#
@@ -46,7 +46,7 @@ import Testing
                 case let parts = path.split(separator: "/", maxSplits: 2).map(String.init), parts.count == 3
             else { return nil }
             let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-            return SourceFile(wing: parts[0], target: parts[1], name: parts[2], lines: lines)
+            return SourceFile(layer: parts[0], target: parts[1], name: parts[2], lines: lines)
         }
     }()
 
@@ -55,7 +55,7 @@ import Testing
         #expect(Self.cores.isSubset(of: Set(Self.sources.map(\.target))))
     }
 
-    @Test func coresImportNoEdge() {
+    @Test func coresImportNoIOCode() {
         for file in Self.sources where Self.cores.contains(file.target) {
             for (line, module) in file.imports {
                 #expect(Self.allowedInCores.contains(module), "\(file.testDescription):\(line) imports \(module)")
@@ -63,20 +63,20 @@ import Testing
         }
     }
 
-    @Test func wingsImportOnlyWhatIsBelowThem() {
-        #expect(Set(Self.sources.map(\.wing)) == Set(Self.below.keys))
-        let wings = Dictionary(Self.sources.map { ($0.target, $0.wing) }) { first, _ in first }
+    @Test func layersImportOnlyLowerLayers() {
+        #expect(Set(Self.sources.map(\.layer)) == Set(Self.below.keys))
+        let layers = Dictionary(Self.sources.map { ($0.target, $0.layer) }) { first, _ in first }
         for file in Self.sources {
             for (line, module) in file.imports {
-                guard let wing = wings[module], wing != file.wing else { continue }
+                guard let layer = layers[module], layer != file.layer else { continue }
                 #expect(
-                    Self.below[file.wing]?.contains(wing) == true,
-                    "\(file.testDescription):\(line) imports \(module), but \(file.wing) does not stand on \(wing)")
+                    Self.below[file.layer]?.contains(layer) == true,
+                    "\(file.testDescription):\(line) imports \(module), but layer \(file.layer) may not use \(layer)")
             }
         }
     }
 
-    @Test func coresReadNoClockAndDrawNoChance() {
+    @Test func coresUseNoClockOrRandomness() {
         let forbidden = [
             "ContinuousClock", "SuspendingClock", "SystemRandomNumberGenerator", ".shuffled()", ".randomElement()",
         ]
@@ -90,12 +90,12 @@ import Testing
         }
     }
 
-    @Test func nothingTrapsByHabit() {
+    @Test func sourcesContainNoForcedOperationsOrUnfinishedWork() {
         let forbidden = ["try!", " as! ", "fatalError(", "TODO", "FIXME"]
         for file in Self.sources {
             for (number, line) in file.lines.enumerated() {
                 for word in forbidden where line.contains(word) {
-                    Issue.record("\(file.testDescription):\(number + 1) has \(word)")
+                    Issue.record("\(file.testDescription):\(number + 1) contains \(word)")
                 }
             }
         }
@@ -111,20 +111,20 @@ import Testing
 
     /// An ordering that depends on the graph alone belongs in the scheduler, where tools and fuzzers see it.
     @Test func theControllerChangesAGraphOnlyForActionsInFlight() {
-        let signs = [
+        let patterns = [
             "extension TransitionGraph {", "addInputs(", "inout TransitionGraph", "var graph = ", "ForProbes(",
         ]
         let lines = Self.sources.filter { $0.target == "ResourceManager" }.flatMap(\.lines)
-        let found = signs.map { sign in lines.count { $0.contains(sign) } }
+        let found = patterns.map { pattern in lines.count { $0.contains(pattern) } }
         #expect(found == [1, 1, 0, 1, 0], "only `keepOrder(after:)` may change a graph")
     }
 
-    @Test func uncheckedPromisesGiveTheirReason() {
+    @Test func uncheckedConcurrencyHasAComment() {
         for file in Self.sources {
             for (number, line) in file.lines.enumerated()
             where line.contains("@unchecked Sendable") || line.contains("nonisolated(unsafe)") {
                 let before = file.lines[max(0, number - 8)...number]
-                #expect(before.contains { $0.contains("//") }, "\(file.testDescription):\(number + 1) gives no reason")
+                #expect(before.contains { $0.contains("//") }, "\(file.testDescription):\(number + 1) needs a comment")
             }
         }
     }
@@ -133,7 +133,7 @@ import Testing
         for file in Self.sources {
             #expect(
                 file.lines.count <= 400,
-                "\(file.testDescription) has \(file.lines.count) lines: look for the second idea")
+                "\(file.testDescription) has \(file.lines.count) lines: split it by purpose")
         }
     }
 }

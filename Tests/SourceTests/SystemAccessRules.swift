@@ -6,7 +6,7 @@ import Testing
     /// Returns `target/file:line` for each line of code, outside the given layers, that matches `pattern`.
     private func occurrences(of pattern: String, outside layers: Set<String>) throws -> [String] {
         let expression = try NSRegularExpression(pattern: pattern)
-        return SourceRules.sources.filter { !layers.contains($0.wing) }.flatMap { file in
+        return SourceRules.sources.filter { !layers.contains($0.layer) }.flatMap { file in
             file.lines.enumerated().compactMap { number, line -> String? in
                 let code = String(line.drop(while: \.isWhitespace))
                 let match = expression.firstMatch(in: code, range: NSRange(location: 0, length: code.utf16.count))

@@ -1,5 +1,3 @@
-internal import ClusterTypes
-
 /// The parameters of a simulation. Everything else is derived from the seed.
 package struct SimulationOptions: Sendable {
     package enum Scope: String, Sendable, CaseIterable {

@@ -1,6 +1,5 @@
 internal import Agents
 internal import CLinux
-internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import SystemAccess

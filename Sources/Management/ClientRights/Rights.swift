@@ -2,7 +2,6 @@ package import APIMessages
 internal import Accounts
 package import CIB
 internal import Glibc
-internal import ResourceManager
 
 /// The credentials of the process at the other end of a Unix socket (`struct ucred` in unix(7)).
 package struct PeerCredentials: Sendable, Equatable {

@@ -1,5 +1,4 @@
 package import Agents
-internal import ClusterTypes
 internal import Synchronization
 package import SystemAccess
 

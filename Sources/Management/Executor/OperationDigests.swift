@@ -1,5 +1,4 @@
 package import Agents
-internal import ClusterTypes
 internal import XMLTree
 
 /// Digests of the parameters that an operation ran with. The scheduler uses them to detect configuration changes.

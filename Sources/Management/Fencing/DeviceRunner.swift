@@ -37,21 +37,24 @@ struct DeviceRunner: Sendable {
         guard context.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
-        guard !step.life.isSpared(at: context.incarnation(of: step.target)) else {
+        guard !step.targetIncarnation.isSpared(at: context.incarnation(of: step.target)) else {
             return [.reportStep(step.id, Self.spared(step.target))]
         }
         for index in tasks.indices where tasks[index].device == step.device && !tasks[index].isSpared {
-            guard case .fence(step.target, let life, step.action, var steps, let delay) = tasks[index].kind else {
+            guard case .fence(step.target, let targetIncarnation, step.action, var steps, let delay) = tasks[index].kind
+            else {
                 continue
             }
             if !steps.contains(step.id) { steps.append(step.id) }
             if !pausesBeforeRetry { tasks[index].pausesBeforeRetry = false }
             tasks[index].kind = .fence(
-                target: step.target, life: life, action: step.action, steps: steps, delay: delay)
+                target: step.target, targetIncarnation: targetIncarnation, action: step.action, steps: steps,
+                delay: delay)
             return []
         }
         let kind = DeviceTask.Kind.fence(
-            target: step.target, life: step.life, action: step.action, steps: [step.id], delay: step.delay)
+            target: step.target, targetIncarnation: step.targetIncarnation, action: step.action, steps: [step.id],
+            delay: step.delay)
         tasks.append(DeviceTask(id: nextTask(), device: step.device, kind: kind, timeout: step.timeout))
         tasks[tasks.count - 1].pausesBeforeRetry = pausesBeforeRetry
         return prepare(tasks.count - 1, context, &runIDs)
@@ -140,8 +143,8 @@ struct DeviceRunner: Sendable {
     mutating func membersChanged(_ context: FencerContext) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
-            guard let index = index(id), case .fence(let target, let life, _, _, _) = tasks[index].kind,
-                life.isSpared(at: context.incarnation(of: target))
+            guard let index = index(id), case .fence(let target, let targetIncarnation, _, _, _) = tasks[index].kind,
+                targetIncarnation.isSpared(at: context.incarnation(of: target))
             else { continue }
             tasks[index].isSpared = true
             if !tasks[index].isRunning { effects += finish(index, Self.spared(target), AgentOutcome(.terminated)) }

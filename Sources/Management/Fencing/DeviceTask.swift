@@ -10,11 +10,12 @@ struct DeviceTask: Sendable {
     }
 
     enum Kind: Sendable {
-        /// Fences the node `target`. `life` identifies the run of the target's daemon that the request applies to.
+        /// Fences the node `target`. The request applies only to the run of its daemon given by `targetIncarnation`.
         /// `steps` lists the identical fencing steps that were merged into this task; all of them get the result of one
         /// agent run.
         case fence(
-            target: String, life: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
+            target: String, targetIncarnation: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID],
+            delay: Duration?)
         /// Runs the device's `monitor` action, for a start or monitor of its `stonith` resource. `executorRun` is the
         /// executor's ID for that operation.
         case monitor(executorRun: AgentRunID, isStart: Bool)

@@ -1,5 +1,4 @@
 internal import Agents
-internal import ClusterTypes
 internal import XMLTree
 
 /// Builds the fence agent invocation for an action on a device.

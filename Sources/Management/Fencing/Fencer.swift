@@ -169,7 +169,7 @@ package struct Fencer: Sendable {
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, effects) = coordinator.outcomeDelivered(outcome, context)
         let present = context.incarnation(of: complete.target)
-        complete.wasTargetGone = present == nil || complete.life.hasRestarted(at: present)
+        complete.wasTargetGone = present == nil || complete.targetIncarnation.hasRestarted(at: present)
         backoff.record(outcome, at: context.now)
         remember(complete)
         return effects + [.concluded(complete)]
@@ -232,8 +232,8 @@ extension Fencer {
 
     /// Returns the incarnation of the node's daemon that a new fencing request applies to: the current one, or the last
     /// known one if the node is not a member.
-    package func life(of name: String) -> TargetIncarnation {
-        coordinator.life(of: name, context(.origin, WallTime(seconds: 0)))
+    package func targetIncarnation(of name: String) -> TargetIncarnation {
+        coordinator.targetIncarnation(of: name, context(.origin, WallTime(seconds: 0)))
     }
 
     /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.

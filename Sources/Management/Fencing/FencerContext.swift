@@ -1,4 +1,3 @@
-internal import Agents
 internal import ClusterTypes
 
 /// The read-only context that the parts of the fencer share while handling one event.
@@ -16,7 +15,7 @@ struct FencerContext {
     let wallTime: WallTime
 
     /// Returns the number of the current run (incarnation) of a node's daemon, or `nil` if the node is not a member.
-    func incarnation(of name: String) -> UInt64? { members.first { $0.name == name }?.life }
+    func incarnation(of name: String) -> UInt64? { members.first { $0.name == name }?.incarnation }
 
     /// Whether an agent's metadata has been read or is known to be unavailable.
     func metadataIsSettled(_ agent: String) -> Bool { metadata.isSettled(agent) }

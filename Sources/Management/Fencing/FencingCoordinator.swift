@@ -29,7 +29,7 @@ struct FencingCoordinator: Sendable {
     }
 
     /// Returns the current run (incarnation) of a node's daemon, or the last known run if the node is not a member.
-    func life(of name: String, _ context: FencerContext) -> TargetIncarnation {
+    func targetIncarnation(of name: String, _ context: FencerContext) -> TargetIncarnation {
         TargetIncarnation(incarnation: incarnations[name], isLost: context.incarnation(of: name) == nil)
     }
 
@@ -45,7 +45,7 @@ struct FencingCoordinator: Sendable {
 
     /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
     mutating func confirm(_ request: FencingRequest, _ context: FencerContext) -> [Effect] {
-        let isSpared = request.life.isSpared(at: context.incarnation(of: request.target))
+        let isSpared = request.targetIncarnation.isSpared(at: context.incarnation(of: request.target))
         if isSpared { return begin(request, endsAs: .spared, context) }
         let open = operations.filter { $0.request.target == request.target }
         operations.removeAll { $0.request.target == request.target }
@@ -69,7 +69,7 @@ struct FencingCoordinator: Sendable {
     mutating func membersChanged(controller: String, _ context: FencerContext) -> [Effect] {
         self.controller = controller
         for member in context.members {
-            incarnations[member.name] = member.life
+            incarnations[member.name] = member.incarnation
             ended.remove(member.name)
         }
         var effects: [Effect] = []
@@ -100,7 +100,7 @@ struct FencingCoordinator: Sendable {
     /// daemon, and whether it is known to be down.
     func absent(except names: Set<String>) -> [AbsentNode] {
         ended.union(incarnations.keys).subtracting(names).sorted().map {
-            AbsentNode($0, life: incarnations[$0], hasEnded: ended.contains($0))
+            AbsentNode($0, incarnation: incarnations[$0], hasEnded: ended.contains($0))
         }
     }
 
@@ -111,8 +111,8 @@ struct FencingCoordinator: Sendable {
         ended = []
         for (name, known) in Dictionary(grouping: syncState.absent, by: \.name) {
             // If members last saw different incarnations, it is impossible to know which one is the latest.
-            guard Set(known.map(\.life)).count == 1 else { continue }
-            incarnations[name] = known[0].life
+            guard Set(known.map(\.incarnation)).count == 1 else { continue }
+            incarnations[name] = known[0].incarnation
             if known.contains(where: \.hasEnded) { ended.insert(name) }
         }
         operations = syncState.operations.map { operation in
@@ -160,7 +160,7 @@ struct FencingCoordinator: Sendable {
     /// Returns the result of a request that can be answered without running a fence device, because the target has
     /// rejoined or is already known to be down. Returns `nil` if a device must be run.
     private func resultWithoutFencing(of request: FencingRequest, _ context: FencerContext) -> FencingOutcome.Result? {
-        if request.life.isSpared(at: context.incarnation(of: request.target)) { return .spared }
+        if request.targetIncarnation.isSpared(at: context.incarnation(of: request.target)) { return .spared }
         let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
         return isDown ? .succeeded : nil
     }

@@ -64,7 +64,8 @@ package struct FencingOperation: Sendable, Equatable {
     /// Once the target has rejoined, the operation normally accepts no further requests. There is one exception: the
     /// target was lost again without having restarted, and the fence agent is still running.
     func serves(_ other: FencingRequest) -> Bool {
-        let isStillWanted = !isSpared || (openStep != nil && !hasRestarted && other.life == request.life)
+        let isStillWanted =
+            !isSpared || (openStep != nil && !hasRestarted && other.targetIncarnation == request.targetIncarnation)
         guard other.target == request.target, isStillWanted else { return false }
         if other.action == request.action { return true }
         return other.purpose == .safety && other.action != .on && request.action != .on
@@ -81,7 +82,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// Whether the success of this operation proves that the target is down. That requires that the target has not
     /// restarted since the request. It is always false for remote nodes, because the fencer does not learn when they
     /// return.
-    var isForKnownIncarnation: Bool { !hasRestarted && request.life != TargetIncarnation() }
+    var isForKnownIncarnation: Bool { !hasRestarted && request.targetIncarnation != TargetIncarnation() }
 
     /// Whether the operation failed without running any fence device, because no member was able to run one for this
     /// target.
@@ -95,7 +96,8 @@ package struct FencingOperation: Sendable, Equatable {
 
     func outcome(_ result: FencingOutcome.Result, at time: WallTime) -> FencingOutcome {
         FencingOutcome(
-            requests: requests, target: request.target, life: request.life, action: request.action, result: result,
+            requests: requests, target: request.target, targetIncarnation: request.targetIncarnation,
+            action: request.action, result: result,
             executor: lastExecutor, devices: usedDevices, origin: request.origin, client: request.client,
             completed: time)
     }
@@ -125,8 +127,8 @@ package struct FencingOperation: Sendable, Equatable {
     /// - Parameter present: The number of the current run (incarnation) of the target's daemon, or `nil` if the target
     ///   is not a member.
     mutating func updateTarget(_ present: UInt64?) {
-        if request.life.hasRestarted(at: present) { hasRestarted = true }
-        guard !isSpared, request.life.isSpared(at: present) else { return }
+        if request.targetIncarnation.hasRestarted(at: present) { hasRestarted = true }
+        guard !isSpared, request.targetIncarnation.isSpared(at: present) else { return }
         isSpared = true
         if case .calling(_, _, isDelivered: false) = stage, !hasDeviceSucceeded { stage = .ended(.spared) }
     }
@@ -231,7 +233,8 @@ package struct FencingOperation: Sendable, Equatable {
             id: FencingStep.ID(request: request.id, number: stepCount), device: planned.device, target: request.target,
             // Once started, a level is completed even if the target rejoins, because one of its power supplies may
             // already be off.
-            life: hasDeviceSucceeded ? TargetIncarnation() : request.life, action: planned.action,
+            targetIncarnation: hasDeviceSucceeded ? TargetIncarnation() : request.targetIncarnation,
+            action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
                 ? context.configuration.watchdogResetWait ?? request.timeout
                 : context.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,

@@ -42,7 +42,7 @@ package struct FencingRequest: Sendable, Equatable {
     package var id: ID
     /// The name of the node to fence.
     package var target: String
-    package var life: TargetIncarnation
+    package var targetIncarnation: TargetIncarnation
     package var purpose: Purpose
     package var action: FencingAction
     /// The timeout of each fence device action (`stonith-timeout`), unless the device has its own
@@ -56,13 +56,13 @@ package struct FencingRequest: Sendable, Equatable {
     package var client: String
 
     package init(
-        id: ID, target: String, life: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety,
+        id: ID, target: String, targetIncarnation: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety,
         action: FencingAction,
         timeout: Duration = .seconds(60), delay: Duration? = .zero, origin: String, client: String
     ) {
         self.id = id
         self.target = target
-        self.life = life
+        self.targetIncarnation = targetIncarnation
         self.purpose = purpose
         self.action = action
         self.timeout = timeout
@@ -98,7 +98,7 @@ package struct FencingOutcome: Sendable, Equatable {
     /// All requests that the operation served, starting with the one that created it.
     package var requests: [FencingRequest.ID]
     package var target: String
-    package var life: TargetIncarnation
+    package var targetIncarnation: TargetIncarnation
     package var action: FencingAction
     package var result: Result
     /// The node that ran the last fence agent, or `nil` if none ran, as for a manual confirmation.
@@ -121,13 +121,13 @@ package struct FencingOutcome: Sendable, Equatable {
     package var isSuccessfulTest: Bool { isFencingTest && result == .succeeded && wasTargetGone }
 
     package init(
-        requests: [FencingRequest.ID], target: String, life: TargetIncarnation = TargetIncarnation(),
+        requests: [FencingRequest.ID], target: String, targetIncarnation: TargetIncarnation = TargetIncarnation(),
         action: FencingAction,
         result: Result, executor: String?, devices: [String], origin: String, client: String, completed: WallTime
     ) {
         self.requests = requests
         self.target = target
-        self.life = life
+        self.targetIncarnation = targetIncarnation
         self.action = action
         self.result = result
         self.executor = executor
@@ -170,7 +170,7 @@ package struct FencingStep: Sendable, Equatable {
     package var id: ID
     package var device: String
     package var target: String
-    package var life: TargetIncarnation
+    package var targetIncarnation: TargetIncarnation
     package var action: FencingAction
     /// The timeout for running the agent, including retries but excluding delays.
     package var timeout: Duration
@@ -178,13 +178,14 @@ package struct FencingStep: Sendable, Equatable {
     package var delay: Duration?
 
     package init(
-        id: ID, device: String, target: String, life: TargetIncarnation = TargetIncarnation(), action: FencingAction,
+        id: ID, device: String, target: String, targetIncarnation: TargetIncarnation = TargetIncarnation(),
+        action: FencingAction,
         timeout: Duration, delay: Duration?
     ) {
         self.id = id
         self.device = device
         self.target = target
-        self.life = life
+        self.targetIncarnation = targetIncarnation
         self.action = action
         self.timeout = timeout
         self.delay = delay

@@ -32,7 +32,7 @@ package struct FencingTestRecord: Sendable, Equatable {
 
 extension FencingConfiguration {
     /// Whether fencing is configured for a node and has been tested.
-    package enum Standing: Sendable, Equatable {
+    package enum TestStatus: Sendable, Equatable {
         /// No device can fence the node.
         case impossible
         case neverTested
@@ -69,7 +69,7 @@ extension FencingConfiguration {
         }
     }
 
-    package func standing(of node: String) -> Standing {
+    package func testStatus(of node: String) -> TestStatus {
         guard !ways(toFence: node).isEmpty else { return .impossible }
         let attributes = nodes.first { $0.name == node }?.attributes ?? []
         let text = attributes.first { $0.name == FencingTestRecord.attribute }?.value

@@ -2,11 +2,11 @@
 package struct FencingMember: Sendable, Hashable {
     package var name: String
     /// A number that identifies the current run (incarnation) of the node's daemon. It changes at every start.
-    package var life: UInt64
+    package var incarnation: UInt64
 
-    package init(_ name: String, life: UInt64) {
+    package init(_ name: String, incarnation: UInt64) {
         self.name = name
-        self.life = life
+        self.incarnation = incarnation
     }
 }
 
@@ -14,13 +14,13 @@ package struct FencingMember: Sendable, Hashable {
 package struct AbsentNode: Sendable, Hashable {
     package var name: String
     /// The number of the last known run (incarnation) of the node's daemon, or `nil` if the node was never seen.
-    package var life: UInt64?
+    package var incarnation: UInt64?
     /// Whether the node is known to be down, because it was fenced or an administrator confirmed that it is down.
     package var hasEnded: Bool
 
-    package init(_ name: String, life: UInt64?, hasEnded: Bool) {
+    package init(_ name: String, incarnation: UInt64?, hasEnded: Bool) {
         self.name = name
-        self.life = life
+        self.incarnation = incarnation
         self.hasEnded = hasEnded
     }
 }

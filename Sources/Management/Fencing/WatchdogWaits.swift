@@ -68,7 +68,9 @@ struct WatchdogWaits: Sendable {
 
     private func result(of step: FencingStep, _ context: FencerContext) -> FencingStep.Result {
         let present = context.incarnation(of: step.target)
-        if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) has rejoined the cluster") }
+        if step.targetIncarnation.isSpared(at: present) {
+            return .unable(reason: "\(step.target) has rejoined the cluster")
+        }
         guard present == nil, partition?.nodes.contains(step.target) == false else {
             return .failed(reason: "\(step.target) is still running; its watchdog has not reset it")
         }

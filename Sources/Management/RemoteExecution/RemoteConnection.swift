@@ -1,5 +1,4 @@
 package import Agents
-internal import ClusterTypes
 package import Executor
 package import XMLTree
 

@@ -35,7 +35,7 @@ extension ResourceManagerNode {
                 settleMembership()
             case .awaitingDisks(let id, let summary):
                 // The scheduler waits for this node's own changes, and recovery must not wait for a disk.
-                if !pendingChanges.isFromClient(id) { acknowledged(id, .done(summary, isLasting: false)) }
+                if !pendingChanges.isFromClient(id) { acknowledged(id, .done(summary, isDurable: false)) }
             case .acknowledge(let id, let outcome): acknowledged(id, outcome)
             case .report(let report): self.report(.warning, report.description)
             }

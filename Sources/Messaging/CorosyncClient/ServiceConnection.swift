@@ -3,7 +3,6 @@ package import CorosyncIPC
 internal import Glibc
 internal import LocalIPC
 package import LocalServices
-internal import Messaging
 
 /// A client's connection to one service of a running lockstepd or corosync.
 ///

@@ -1,4 +1,3 @@
-internal import ClusterTypes
 internal import Kronosnet
 internal import PacketCryptography
 

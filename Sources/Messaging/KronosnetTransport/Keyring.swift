@@ -1,4 +1,3 @@
-internal import ClusterConfiguration
 internal import Kronosnet
 internal import PacketCryptography
 

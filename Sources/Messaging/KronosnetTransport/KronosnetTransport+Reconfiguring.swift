@@ -1,4 +1,3 @@
-internal import ClusterConfiguration
 internal import ClusterTypes
 internal import EventLoop
 internal import Kronosnet

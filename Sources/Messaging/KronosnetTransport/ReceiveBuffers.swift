@@ -1,6 +1,5 @@
 internal import CLinux
 internal import Glibc
-internal import Kronosnet
 
 /// Buffers that receive datagrams from several senders in one system call.
 ///

@@ -1,6 +1,5 @@
 internal import CKronosnet
 internal import ClusterConfiguration
-internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
 

@@ -1,6 +1,5 @@
 internal import CKronosnet
 internal import ClusterConfiguration
-internal import ClusterTypes
 package import KronosnetTransport
 
 // Reconfiguration at runtime.

@@ -1,6 +1,5 @@
 package import ClusterConfiguration
 internal import ClusterTypes
-internal import Messaging
 
 /// A session with the quorum simulator, which takes command lines and returns output lines.
 ///

@@ -4,7 +4,6 @@ internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
-internal import XMLTree
 
 /// `completion SHELL`: prints a shell script that calls this program to complete command lines.
 let completionCommand = Command(

@@ -39,7 +39,7 @@ struct ManualPage {
                 lines.removeFirst()
                 var meaning = [words]
                 while let more = lines.first, more.hasPrefix("        "), Self.entry(in: more) == nil {
-                    meaning.append(Self.trimmed(more))
+                    meaning.append(trimmed(more))
                     lines.removeFirst()
                 }
                 entry(name, meaning.filter { !$0.isEmpty }.joined(separator: " "))

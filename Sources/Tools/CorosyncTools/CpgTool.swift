@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import CorosyncClient
 package import CorosyncIPC
 internal import LocalServices

@@ -1,4 +1,5 @@
 internal import ClusterConfiguration
+internal import ClusterTypes
 internal import CorosyncClient
 internal import LocalServices
 

@@ -1,4 +1,3 @@
-internal import ClusterConfiguration
 internal import CorosyncClient
 internal import Glibc
 internal import LocalServices

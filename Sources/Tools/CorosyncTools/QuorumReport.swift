@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import CorosyncClient
 internal import Glibc
 internal import LocalServices

@@ -1,5 +1,4 @@
 internal import APIMessages
-internal import ClusterClient
 internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes

@@ -1,6 +1,5 @@
 internal import APIMessages
 internal import CIB
-internal import ClusterClient
 internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
@@ -333,10 +332,10 @@ private func updateExistingPermanentAttribute(
     _ name: String, _ value: String, _ session: Session, _ request: AttributeRequest
 ) throws(CommandFailure) -> Bool {
     guard !session.isBatch, request.set == nil, try session.connection().isLive else { return false }
-    guard let standing = try only(values(session, request)), standing.name == name, let id = standing.id else {
+    guard let existing = try only(values(session, request)), existing.name == name, let id = existing.id else {
         return false
     }
-    if standing.value == value {
+    if existing.value == value {
         try session.connection().warnOfFailingDisks()
         return true
     }

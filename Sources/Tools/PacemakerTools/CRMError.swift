@@ -1,4 +1,5 @@
 internal import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree

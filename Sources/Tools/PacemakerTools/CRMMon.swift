@@ -1,7 +1,6 @@
 internal import ClusterClient
 internal import ClusterCommands
 internal import ClusterSession
-internal import ClusterTypes
 internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree

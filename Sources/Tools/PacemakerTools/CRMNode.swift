@@ -1,5 +1,4 @@
 internal import APIMessages
-internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport

@@ -1,5 +1,4 @@
 internal import ClusterSession
-internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 

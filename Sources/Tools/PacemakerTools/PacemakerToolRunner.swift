@@ -3,7 +3,6 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ToolReports
-internal import XMLTree
 
 /// The Pacemaker tools that this executable implements when it is invoked under their names, as resource agents and
 /// scripts do. Options, output and exit codes match Pacemaker 2.1.

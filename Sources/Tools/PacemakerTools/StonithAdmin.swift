@@ -1,6 +1,5 @@
 internal import APIMessages
 internal import Agents
-internal import ClusterClient
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport

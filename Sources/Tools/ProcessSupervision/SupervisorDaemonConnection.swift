@@ -29,7 +29,7 @@ final class SupervisorDaemonConnection {
         case ended
     }
 
-    private static let patience = Duration.seconds(1)
+    private static let timeLimit = Duration.seconds(1)
 
     private let place: ServiceSocketLocation
     private let settings: SupervisionSettings
@@ -149,7 +149,7 @@ final class SupervisorDaemonConnection {
     private func retry() {
         guard !isRetrying else { return }
         isRetrying = true
-        loop.schedule(after: Self.patience) { [weak self] in
+        loop.schedule(after: Self.timeLimit) { [weak self] in
             self?.isRetrying = false
             self?.connect()
         }

@@ -1,4 +1,5 @@
 internal import CIB
+internal import ClusterTypes
 internal import Glibc
 internal import Scheduler
 internal import SystemAccess

@@ -1,6 +1,5 @@
 internal import APIMessages
 internal import CIB
-internal import ClusterClient
 internal import ClusterSession
 internal import CommandLineSupport
 internal import ToolReports

@@ -1,7 +1,6 @@
 internal import ClusterClient
 internal import ClusterCommands
 internal import Glibc
-internal import JSONText
 internal import Synchronization
 
 /// Reads the node's timeline file incrementally, so that a request does not have to parse weeks of events.

@@ -1,6 +1,5 @@
 internal import Accounts
 internal import CIB
-internal import ClusterClient
 internal import ClusterSession
 internal import CommandLineSupport
 internal import ConfigurationLanguage

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import ClusterConfiguration
 package import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
 internal import NetworkAddresses

@@ -4,6 +4,7 @@ internal import ClusterSession
 internal import CommandLineSupport
 internal import Glibc
 internal import NetworkAddresses
+internal import SystemAccess
 internal import ToolReports
 internal import WebServer
 

@@ -1,4 +1,3 @@
-internal import ClusterTypes
 internal import Glibc
 internal import JSONText
 internal import Synchronization
@@ -33,7 +32,7 @@ package final class WebRouter: Sendable {
 
     private struct LoginState {
         var sessions = LoginSessions()
-        var pace = LoginThrottle()
+        var throttle = LoginThrottle()
         /// The client address of each password check in progress.
         var checks: [String] = []
     }
@@ -89,7 +88,7 @@ package final class WebRouter: Sendable {
         else { return .failure(422, "the request does not contain a valid user name and password") }
         let origin = request.origin
         let wait = door.withLock { door -> Int64 in
-            let wait = door.pace.wait(user: name, from: origin, at: Self.now)
+            let wait = door.throttle.wait(user: name, from: origin, at: Self.now)
             guard wait == 0 else { return wait }
             let own = door.checks.count { $0 == origin }
             guard door.checks.count < Self.checkLimit, own < Self.checkLimitPerAddress else { return 1 }
@@ -107,12 +106,12 @@ package final class WebRouter: Sendable {
             var generator = SystemRandomNumberGenerator()
             let secret = (0..<4).map { _ in String(generator.next(), radix: 36) }.joined(separator: ".")
             door.withLock { door in
-                door.pace.succeed(user: name, from: origin)
+                door.throttle.succeed(user: name, from: origin)
                 door.sessions.open(secret, user: login, at: Self.now)
             }
             return setting(secret, for: LoginSessions.limit, in: WebResponse(.object(["user": .string(login.user)])))
         } catch {
-            door.withLock { $0.pace.fail(user: name, from: origin, at: Self.now) }
+            door.withLock { $0.throttle.fail(user: name, from: origin, at: Self.now) }
             return .failure(403, error.message)
         }
     }

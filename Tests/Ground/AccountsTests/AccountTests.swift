@@ -11,12 +11,12 @@ import Testing
         #expect(Account.groupNumber(named: "root") == 0)
     }
 
-    /// `/etc/group` lists nobody in root's own group.
+    /// `/etc/group` lists no members for root's own group.
     @Test func thePrimaryGroupIsNoMembershipByItself() throws {
         #expect(try #require(Account(number: 0)).memberships.contains("root") == false)
     }
 
-    @Test func whoIsNotThereIsNotFound() {
+    @Test func anUnknownAccountIsNotFound() {
         #expect(Account(number: 4_000_000_000) == nil && Account(name: "no such user") == nil)
         #expect(Account.groupNumber(named: "no such group") == nil)
     }

@@ -64,7 +64,7 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
         #expect(CivilTime(epoch: 1_380_719_236).asctime == "Wed Oct  2 13:07:16 2013")
     }
 
-    /// Leap days and month ends, as the incumbents add them.
+    /// Leap days and month ends, as Pacemaker adds them.
     @Test(arguments: [
         ("2020-02-29", "P1Y", "2021-03-01 00:00:00Z"), ("2020-12-31", "P1Y", "2021-12-31 00:00:00Z"),
         ("2020-01-31", "P1M", "2020-02-29 00:00:00Z"), ("2020-11-30", "P3M", "2021-02-28 00:00:00Z"),

@@ -32,7 +32,7 @@ import Testing
     ])
     func intervalsMayBeDurationsOfISO8601(text: String, seconds: Int) {
         #expect(Duration(intervalText: text) == .seconds(seconds))
-        // The incumbent's timeouts may not.
+        // Pacemaker's timeouts may not.
         #expect(Duration(timeText: text) == nil)
     }
 

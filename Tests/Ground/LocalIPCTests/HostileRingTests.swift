@@ -6,7 +6,7 @@ import Testing
 
 /// A client can write anything to its shared memory at any time. That must affect only its own connection.
 @Suite struct HostileRingTests {
-    /// A ring in memory of its own, followed by a page that nobody may touch.
+    /// A ring buffer in its own memory mapping, followed by a guard page.
     private final class Memory {
         let dataSize = SharedRing.dataSize(chunkLimit: 8192)
         let headerSize: Int

@@ -143,7 +143,7 @@ import Testing
         #expect(group[3].channel.version == 1)
     }
 
-    @Test func aStalledRingExcludesNobody() {
+    @Test func aStalledRingExcludesNoMember() {
         var group = TestGroup(serving: 2)
         group.wait(intervals: 3 * timeout, delivering: false)
         group.queue = group.queue.filter { $0.sender == 1 } + group.queue.filter { $0.sender == 2 }

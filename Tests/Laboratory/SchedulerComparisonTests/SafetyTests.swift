@@ -94,7 +94,7 @@ import XMLTree
             #expect(kinds(graph(actions), cib) == ["twice"])
             #expect(kinds(graph(actions, inputs: [1: [2]]), cib) == [])
         }
-        // Nobody fences: a lost node is taken to be down.
+        // Fencing is disabled, so a lost node is assumed to be down.
         #expect(try kinds(graph([actions[0]]), document(active: "a", isLost: true)) == [])
     }
 

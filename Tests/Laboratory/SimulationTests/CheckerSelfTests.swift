@@ -38,7 +38,7 @@ import Testing
 
     /// Seeds that once found something; the cause is told where it was repairTime.
     @Test(arguments: [UInt64(16), 17])
-    func whatWasFoundOnceStaysMended(seed: UInt64) {
+    func fixedBugsStayFixed(seed: UInt64) {
         #expect(simulate(SimulationOptions(seed: seed)).violations == [])
     }
 

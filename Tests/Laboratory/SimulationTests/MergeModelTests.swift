@@ -6,13 +6,13 @@ import Testing
 /// the guarantees.
 @Suite struct MergeModelTests {
     /// All states of a pair. Those of three nodes are millions: `make simulate` visits them.
-    @Test func whatAPairAcknowledgedAsLastingIsNeverLost() {
+    @Test func aChangeThatAPairAcknowledgedAsDurableIsNeverLost() {
         let exploration = MergeExploration(of: MergeModel(nodeCount: 2, rule: .present(nodeCount: 2)))
         #expect(exploration.fault == nil, "\(exploration.stateCount) states")
         #expect(exploration.stateCount > 1000)
     }
 
-    /// A quorum device lets either of two nodes go on alone, one after the other: what one does alone may be lost, and is not promised.
+    /// With a quorum device, each of two nodes can run alone in turn. Changes made by a lone node may be lost, and are not reported as durable.
     /// `make simulate` visits all states.
     @Test func withAQuorumDeviceOnlyBothNodesTogetherPromise() {
         var model = MergeModel(nodeCount: 2, rule: .withDevice(), hasDevice: true)

@@ -75,7 +75,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [.virtualSynchrony])
     }
 
-    @Test mutating func whoeverGoesElsewhereMayMissMessages() {
+    @Test mutating func aNodeThatJoinsAnotherRingMayMissMessages() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         move(one, to: 8)
@@ -84,7 +84,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func whoeverComesToTheSameRingFromElsewhereMayMissMessages() {
+    @Test mutating func aNodeThatArrivesFromAnotherRingMayMissMessages() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         move(one, to: 8, without: two)
@@ -93,8 +93,8 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func whoeverIsLostMayHaveDeliveredMore() {
-        // The ring changes and nobody in the group; then one delivers what the other never gets, and is lost.
+    @Test mutating func aLostNodeMayHaveDeliveredMore() {
+        // The ring changes but the group does not. Then one node delivers a message that the other never receives, and fails.
         for member in [one, two] { move(member, to: 8) }
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)

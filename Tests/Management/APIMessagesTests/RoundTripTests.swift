@@ -67,7 +67,7 @@ private let requests: [ClientRequest] = [
             client: "root", completed: WallTime(seconds: 60))
         let pairs: [(ClientRequest, ClientResponse)] = [
             (.status, .status(status)), (.fencingHistory, .fencingHistory([outcome])), (.shutDown, .done),
-            (.changeCIB([.bump], expectedVersion: nil), .changed(.initial, isLasting: false, diskFailures: disks)),
+            (.changeCIB([.bump], expectedVersion: nil), .changed(.initial, isDurable: false, diskFailures: disks)),
         ]
         for (request, response) in pairs {
             #expect(

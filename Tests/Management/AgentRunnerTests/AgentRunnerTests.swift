@@ -82,7 +82,7 @@ private func ends(_ process: Int32) -> Bool {
             [ "$(ps -o sid= -p $$ | tr -d ' ')" = $$ ] && echo leader
             """
         let result = try outcome(of: shell(script))
-        // The fourth is the folder itself, open in the program that lists it.
+        // The fourth is the directory itself, open in the program that lists it.
         #expect(result.output == "0 1 2 3 SigBlk:0000000000000000 SigIgn:0000000000000000 TS\nleader\n")
     }
 
@@ -141,7 +141,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(result.ending == .terminated)
     }
 
-    @Test func aProgramEndedBySomebodyElseSaysSo() throws {
+    @Test func aProgramKilledExternallyIsReported() throws {
         #expect(try outcome(of: shell("kill -s KILL $$")).ending == .signalled(9))
     }
 
@@ -214,7 +214,9 @@ private func ends(_ process: Int32) -> Bool {
 
     @Test func endingTheDaemonEndsItsAgents() throws {
         let loop = try EventLoop()
-        let runner = AgentRunner<Int>(loop: loop) { _, _ in Issue.record("nobody is left to be told") }
+        let runner = AgentRunner<Int>(loop: loop) { _, _ in
+            Issue.record("the callback ran after the runner was released")
+        }
         runner.run(1, shell("sleep 600"))
         runner.killAll()
         #expect(runner.runningCount == 0)

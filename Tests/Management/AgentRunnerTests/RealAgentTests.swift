@@ -96,7 +96,7 @@ extension Trait where Self == ConditionTrait {
     @Test(
         .requires("/usr/lib/ocf/resource.d/heartbeat/Dummy"), .requires("/usr/lib/ocf/resource.d/pacemaker/Dummy"),
         arguments: ["lockstep", "heartbeat", "pacemaker"])
-    func aDummyLivesItsLife(provider: String) throws {
+    func theDummyAgentCompletesItsLifeCycle(provider: String) throws {
         let agent = AgentReference(.ocf, provider: provider, "Dummy")
         let node = try Node()
         let parameters = [XMLElement.Attribute("state", node.state + "/Dummy-d.state")]
@@ -147,7 +147,7 @@ extension Trait where Self == ConditionTrait {
                 timeout: .seconds(600)))
         let device = FencingDevice(
             id: "f", agent: "fence_lockstep_demo", parameters: [.init("root", victim), .init("pcmk_host_list", "n2")])
-        node.send(fencing: .membersChanged([FencingMember("n1", life: 1)], controller: "n1"))
+        node.send(fencing: .membersChanged([FencingMember("n1", incarnation: 1)], controller: "n1"))
         node.send(fencing: .configurationChanged(FencingConfiguration(devices: [device])))
         node.send(
             fencing: .fencingRequested(

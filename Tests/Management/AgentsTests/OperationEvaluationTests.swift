@@ -3,33 +3,33 @@ import Testing
 import XMLTree
 
 @Suite struct OperationEvaluationTests {
-    private func judge(
+    private func evaluate(
         _ code: ResultCode, expecting expected: ResultCode = .ok, _ status: ExecutionStatus = .done, probe: Bool = false
     ) -> OperationEvaluation {
         OperationEvaluation(status: status, code: code, expected: expected, isProbe: probe)
     }
 
     @Test func aDegradedResultIsTheOneThatItStandsFor() {
-        #expect(!judge(.degraded).isFailure && judge(.degraded).isDegraded)
-        #expect(!judge(.degradedPromoted, expecting: .runningPromoted).isFailure)
+        #expect(!evaluate(.degraded).isFailure && evaluate(.degraded).isDegraded)
+        #expect(!evaluate(.degradedPromoted, expecting: .runningPromoted).isFailure)
         // In the wrong role it is as wrong as without.
-        #expect(judge(.degraded, expecting: .runningPromoted).isFailure)
-        #expect(judge(.degradedPromoted).isFailure && !judge(.degradedPromoted).isDegraded)
-        #expect(!judge(.ok).isDegraded)
+        #expect(evaluate(.degraded, expecting: .runningPromoted).isFailure)
+        #expect(evaluate(.degradedPromoted).isFailure && !evaluate(.degradedPromoted).isDegraded)
+        #expect(!evaluate(.ok).isDegraded)
     }
 
     @Test func aProbeDiscovers() {
         for code in [ResultCode.ok, .runningPromoted, .degraded, .degradedPromoted] {
-            let judgement = judge(code, expecting: .notRunning, probe: true)
+            let judgement = evaluate(code, expecting: .notRunning, probe: true)
             #expect(judgement.isUnexpected && !judgement.isFailure, "\(code)")
         }
-        #expect(judge(.genericError, expecting: .notRunning, probe: true).isFailure)
-        #expect(judge(.ok, expecting: .notRunning, .timedOut, probe: true).isFailure)
+        #expect(evaluate(.genericError, expecting: .notRunning, probe: true).isFailure)
+        #expect(evaluate(.ok, expecting: .notRunning, .timedOut, probe: true).isFailure)
     }
 
     @Test func whatDidNotEndIsNoFailure() {
-        #expect(!judge(.unknown, .pending).isUnexpected && !judge(.unknown, .cancelled).isUnexpected)
-        #expect(judge(.ok, .notInstalled).isFailure)
+        #expect(!evaluate(.unknown, .pending).isUnexpected && !evaluate(.unknown, .cancelled).isUnexpected)
+        #expect(evaluate(.ok, .notInstalled).isFailure)
     }
 
     @Test(arguments: [
@@ -37,7 +37,7 @@ import XMLTree
         ("rc-code='0' op-status='2' interval='1000'", true), ("rc-code='193' op-status='-1' interval='1000'", false),
         ("rc-code='0' op-status='0' interval='0'", false), ("rc-code='x' op-status='y'", true), ("", false),
     ])
-    func historyIsJudgedAlike(attributes: String, isFailure: Bool) throws {
+    func historyIsEvaluatedTheSameWay(attributes: String, isFailure: Bool) throws {
         let entry = try XMLElement(
             parsing: "<lrm_rsc_op operation='monitor' transition-key='1:2:0:uuid' \(attributes)/>")
         #expect(OperationEvaluation(recorded: entry).isFailure == isFailure)

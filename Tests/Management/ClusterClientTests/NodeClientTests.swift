@@ -39,7 +39,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
             .create(XMLElement("node", ["id": "1"]), in: .section(.nodes)), .deleteMatching(xpath: "//x", all: true),
         ]
         let answer = try client(daemon).send(.changeCIB(operations, expectedVersion: CIBVersion("0.5.3")))
-        #expect(answer == .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isLasting: false))
+        #expect(answer == .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isDurable: false))
         let expected =
             #"{"expected_version":"0.5.3","operations":[{"op":"create","xml":"<node id=\"1\"/>","section":"nodes"},{"op":"delete","xpath":"//x","all":true}]}"#
         #expect(daemon.finish().hasSuffix("\r\n\r\n" + expected))
@@ -61,7 +61,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         _ = daemon.finish()
     }
 
-    @Test func nobodyThereIsSaid() {
+    @Test func aMissingDaemonIsReported() {
         let client = NodeClient(socketPath: "/nonexistent/lockstep.sock", clientName: "test")
         #expect { try client.status() } throws: { ($0 as? RequestFailure)?.code == .notRunning }
         let long = NodeClient(socketPath: "/" + String(repeating: "x", count: 200), clientName: "test")

@@ -68,7 +68,7 @@ func request(
         #expect(bench.results.map(\.executionTime) == [.milliseconds(5)])
     }
 
-    /// `record-pending`: whether the history tells of an operation that runs.
+    /// `record-pending` determines whether the history records an operation that is still running.
     @Test(arguments: [(nil, true), ("true", true), ("false", false)])
     func whatBeginsIsRecordedUnlessNotWanted(value: String?, isRecorded: Bool) {
         var bench = ExecutorHarness()

@@ -64,7 +64,7 @@ import XMLTree
         #expect(answer.alterations.contains { $0.kind == "target-role" })
     }
 
-    @Test("unmanaged resources are left alone, and the attribute that says so is named")
+    @Test("unmanaged resources are not changed, and the responsible attribute is named")
     func unmanaged() throws {
         let answer = try ask("web", running: "n1", meta: [("is-managed", "false")])
         #expect(answer.subjects.first?.outcome == .unmanaged)

@@ -106,7 +106,7 @@ struct GeneratedCluster {
             }
         }
 
-        // MARK: - The document
+        // MARK: - The CIB
 
         var cib: XMLElement {
             var copy = self

@@ -32,7 +32,7 @@ import XMLTree
         #expect(site.runs.map(\.node) == ["c"])
         site.change(to: ["b", "c"])
         #expect(site.runs.count == 1)
-        // Only now is anybody's patience limited again.
+        // Only now do timeouts apply again.
         #expect(site.timers.map(\.node) == ["b"])
         try site.endRun(.exited(0))
         #expect(site.steps.count == 1)
@@ -57,7 +57,7 @@ import XMLTree
         #expect(site.fencers["c"]?.nodesKnownToBeDown == ["d"])
     }
 
-    @Test func anOrderThatNobodyHeardIsGivenAgain() throws {
+    @Test func anUndeliveredRequestIsSentAgain() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.tell(.devicesStarted(["d": ["c"]]))
         site.isHolding = true
@@ -71,7 +71,7 @@ import XMLTree
         #expect(site.learned["c"]?.map(\.result) == [.succeeded])
     }
 
-    @Test func anOutcomeThatNobodyHeardIsAnnouncedWithoutAnotherShot() throws {
+    @Test func anUndeliveredOutcomeIsAnnouncedWithoutFencingAgain() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.tell(.devicesStarted(["d": ["c"]]))
         site.fence("d")
@@ -95,13 +95,13 @@ import XMLTree
             site.change(to: ["c"], isQuorate: isQuorate)
             #expect(site.runs.map(\.node) == (isQuorate ? ["c"] : []))
             #expect(site.outcomes.count == (isQuorate ? 0 : 1))
-            // Who wants it all the same, by `no-quorum-policy=ignore`, gets it.
+            // With `no-quorum-policy=ignore`, the request is carried out anyway.
             site.fence("d", id: "again")
             #expect(site.runs.map(\.node) == ["c"])
         }
     }
 
-    @Test func whoIsKnownToBeDownIsNotShotAgainButByOrder() throws {
+    @Test func aNodeKnownToBeDownIsFencedAgainOnlyOnRequest() throws {
         var site = Site(["a", "b"], configuration)
         site.fence("c")
         try site.endRun(.exited(0))
@@ -113,7 +113,7 @@ import XMLTree
         #expect(site.steps.count == 2)
     }
 
-    /// Who had a node shot and then was alone tells it to those whom it meets, unless they have met the node in another life.
+    /// A node that fenced another and was then isolated reports the result when it rejoins, unless the others have seen a later incarnation of the target.
     @Test(arguments: [false, true]) func theNewsOfAnEndIsToldToWhomOneMeets(wasBackAtOthers: Bool) throws {
         var site = Site(["a", "c"], configuration)
         site.fence("c")
@@ -130,7 +130,7 @@ import XMLTree
     }
 
     /// The first member coordinates, and calls the device.
-    @Test func whoHasStartedAnewIsToldWhatItWasToDo() throws {
+    @Test func aRestartedNodeReceivesItsPendingSteps() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.fence("c")
         #expect(site.runs.map(\.node) == ["a"])
@@ -176,7 +176,7 @@ import XMLTree
         #expect(site.runs.map(\.input[1]) == ["nodename=b"])
     }
 
-    @Test func aSuccessThatComesLateDoesNotEndALaterLife() throws {
+    @Test func aLateSuccessDoesNotApplyToALaterIncarnation() throws {
         var site = Site(["a", "b"], quick)
         site.change(to: ["a"])
         site.fence("b")
@@ -201,7 +201,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.spared])
     }
 
-    @Test func aDeviceAtWorkEndsTheLifeForWhoHasLostTheNodeAgain() throws {
+    @Test func runningFencingAlsoAppliesWhenTheNodeIsLostAgain() throws {
         var site = Site(["a", "b", "c"], quick)
         site.change(to: ["a", "c"])
         site.fence("b")
@@ -223,7 +223,8 @@ import XMLTree
         var site = Site(["a", "b"], quick)
         site.change(to: ["a"])
         let request = FencingRequest(
-            id: .init("r"), target: "b", life: try #require(site.fencers["a"]?.life(of: "b")), action: .reboot,
+            id: .init("r"), target: "b", targetIncarnation: try #require(site.fencers["a"]?.targetIncarnation(of: "b")),
+            action: .reboot,
             origin: "a", client: FencingRequest.controller)
         site.change(to: ["a", "b"])
         site.tell(.fencingRequested(request))
@@ -256,7 +257,7 @@ import XMLTree
         }
     }
 
-    @Test func onlyWhatMayHelpBeginsTheCountAnewAndNothingSkipsTheFirstSecond() throws {
+    @Test func onlyHelpfulChangesResetTheBackoffAndNoneSkipsTheFirstSecond() throws {
         let first = device("d", ["pcmk_host_list": "b", "pcmk_reboot_retries": "1"])
         var site = Site(["a"], devices(first))
         for number in 1...5 { #expect(try fail(&site, number) == .seconds(number)) }
@@ -269,7 +270,7 @@ import XMLTree
         #expect(site.fencers["a"]?.backoff.failures.first?.failures == 5)
     }
 
-    /// A remote node is never a member, so nobody here learns whether the success was one.
+    /// A remote node is never a member, so membership cannot confirm that fencing succeeded.
     @Test func whatIsFencedAgainAndAgainWaitsToo() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         for number in 1...3 {
@@ -287,7 +288,7 @@ import XMLTree
         #expect(try wait(site) == .zero)
     }
 
-    @Test func aSuccessorKeepsThePace() throws {
+    @Test func aSuccessorKeepsTheBackoff() throws {
         var site = Site(
             ["a", "c"], devices(device("d", ["pcmk_host_list": "b", "pcmk_reboot_retries": "1"], banned: ["a"])))
         for number in 1...3 {

@@ -50,16 +50,16 @@ import XMLTree
     @Test func aProofHoldsForTheDevicesThatWereTried() {
         var configuration = devices(
             device("d", ["pcmk_host_list": "a", "ip": "1"]), device("e", ["pcmk_host_list": "b", "ip": "2"]))
-        #expect(configuration.standing(of: "c") == .impossible)
-        #expect(configuration.standing(of: "a") == .neverTested)
+        #expect(configuration.testStatus(of: "c") == .impossible)
+        #expect(configuration.testStatus(of: "a") == .neverTested)
         let proof = FencingTestRecord(time: 7, devices: configuration.devicesDigest(of: "a"))
         #expect(FencingTestRecord(proof.text) == proof && FencingTestRecord("yesterday") == nil)
         configuration.nodes[0].attributes = [.init(FencingTestRecord.attribute, proof.text)]
-        #expect(configuration.standing(of: "a") == .verified(7))
+        #expect(configuration.testStatus(of: "a") == .verified(7))
         configuration.devices[0].parameters.append(.init("pcmk_delay_base", "2s"))
         configuration.devices[1].parameters = [.init("pcmk_host_list", "b")]
-        #expect(configuration.standing(of: "a") == .verified(7))
+        #expect(configuration.testStatus(of: "a") == .verified(7))
         configuration.devices[0].parameters.append(.init("port", "3"))
-        #expect(configuration.standing(of: "a") == .changedSince(7))
+        #expect(configuration.testStatus(of: "a") == .changedSince(7))
     }
 }

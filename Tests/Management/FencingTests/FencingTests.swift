@@ -8,7 +8,7 @@ import XMLTree
 struct Site {
     var fencers: [String: Fencer] = [:]
     private(set) var members: [String] = []
-    private var lives: [String: UInt64] = [:]
+    private var incarnations: [String: UInt64] = [:]
     var now = Instant.origin
     /// Agents that run, with what they read on standard input.
     var runs: [(node: String, id: AgentRunID, input: [String])] = []
@@ -21,7 +21,7 @@ struct Site {
     /// What came of checks of devices; an empty text where nothing is wrong.
     var checks: [String] = []
     private var bus: [(sender: String, event: Fencer.Event)] = []
-    /// Whether messages wait until the test lets them go on.
+    /// Whether messages wait until the test releases them.
     var isHolding = false { didSet { deliver() } }
 
     init(_ members: [String] = ["a", "b"], _ configuration: FencingConfiguration, metadata: String? = Self.metadata) {
@@ -46,8 +46,8 @@ struct Site {
     /// What the first member has learned.
     var outcomes: [FencingOutcome] { members.first.flatMap { learned[$0] } ?? [] }
 
-    /// The members are these now; the first is designated controller. What others have said and nobody heard is lost. Who joins has started
-    /// anew, or was only cut off.
+    /// Sets the members; the first is the DC. Undelivered messages of other nodes are lost. A joining node has either restarted
+    /// or was only partitioned.
     mutating func change(to new: [String], isQuorate: Bool = true, wereCutOff: Bool = false) {
         var knowledge = FencingSyncState()
         for name in new {
@@ -55,7 +55,7 @@ struct Site {
             let operations = members.contains(name) ? fencers[name]?.operations : nil
             knowledge.add(operations ?? [], absent: fencers[name]?.absent(except: Set(new)) ?? [], reportedBy: name)
         }
-        for name in new where !members.contains(name) && !wereCutOff { lives[name, default: 0] += 1 }
+        for name in new where !members.contains(name) && !wereCutOff { incarnations[name, default: 0] += 1 }
         for name in members where !new.contains(name) {
             runs.removeAll { $0.node == name }
             timers.removeAll { $0.node == name }
@@ -63,7 +63,8 @@ struct Site {
         members = new
         bus.removeAll { !new.contains($0.sender) }
         let event = Fencer.Event.membersChanged(
-            new.map { FencingMember($0, life: lives[$0] ?? 0) }, controller: new.first ?? "", isQuorate: isQuorate)
+            new.map { FencingMember($0, incarnation: incarnations[$0] ?? 0) }, controller: new.first ?? "",
+            isQuorate: isQuorate)
         for name in new {
             send(name, .operationsSynced(knowledge))
             send(name, event)
@@ -74,7 +75,7 @@ struct Site {
     mutating func restart(_ name: String, _ configuration: FencingConfiguration) {
         runs.removeAll { $0.node == name }
         timers.removeAll { $0.node == name }
-        lives[name, default: 0] += 1
+        incarnations[name, default: 0] += 1
         start(name, configuration)
         change(to: members)
     }
@@ -159,11 +160,13 @@ struct Site {
         purpose: FencingRequest.Purpose = .safety,
         delay: Duration? = .zero
     ) {
-        let life = members.first.flatMap { fencers[$0]?.life(of: target) } ?? TargetIncarnation()
+        let targetIncarnation =
+            members.first.flatMap { fencers[$0]?.targetIncarnation(of: target) } ?? TargetIncarnation()
         tell(
             .fencingRequested(
                 FencingRequest(
-                    id: .init(id), target: target, life: life, purpose: purpose, action: action, timeout: .seconds(60),
+                    id: .init(id), target: target, targetIncarnation: targetIncarnation, purpose: purpose,
+                    action: action, timeout: .seconds(60),
                     delay: delay, origin: "a", client: FencingRequest.controller)))
     }
 }
@@ -293,7 +296,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
-    @Test func theTargetFencesItselfOnlyWhenNobodyElseCan() throws {
+    @Test func theTargetFencesItselfOnlyWhenNoOtherNodeCan() throws {
         var site = Site(["a", "b", "c"], devices(device("d", ["pcmk_host_list": "a", "pcmk_reboot_retries": "1"])))
         site.fence("a")
         try site.endRun(.exited(1))

@@ -17,7 +17,7 @@ import XMLTree
         for _ in 0..<4 {
             seen.append(try #require(site.runs.first?.input[0]))
             #expect(site.outcomes.isEmpty)
-            // Not switching on again leaves the node fenced all the same.
+            // The node counts as fenced even if powering it on again fails.
             try site.endRun(seen.count < 4 ? .exited(0) : .exited(1))
         }
         #expect(seen == ["action=off", "action=off", "action=on", "action=on"])

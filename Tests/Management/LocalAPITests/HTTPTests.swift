@@ -69,7 +69,7 @@ import Testing
         #expect(expecting("wonders", length: 2) == ["HTTP/1.1 417 Expectation Failed"])
     }
 
-    /// The answer waits for a client that still sends what nobody wants.
+    /// The response waits for a client that is still sending an unwanted body.
     @Test func aRefusalReachesAClientThatIsStillSending() throws {
         let server = try makeServer { $0.bodyLimit = 1000 }
         defer { server.stop() }
@@ -78,7 +78,7 @@ import Testing
         #expect(answer.hasPrefix("HTTP/1.1 413 "))
     }
 
-    /// It costs nobody else anything, and gets all of it when it reads at last.
+    /// The client does not slow down other clients, and receives everything when it finally reads.
     @Test func aClientMayReadItsAnswerLate() throws {
         let server = try makeServer()
         defer { server.stop() }

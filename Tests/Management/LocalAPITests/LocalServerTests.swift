@@ -31,7 +31,7 @@ private let status = NodeStatus(
                 return .elements(xpath == nil ? [CIBDocument().root] : [node, node])
             case .changeCIB(let operations, _):
                 return operations == [.bump]
-                    ? .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isLasting: true)
+                    ? .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isDurable: true)
                     : .refused(ClientFailure(.versionConflict, "the CIB is at 0.6.0"))
             default: return .done
             }
@@ -46,7 +46,7 @@ private let status = NodeStatus(
         #expect(
             try XMLElement(parsing: server.client.xml(.queryCIB(xpath: "//x"))).children.map(\.id) == ["//x", "//x"])
         let answer = try server.client.send(.changeCIB([.bump], expectedVersion: nil))
-        #expect(answer == .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isLasting: true))
+        #expect(answer == .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isDurable: true))
         #expect(throws: RequestFailure(.versionConflict, "the CIB is at 0.6.0")) {
             try server.client.send(.changeCIB([.erase], expectedVersion: nil))
         }

@@ -68,7 +68,7 @@ import XMLTree
         if generator.chance(0.05) { element.name = other.name }
     }
 
-    @Test(arguments: UInt64(1)...4) func harmNobody(seed: UInt64) throws {
+    @Test(arguments: UInt64(1)...4) func causeNoHarm(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         let messages = try Self.honest.map { try XMLElement(parsing: Array($0.utf8)) }
         let start = "<configuration><nodes><node id='2' uname='n2'/></nodes></configuration><status/>"
@@ -76,7 +76,7 @@ import XMLTree
         talk.connect(1, to: .launcher)
         var last: UInt64 = 1
         for round in 0..<Self.count {
-            // What it has changed in the document is no harm: it may. So there is a new one now and then.
+            // The client is allowed to change the CIB, so the test starts with a new one from time to time.
             if round % 500 == 0 {
                 talk = try IPCHarness(start)
                 talk.connect(1, to: .launcher)

@@ -37,7 +37,7 @@ import XMLTree
         #expect(refused?["cib_rc"] == "-1")
     }
 
-    @Test func whoFollowsTheDocumentIsToldOfEveryChangeBeforeAnybodyReadsIt() throws {
+    @Test func subscribersAreNotifiedOfEveryCIBChangeBeforeItIsRead() throws {
         var conversation = try IPCHarness(Self.nodes)
         for id in [1, 2] as [UInt64] { conversation.connect(id, to: .configuration) }
         try conversation.say("<cib_command cib_op='cib_query'/>", by: 1)
@@ -169,12 +169,12 @@ import XMLTree
             list?.child("crm_xml")?.child("nodes")?.children.map { $0["in_ccm"] } == ["member", "member", "lost"])
         let ping = try conversation.answer("<m crm_task='ping' crm_sys_to='dc' reference='r'/>", to: 1)
         #expect(ping?["src"] == "n2")
-        // Nobody answers for a node that is not there: the program waits as long as it wants to.
+        // There is no reply for an absent node: the client waits until its own timeout.
         let last = try conversation.answer("<m crm_task='ping' crm_sys_to='crmd' crm_host_to='n9'/>", to: 1)
         #expect(last?.name == "ack")
     }
 
-    /// A program may say anything: it gets one response to each message that it waits for, and nobody else notices.
+    /// A client may send anything. It gets one response to each message that expects one, and other clients are unaffected.
     @Test(arguments: UInt64(1)...8) func whateverAProgramSaysItIsAnsweredOnce(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var conversation = try IPCHarness(Self.nodes)

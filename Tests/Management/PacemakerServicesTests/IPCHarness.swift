@@ -113,7 +113,7 @@ struct IPCHarness {
             do {
                 let origin = CIBOrigin(node: "n1", client: "", user: "", seconds: 0)
                 let summary = try document.apply(CIBChange(operations, origin: origin))
-                receive(.responded(id, .changed(summary.version, isLasting: true)))
+                receive(.responded(id, .changed(summary.version, isDurable: true)))
             } catch {
                 let code: ClientFailure.Code = error.code == .alreadyExists ? .exists : .invalid
                 receive(.responded(id, .refused(ClientFailure(code, "\(error)", cause: error.code))))

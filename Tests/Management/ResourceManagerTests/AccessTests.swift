@@ -37,7 +37,7 @@ import XMLTree
 
     private let reader = ACLSubject(user: "reader")
     private let `operator` = ACLSubject(user: "eve", groups: ["operators"])
-    private let stranger = ACLSubject(user: "stranger", groups: ["haclient"])
+    private let unknown = ACLSubject(user: "stranger", groups: ["haclient"])
 
     private static let requests: [ClientRequest] = [
         .status, .followEvents, .queryCIB(xpath: nil), .attributes, .fencingHistory,
@@ -61,7 +61,7 @@ import XMLTree
     @Test func whoHasNoRightGetsNothing() throws {
         let cluster = try cluster()
         let before = cluster[1].document
-        #expect(answers(to: stranger, cluster) == "nnnnnnnnnnnnn")
+        #expect(answers(to: unknown, cluster) == "nnnnnnnnnnnnn")
         #expect(cluster[1].document == before)
         #expect(!cluster.operations.contains("n1 web stop"))
     }
@@ -85,7 +85,7 @@ import XMLTree
         var sent = 0
         cluster.observer = { if case .messaging = $0 { sent += 1 } }
         let removal = ClientRequest.setAttribute(.init(node: "n2", name: "closed", value: nil, lifetime: .reboot))
-        for subject in [stranger, reader, `operator`] {
+        for subject in [unknown, reader, `operator`] {
             for request in [removal, .changeCIB([.bump], expectedVersion: nil)] {
                 #expect(code(of: request, by: subject, cluster) == .forbidden)
             }
@@ -106,7 +106,7 @@ import XMLTree
     @Test func theRulesDecideHowLargeARequestMayBe() throws {
         let cluster = try cluster()
         func codes(_ bytes: Int) -> [ClientFailure.Code?] {
-            [stranger, reader, `operator`].map { code(of: .checkSize(bytes: bytes), by: $0, cluster) }
+            [unknown, reader, `operator`].map { code(of: .checkSize(bytes: bytes), by: $0, cluster) }
         }
         #expect(codes(100) == [.forbidden, nil, nil])
         #expect(codes(1 << 20) == [.forbidden, .forbidden, nil])
@@ -121,7 +121,7 @@ import XMLTree
         #expect(answers(to: `operator`, try cluster()) == "yyyyyynnyyyyy")
     }
 
-    /// The cluster with one more rule for everybody who sees.
+    /// The cluster with an additional rule for all users who have read access.
     private func cluster(denying xpath: String) throws -> TestCluster {
         let cluster = try cluster()
         let rule = XMLElement("acl_permission", ["id": "s3", "kind": "deny", "xpath": xpath])
@@ -130,7 +130,7 @@ import XMLTree
         return cluster
     }
 
-    @Test func nobodyHearsOfAResourceThatIsHiddenFromHim() throws {
+    @Test func usersGetNoEventsForHiddenResources() throws {
         #expect(answers(to: reader, try cluster(denying: "//lrm_resource[@id='web']")) == "ynyyynnnnnnnn")
     }
 
@@ -144,7 +144,7 @@ import XMLTree
         #expect((cluster.response(1, id) == .done) == (name == "open"))
     }
 
-    @Test func withoutTheOptionNobodyIsRestricted() throws {
-        #expect(answers(to: stranger, try cluster(isRestricted: false)) == "yyyyyyyyyyyyy")
+    @Test func withoutTheOptionNoUserIsRestricted() throws {
+        #expect(answers(to: unknown, try cluster(isRestricted: false)) == "yyyyyyyyyyyyy")
     }
 }

@@ -137,7 +137,7 @@ import Testing
         #expect(cluster.alerts.map(\.invocation.timeout) == [.seconds(30), .seconds(5), .seconds(5)])
     }
 
-    @Test func aProgramThatHangsDelaysNobodyAndIsNamed() throws {
+    @Test func aHungProgramDelaysNothingAndIsReported() throws {
         let cluster = try pair(plain, "<alert id='h' path='/hangs'/>")
         cluster.alertBehaviour = { $0 == "/hangs" ? (.timedOut, .seconds(30)) : (.exited(0), .zero) }
         try cluster.addWeb()

@@ -136,7 +136,7 @@ import XMLTree
         cluster.run(.seconds(20))
         #expect(recorded(cluster) == "1000")
         #expect(cluster.scheduleCount == schedules)
-        // Each change begins the wait anew.
+        // Each change restarts the delay.
         for value in ["1", "2", "3"] {
             set(value, cluster)
             cluster.run(.seconds(3))
@@ -185,7 +185,7 @@ import XMLTree
         set("2", on: 2, cluster) { $0.isPrivate = true }
         cluster.cut(2)
         cluster.run(.milliseconds(100))
-        cluster.mend()
+        cluster.healPartition()
         cluster.run(.seconds(1))
         #expect(seen(from: 1, cluster) == "n1=1 n2=2")
         #expect(seen(from: 2, cluster) == "n1=1 n2=2")

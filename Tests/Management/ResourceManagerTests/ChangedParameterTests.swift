@@ -74,7 +74,7 @@ import XMLTree
         #expect(cluster[2].status.activity == .idle)
     }
 
-    /// Another parameter may have mended what failed: the failures are forgotten, and the service is tried again at once.
+    /// A changed parameter may have fixed the failure, so failures are cleared and the resource is retried immediately.
     @Test func aChangedParameterEndsABanForFailures() throws {
         let cluster = TestCluster(2)
         cluster.start(1)

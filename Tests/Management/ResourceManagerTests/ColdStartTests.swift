@@ -86,7 +86,7 @@ func pairWithWeb() throws -> TestCluster {
         let change = CIBOperation.create(try XMLElement(parsing: web), in: .section(.resources))
         let request = cluster.request(2, .changeCIB([change], expectedVersion: nil))
         cluster.run(.milliseconds(50))
-        guard case .changed(_, isLasting: true, _) = cluster.nodes[1].responses[request] else {
+        guard case .changed(_, isDurable: true, _) = cluster.nodes[1].responses[request] else {
             Issue.record("\(String(describing: cluster.nodes[1].responses[request]))")
             return
         }
@@ -97,7 +97,7 @@ func pairWithWeb() throws -> TestCluster {
         cluster.start(1)
         cluster.run(.milliseconds(900))
         #expect(cluster.scheduleCount == 0)
-        // Not even its copy of the document becomes newer.
+        // Not even its copy of the CIB becomes newer.
         #expect(cluster[1].document.version == .initial)
         cluster.run(.milliseconds(200))
         #expect(cluster.scheduleCount > 0)
@@ -159,7 +159,7 @@ func pairWithWeb() throws -> TestCluster {
         cluster.give(1, .nodesConfigured(nodes))
         cluster.run(.milliseconds(100))
         #expect(names(1) == ["n1", "n2", "n3"] && names(2) == ["n1", "n2", "n3"])
-        // One that is taken out stays until somebody deletes it, and is not written again then.
+        // A removed node's entry stays until the administrator deletes it, and is then not recreated.
         for node in 1...2 { cluster.give(node, .nodesConfigured(Array(nodes.prefix(2)))) }
         #expect(cluster.nodes[0].reports.contains { $0.contains("crm node delete n3") })
         cluster.request(

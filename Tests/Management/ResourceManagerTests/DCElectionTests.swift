@@ -26,7 +26,7 @@ import Testing
         return nil
     }
 
-    /// The roster of node 1 after the members said hello and compared their copies of the document.
+    /// The roster of node 1 after the members said hello and compared their copies of the CIB.
     ///
     /// - Parameter holders: whose copy was the best; all when `nil`.
     private func establish(
@@ -104,7 +104,7 @@ import Testing
         #expect(again?.lost == [NodeID(2)])
     }
 
-    @Test func twoProcessesOfANodeAreItsNewerLife() {
+    @Test func ofTwoProcessesOfANodeTheNewerIncarnationCounts() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let both = establish(
             &roster, ring: 4,

@@ -196,7 +196,7 @@ import XMLTree
         #expect(cluster[1].status.pendingActions.isEmpty)
     }
 
-    @Test func anActionThatNobodyReportsTimesOut() throws {
+    @Test func anActionWithoutAResultTimesOut() throws {
         let cluster = try pairWithWeb()
         cluster.behaviour = { _, resource, operation in
             resource == "lost" && operation == "start" ? (0, .seconds(10_000)) : nil

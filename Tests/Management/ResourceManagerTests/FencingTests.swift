@@ -79,7 +79,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(fenced < started)
     }
 
-    /// Found by the simulator: all that the document said of the node was that it shuts down, and its service was started a second time.
+    /// Found by the simulator: the CIB recorded only that the node was shutting down, and its resource was started twice.
     @Test func aNodeThatIsLostWhileItShutsDownIsFencedAlthoughNoControllerHasActedYet() throws {
         let cluster = try fencedCluster(3)
         for node in [3, 2, 1] { cluster.killDaemon(node) }
@@ -217,7 +217,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[2].document == cluster[3].document)
     }
 
-    @Test("who has itself switched off to see that it works finds that remembered", arguments: [true, false])
+    @Test("a node that fences itself as a test finds the result recorded", arguments: [true, false])
     func aTrialIsRemembered(isFencingTest: Bool) throws {
         let cluster = try fencedCluster(2)
         cluster.request(1, .fence(node: "n1", action: .reboot, isFencingTest: isFencingTest))
@@ -225,11 +225,11 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.operations.count { $0.hasSuffix("fences n1") } == 1)
         let document = cluster[2].document
         let fencing = FencingConfiguration(configuration: document.configuration)
-        guard case .verified = fencing.standing(of: "n1") else { return #expect(!isFencingTest) }
+        guard case .verified = fencing.testStatus(of: "n1") else { return #expect(!isFencingTest) }
         #expect(isFencingTest)
     }
 
-    @Test func aMachineThatIsBackBeforeItsDeviceHasAnsweredIsProven() throws {
+    @Test func aNodeThatRejoinsBeforeItsDeviceAnswersCountsAsTested() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehaviour = { _ in (0, .seconds(3)) }
         cluster.request(1, .fence(node: "n2", action: .reboot, isFencingTest: true))
@@ -239,10 +239,10 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         cluster.start(2)
         cluster.run(.seconds(5))
         let fencing = FencingConfiguration(configuration: cluster[1].document.configuration)
-        guard case .verified = fencing.standing(of: "n2") else { return #expect(Bool(false)) }
+        guard case .verified = fencing.testStatus(of: "n2") else { return #expect(Bool(false)) }
     }
 
-    @Test func aDeviceThatSomebodyRegistersFencesLikeOneOfTheConfiguration() throws {
+    @Test func aRegisteredDeviceFencesLikeAConfiguredOne() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.seconds(1))

@@ -26,7 +26,7 @@ import XMLTree
             let change = NodeAttributeChange(node: "n1", name: "data", value: "LATEST", lifetime: .forever)
             let request = cluster.request(1, .setAttribute(change))
             cluster.run(CIBReplica.storeTimeout + .seconds(1))
-            guard case .changed(_, isLasting: false, let failures) = cluster.nodes[0].responses[request] else {
+            guard case .changed(_, isDurable: false, let failures) = cluster.nodes[0].responses[request] else {
                 Issue.record("\(String(describing: cluster.nodes[0].responses[request]))")
                 return
             }

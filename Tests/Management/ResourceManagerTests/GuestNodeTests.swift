@@ -35,7 +35,7 @@ import XMLTree
                 """, #"<primitive id="web" class="ocf" provider="test" type="Service"/>"#,
             ], constraint: #"<rsc_location id="there" rsc="web" node="guest" score="1000"/>"#, daemons: [address])
         #expect(cluster.remotes[address]?.active == ["web"])
-        // The machine ends; its daemon answers again once the cluster has started it anew.
+        // The guest stops; its daemon responds again once the cluster has restarted it.
         cluster.crashRemote(address)
         cluster.remotes[address]?.isUp = true
         cluster.run(.seconds(10))

@@ -44,7 +44,7 @@ import Testing
         #expect(!acquaintance.mustWait(in: view(1), with: [Self.own]))
     }
 
-    /// Without `wait_for_all`, or when a person cancelled it: what was allowed to run alone goes on when a partner comes and goes.
+    /// Without `wait_for_all`, or after it was cancelled, resources that were allowed to run on a lone node keep running when a peer joins and leaves.
     @Test func whoActedAloneGoesOn() {
         var acquaintance = InitialSyncGate()
         acquaintance.observe(view(1), [Self.own])

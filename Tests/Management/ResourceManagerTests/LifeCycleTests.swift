@@ -190,7 +190,7 @@ import XMLTree
         #expect(cluster[2].status.controller == "n2")
     }
 
-    /// Found on one node, it may run on the other, too: with `multiple-active=block` nobody touches it then.
+    /// A resource found on one node may be running on the other too. With `multiple-active=block`, it is then left unchanged.
     @Test func whatIsFoundRunningIsLookedForEverywhereBeforeAnythingFollows() throws {
         let cluster = TestCluster(2)
         for node in 1...2 { cluster.start(node) }
@@ -226,7 +226,7 @@ import XMLTree
         #expect(cluster[2].document == cluster[3].document)
     }
 
-    /// The controller never heard what the other asked for while that was alone.
+    /// The DC never received the requests that the other node made while it was isolated.
     @Test func aNodeThatWasAloneSeesTheClusterComeToRest() throws {
         let cluster = TestCluster(2)
         for node in 1...2 { cluster.start(node) }
@@ -240,7 +240,7 @@ import XMLTree
         cluster.request(1, .setAttribute(.init(node: "n1", name: "mood", value: "well", lifetime: .forever)))
         cluster.run(.milliseconds(100))
         #expect(cluster[2].status.controller == "n2")
-        cluster.mend()
+        cluster.healPartition()
         cluster.run(.seconds(1))
         #expect(cluster[2].status.controller == "n1")
         #expect([1, 2].map { cluster[$0].status.activity } == [.idle, .idle])

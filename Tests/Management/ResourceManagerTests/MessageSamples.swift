@@ -54,7 +54,7 @@ enum MessageSamples {
         let device = FencingDevice(id: "d", agent: "fence_x", parameters: [.init("pcmk_host_list", "n2")])
         for event: Fencer.Event in [
             .configurationChanged(FencingConfiguration(devices: [device])),
-            .membersChanged([FencingMember("n1", life: 1)], controller: "n1"),
+            .membersChanged([FencingMember("n1", incarnation: 1)], controller: "n1"),
             .fencingRequested(
                 FencingRequest(id: .init("a"), target: "n2", action: .off, origin: "n1", client: "controller")),
         ] { _ = fencer.receive(event, at: .origin, wallTime: WallTime(seconds: 0)) }
@@ -63,7 +63,7 @@ enum MessageSamples {
         hello.notes = [.init(node: "r1", name: "load", value: "5")]
         hello.registered = [XMLElement("primitive", ["id": "d"])]
         hello.fencing = .init(
-            operations: fencer.operations, absent: [AbsentNode("n4", life: 3, hasEnded: true)],
+            operations: fencer.operations, absent: [AbsentNode("n4", incarnation: 3, hasEnded: true)],
             messages: [.fencingForgotten(target: "n3")])
         return hello
     }
@@ -133,7 +133,8 @@ enum MessageSamples {
         .clock(WallTime(seconds: 1_700_000_000)),
         .fencingWanted(
             FencingRequest(
-                id: .init("a"), target: "n2", life: TargetIncarnation(incarnation: 7, isLost: true), purpose: .order,
+                id: .init("a"), target: "n2", targetIncarnation: TargetIncarnation(incarnation: 7, isLost: true),
+                purpose: .order,
                 action: .off, delay: nil, origin: "n1", client: "root"),
             isConfirmation: true),
         .fencingStepRequested(

@@ -46,7 +46,7 @@ import XMLTree
         #expect(orders == ["1 true", "2 true"])
     }
 
-    @Test func aMemberThatDiesHoldsNobodyUp() {
+    @Test func aFailedMemberDelaysNoOtherMember() {
         let cluster = pair()
         cluster.nodeListRefusal = { node, order in
             if node == 2, order.isDryRun { cluster.crash(2) }
@@ -104,7 +104,7 @@ import XMLTree
         #expect(ask(.changeFiles(ClusterFileChange(.remove(second), basis: 1)), cluster) == .done)
     }
 
-    /// Two that join at once come one after the other.
+    /// Two nodes that join at the same time are added one at a time.
     @Test func whoIsOnItsWayIsWaitedFor() {
         let cluster = pair()
         #expect(ask(Self.addition, cluster) == .done)

@@ -9,7 +9,7 @@ import XMLTree
 /// When partitions merge, the cluster continues with one side's CIB, so the nodes must exchange what they did while
 /// apart.
 @Suite struct PartitionMergeTests {
-    /// Three nodes that go on without quorum, with `web` on the first, which is cut off then.
+    /// Three nodes that continue without quorum. `web` runs on the first, which is then partitioned.
     private func parted() throws -> TestCluster {
         let cluster = TestCluster(3)
         for number in 1...3 { cluster.start(number) }
@@ -57,7 +57,7 @@ import XMLTree
         )
         cluster.run(.seconds(2))
         #expect(cluster.nodes.map(\.active) == [["web"], [], []])
-        cluster.mend()
+        cluster.healPartition()
         cluster.run(.seconds(3))
         #expect(cluster.nodes.allSatisfy { $0.active.isEmpty })
         #expect(cluster[1].document == cluster[2].document)
@@ -66,12 +66,12 @@ import XMLTree
     @Test func attributesStay() throws {
         let cluster = try parted()
         #expect(cluster[2].document.transientAttribute("pingd", of: NodeID(1)) == nil)
-        cluster.mend()
+        cluster.healPartition()
         cluster.run(.seconds(3))
         #expect(cluster[2].document.transientAttribute("pingd", of: NodeID(1)) == "5")
     }
 
-    /// Found by the simulator: the service stayed down, and the document said that it ran.
+    /// Found by the simulator: the resource stayed stopped while the CIB showed it as running.
     @Test func whoIsBackAtOnceIsProbedAlthoughTheControllerGoesBeforeItWrites() throws {
         let cluster = try ledByTheSecond()
         cluster.request(
@@ -85,14 +85,14 @@ import XMLTree
         #expect(cluster[3].document.transientAttribute("pingd", of: NodeID(3)) == "5")
     }
 
-    /// The document that the node has by then says that `web` runs on it.
+    /// The node's CIB at that point shows `web` as running on it.
     @Test func whatWasStoppedMeanwhileIsToldToASecondControllerToo() throws {
         let cluster = try ledByTheSecond()
         cluster.run(.seconds(1))
         cluster.cut(1)
         cluster.run(.seconds(2))
         #expect(cluster.nodes[0].active.isEmpty)
-        cluster.mend()
+        cluster.healPartition()
         loseControllerAsTheFirstJoins(cluster)
         #expect(cluster.nodes[0].active == ["web"])
     }

@@ -51,7 +51,7 @@ import XMLTree
         #expect(cluster.nodes.map(\.active) == [[], ["web"]])
     }
 
-    @Test func oneOfAnotherClusterRenamesNobody() throws {
+    @Test func aNodeOfAnotherClusterRenamesNothing() throws {
         let (cluster, original) = try movedPair()
         var backup = original
         let other = backup.compact().replacing("\"n1\"", with: "\"x\"").replacing("\"n2\"", with: "\"n1\"")

@@ -57,7 +57,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"] && cluster.violations.isEmpty)
     }
 
-    /// Somebody changes the configuration while it starts, or the time for which it was kept ends: what runs there is not forgotten.
+    /// If the configuration changes or the lock expires while the node is starting, the resources that run there stay known.
     @Test(arguments: ["0", "8s"])
     func whatStartsIsNotForgotten(_ limit: String) throws {
         let cluster = try clusterWithoutFirstNode(limit: limit)

@@ -14,7 +14,7 @@ import TransitionGraph
             member: GroupMember(node: NodeID(1), processID: 1), nodeName: "n1",
             nodes: [NamedNode(id: NodeID(1), name: "n1")]),
         document: CIBDocument(), options: ClusterOptions(), dependencies: ResourceDependencies(),
-        inFlight: InFlightActions(), pace: FencingBackoff(), now: .origin, wallTime: WallTime(seconds: 0),
+        inFlight: InFlightActions(), backoff: FencingBackoff(), now: .origin, wallTime: WallTime(seconds: 0),
         isSettled: true,
         awaitsChanges: false)
 

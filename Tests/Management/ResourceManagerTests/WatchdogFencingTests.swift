@@ -44,7 +44,7 @@ import XMLTree
         let cluster = try cluster(3)
         cluster.cut(1)
         cluster.run(.seconds(4))
-        cluster.mend()
+        cluster.healPartition()
         cluster.run(.seconds(30))
         #expect(!cluster.nodes[1].events.contains { $0.name == "fencing-succeeded" })
         #expect(cluster.nodes[0].exit == nil)
@@ -60,7 +60,7 @@ import XMLTree
         cluster.request(2, .setAttribute(.init(node: "n1", name: "standby", value: "on", lifetime: .forever)))
         cluster.run(.seconds(1))
         guard case .fenced(_, resetsMachine: true) = cluster.nodes[0].exit else {
-            Issue.record("n1 goes on: \(String(describing: cluster.nodes[0].exit))")
+            Issue.record("n1 keeps running: \(String(describing: cluster.nodes[0].exit))")
             return
         }
         #expect(!runsElsewhere(cluster))
@@ -74,7 +74,7 @@ import XMLTree
         let cluster = try cluster(3)
         cluster.cut(1)
         cluster.run(.seconds(4))
-        cluster.mend()
+        cluster.healPartition()
         cluster.run(.seconds(4))
         cluster.crash(1)
         cluster.run(.seconds(11))

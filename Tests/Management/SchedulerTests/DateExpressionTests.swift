@@ -7,7 +7,7 @@ import XMLTree
 /// Wednesday 2026-03-04 12:00:00Z in the time zone UTC+1.
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 
-private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
+private func evaluation(_ text: String) throws -> (DateEvaluation, Int64?) {
     let result = DateExpression(try XMLElement(parsing: text), clock: clock).evaluate()
     return (result.judgement, result.nextChange.map { $0 - clock.now.seconds })
 }
@@ -25,7 +25,7 @@ private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
             ("start='2026-03-04' end='late'", .malformed, nil),
         ] as [(String, DateEvaluation, Int64?)])
     func ranges(_ attributes: String, _ judgement: DateEvaluation, _ change: Int64?) throws {
-        let result = try judge("<date_expression id='d' \(attributes)/>")
+        let result = try evaluation("<date_expression id='d' \(attributes)/>")
         #expect(result.0 == judgement && result.1 == change)
     }
 
@@ -38,7 +38,7 @@ private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
     ])
     func specifications(_ fields: String, _ judgement: DateEvaluation) throws {
         let text = "<date_expression id='d' operation='date_spec'><date_spec id='s' \(fields)/></date_expression>"
-        #expect(try judge(text).0 == judgement)
+        #expect(try evaluation(text).0 == judgement)
     }
 
     @Test(arguments: [
@@ -48,13 +48,13 @@ private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
     func durations(_ fields: String, _ judgement: DateEvaluation) throws {
         let text =
             "<date_expression id='d' operation='in_range' start='2026-03-04'><duration id='u' \(fields)/></date_expression>"
-        #expect(try judge(text).0 == judgement)
+        #expect(try evaluation(text).0 == judgement)
     }
 }
 
 /// Fuzzes rule evaluation and the parsing of times, numbers and scores with arbitrary input.
 @Suite struct RuleFuzzTests {
-    @Test func anyRuleIsJudged() {
+    @Test func anyRuleIsEvaluated() {
         var random = SeededGenerator(seed: 11)
         func pick(_ words: [String]) -> String { words[Int(random.next() % UInt64(words.count))] }
         let texts = [

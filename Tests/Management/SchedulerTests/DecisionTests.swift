@@ -76,12 +76,12 @@ import XMLTree
             (last: "promote", code: 0, most: 2, inMaintenance: true, promotes: true),
             (last: "promote", code: 0, most: 1, inMaintenance: false, promotes: true),
         ])
-    func leftPromoted(story: (last: String, code: Int, most: Int, inMaintenance: Bool, promotes: Bool)) throws {
-        let left = result("q", story.last, story.code, call: 5, on: "n2")
+    func leftPromoted(scenario: (last: String, code: Int, most: Int, inMaintenance: Bool, promotes: Bool)) throws {
+        let left = result("q", scenario.last, scenario.code, call: 5, on: "n2")
         let output = try decide(
             """
             <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/>
-            <nvpair id="m2" name="promoted-max" value="\(story.most)"/></meta_attributes>
+            <nvpair id="m2" name="promoted-max" value="\(scenario.most)"/></meta_attributes>
             \(primitive("q", type: "Stateful"))</clone>
             """,
             constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
@@ -89,10 +89,11 @@ import XMLTree
                 + state(2, history("q", left, type: "Stateful"), isUp: false),
             options: unfenced, matchesPacemaker: false,
             secondNode: """
-                <instance_attributes id="a"><nvpair id="a1" name="maintenance" value="\(story.inMaintenance)"/>
+                <instance_attributes id="a"><nvpair id="a1" name="maintenance" value="\(scenario.inMaintenance)"/>
                 </instance_attributes>
                 """)
-        #expect(output.graph.actions.contains { $0.kind == .resource && $0.operation == "promote" } == story.promotes)
+        #expect(
+            output.graph.actions.contains { $0.kind == .resource && $0.operation == "promote" } == scenario.promotes)
     }
 
     @Test(

@@ -20,7 +20,7 @@ struct Scenario: CustomTestStringConvertible {
         try String(contentsOf: directory.appending(path: name), encoding: .utf8)
     }
 
-    /// The document, judged at its own `execution-date`.
+    /// The CIB, evaluated at its own `execution-date`.
     func input() throws -> SchedulerInput {
         let cib = try XMLElement(parsing: Array(text("cib.xml").utf8))
         let now = try #require(cib["execution-date"].flatMap { Int64($0) })

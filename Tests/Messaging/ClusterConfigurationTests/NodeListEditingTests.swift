@@ -64,7 +64,7 @@ import Testing
         #expect(try settings(try add("beta", 2, to: text)).quorum.expectedVotes == 2)
     }
 
-    @Test func aTieBreakerStaysTheJudge() throws {
+    @Test func theTieBreakerStaysTheSameNode() throws {
         let text = Self.one.replacing("provider", with: "auto_tie_breaker: 1\n  wait_for_all: 1\n  provider")
         #expect(try settings(try add("beta", 2, to: text)).quorum.isTwoNode == false)
     }

@@ -18,8 +18,8 @@ import Testing
         var wire = SimulatedWire()
         wire.run(.milliseconds(20))
         #expect(reachability(wire, at: 0) == [])
-        #expect(wire.send([1], from: 0) == [], "nobody is reachable")
-        // Nobody waits for the next regular ping when a link is new.
+        #expect(wire.send([1], from: 0) == [], "no node is reachable")
+        // A new link is pinged immediately.
         wire.run(.milliseconds(80))
         #expect(reachability(wire, at: 0) == [true])
         #expect(wire.nodes[0].fragmentLength == 1446)
@@ -35,7 +35,7 @@ import Testing
         #expect(wire.send([1], from: 0, to: NodeID(70_000)) == [])
     }
 
-    @Test("what arrives again is not delivered again; a node that has started anew is listened to")
+    @Test("duplicates are dropped, and packets of a restarted node are accepted")
     func replay() {
         var wire = SimulatedWire()
         wire.run(.seconds(1))
@@ -134,7 +134,7 @@ import Testing
         #expect(reachability(wire, at: 1) == [true])
     }
 
-    @Test("lost answers take a node's only link down only when its patience ends, while the node is heard")
+    @Test("while a node's packets arrive, lost pongs take its only link down only after the extended timeout")
     func heardThoughNotAnswered() {
         var wire = SimulatedWire(Self.patient)
         wire.run(.seconds(12))
@@ -142,7 +142,7 @@ import Testing
         wire.run(.milliseconds(2700))
         #expect(wire.nodes[0].peers[0].links[0].health.isConnected)
         #expect(reachability(wire, at: 0) == [true], "its pings arrive")
-        #expect(reachability(wire, at: 1) == [true, false], "it hears nothing")
+        #expect(reachability(wire, at: 1) == [true, false], "it receives nothing")
         wire.run(.milliseconds(400))
         #expect(reachability(wire, at: 0) == [true, false])
     }
@@ -160,7 +160,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false])
     }
 
-    @Test("who answers no ping over several links is unreachable after three times the limit, though it is heard")
+    @Test("a node that answers no pings on any link is unreachable after three timeouts, even if its packets arrive")
     func unansweredOverTwoLinks() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(12))
@@ -257,7 +257,7 @@ import Testing
         #expect(received == [each, each])
     }
 
-    @Test("what is urgent arrives, once, although the link in use has failed and nobody knows it yet")
+    @Test("an urgent packet arrives exactly once, even if the active link has failed undetected")
     func urgent() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))

@@ -19,7 +19,7 @@ import Testing
         #expect(changes.allSatisfy { $0 == nil })
     }
 
-    @Test mutating func aLostPingOnALinkThatWorksMeansPatience() {
+    @Test mutating func aLostPingOnAWorkingLinkExtendsTheTimeout() {
         for second in 0..<10 {
             #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
         }

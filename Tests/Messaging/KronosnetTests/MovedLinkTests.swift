@@ -84,7 +84,7 @@ private struct Places {
     private mutating func carry(_ bytes: [UInt8], from index: Int, over link: KronosnetProtocol.LinkIndex) {
         let way = nodes[index].settings.peers[link.peer].links[link.link]
         let other = nodes[1 - index].settings.peers[0].links
-        // Nobody listens there, or the sender's address is not listed.
+        // No process listens there, or the sender's address is not listed.
         guard let own = way.local, other.contains(where: { $0.local == way.remote }),
             other.contains(where: { $0.remote.low == own.low })
         else { return }
@@ -107,7 +107,7 @@ private struct Places {
     ]
 
     @Test(
-        "nobody is lost while one node knows of the change and the other does not", arguments: changes.indices, [0, 1])
+        "no node is lost while one node knows of the change and the other does not", arguments: changes.indices, [0, 1])
     func moves(change: Int, first: Int) {
         let new = Self.changes[change]
         var places = Places([[(0, Self.a, Self.b, false)], [(0, Self.b, Self.a, false)]])

@@ -60,7 +60,7 @@ import Testing
         #expect(wire.delivered[1] == packets(1))
     }
 
-    @Test("a node that comes back with libknet, or from it, is heard")
+    @Test("a node that comes back with libknet, or from it, is reachable")
     func otherSoftware() {
         var wire = SimulatedWire()
         for lap in [100, nil, 7] as [UInt16?] {

@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    @Test("a number far from the others starts anew there")
+    @Test("a number far from the others restarts the window there")
     func jump() {
         var window = SequenceWindow()
         for number in 1...10 as ClosedRange<UInt16> { #expect(isNew(number, &window)) }

@@ -59,7 +59,7 @@ import Testing
         #expect(outcome == .tooLarge)
     }
 
-    @Test("where nobody listens, the network says so, and later packets are sent all the same")
+    @Test("a closed port is reported, and later packets are still sent")
     func refused() throws {
         let (sender, _) = try open()
         let (receiver, destination) = try open()
@@ -86,7 +86,7 @@ import Testing
         #expect(value == expected)
     }
 
-    @Test("an address of IPv4 and one of IPv6 are written as everybody writes them")
+    @Test("IPv4 and IPv6 addresses use the standard notation")
     func endpoints() throws {
         #expect(try address(port: 5405).endpoint.description == "127.0.0.1:5405")
         let six = try SocketAddress.resolve("fd97::1:2", port: 9, family: .ipv6)

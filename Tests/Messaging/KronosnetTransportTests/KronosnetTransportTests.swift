@@ -161,7 +161,7 @@ import Testing
         #expect(.now() - end < .milliseconds(1000), "the token's timeout would have been first")
         run { one.reachable[NodeID(2)] == false }
         #expect(one.reachable[NodeID(2)] == false)
-        // Libknet tells of the node first, and notes the link's state a little later.
+        // Libknet reports the node first, and notes the link's state a little later.
         run { first.observeLinks().map(\.isConnected) == [false] }
         #expect(first.observeLinks().map(\.isConnected) == [false])
     }

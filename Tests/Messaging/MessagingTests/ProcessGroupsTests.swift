@@ -40,7 +40,7 @@ import Testing
                 == [.deliverMessages(processIDs: [10], message)])
     }
 
-    @Test mutating func strangersAreNotHeard() {
+    @Test mutating func messagesOfUnknownNodesAreIgnored() {
         form()
         let effects = groups.delivered(.multicast(group, processID: 21, payload: [1]), sender: NodeID(2))
         #expect(effects.allSatisfy { if case .report = $0 { true } else { false } })
@@ -81,7 +81,7 @@ import Testing
             ])
     }
 
-    /// The node came back before anybody could be told that it was gone; its processes are not the ones that were there.
+    /// The node rejoined before its departure was reported. Its processes are not the previous ones.
     @Test mutating func aNodeThatDidNotComeAlongIsDownAndThenUp() {
         form()
         groups.synchronisationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1)])

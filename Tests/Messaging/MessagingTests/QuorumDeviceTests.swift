@@ -58,7 +58,7 @@ import Testing
         #expect(cluster.quorate == [1, 2])
     }
 
-    /// Whoever had the vote may have died unnoticed, and the device has turned to the other half since.
+    /// The node that had the vote may have failed unnoticed, and the device has since voted for the other partition.
     @Test func `one program that denies the vote counts more than one that had it`() {
         var cluster = cluster(4)
         cluster.form([1, 2], [3, 4])

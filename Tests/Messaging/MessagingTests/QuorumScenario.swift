@@ -34,7 +34,7 @@ struct QuorumScenario {
         }
     }
 
-    /// The node starts anew, with what its disk remembers.
+    /// The node restarts with the state that is stored on its disk.
     mutating func boot(_ node: UInt32) {
         guard var rules = rulesByNode[node] else { return }
         rules.trackedExpectedVotes = stored[node] ?? 0

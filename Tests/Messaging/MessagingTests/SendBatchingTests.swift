@@ -4,20 +4,20 @@ import Testing
 
 struct SendBatchingTests {
     @Test("A few packets leave at once; of many that follow each other, one each four milliseconds")
-    func pace() {
-        var pace = SendBatching()
+    func batchesBursts() {
+        var batching = SendBatching()
         var now = Instant.origin + .seconds(10)
         for _ in 0..<30 {
-            #expect(pace.next(at: now) == now)
-            pace.sent(at: now)
+            #expect(batching.next(at: now) == now)
+            batching.sent(at: now)
         }
         for _ in 0..<100 {
-            now = pace.next(at: now)
-            pace.sent(at: now)
+            now = batching.next(at: now)
+            batching.sent(at: now)
         }
-        #expect(pace.next(at: now) == now + .milliseconds(4))
+        #expect(batching.next(at: now) == now + .milliseconds(4))
         now = now + .seconds(1)
-        #expect(pace.next(at: now) == now)
+        #expect(batching.next(at: now) == now)
     }
 
     @Test("Messages to one group that follow each other are one request; all keep their order")

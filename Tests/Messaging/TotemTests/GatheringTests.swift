@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct GatheringTests {
     private let moment = Instant.origin + .seconds(1)
-    private let strangers = NodeSet([NodeID(1)])
+    private let nonMembers = NodeSet([NodeID(1)])
     private let members = NodeSet([NodeID(1), NodeID(2)])
 
     private func join(of sender: UInt32, failed: [UInt32]) -> JoinMessage {
@@ -14,8 +14,8 @@ import Testing
             failed: NodeSet(failed.map { NodeID($0) }), ringSequence: 8)
     }
 
-    /// Of four nodes node 1, which hears these.
-    private func gathering(hearing nodes: [UInt32]) -> Gathering {
+    /// Node 1 of four, which receives packets from the given nodes.
+    private func gathering(reaching nodes: [UInt32]) -> Gathering {
         var gathering = Gathering(processors: NodeSet((1...4).map { NodeID($0) }))
         for node in nodes { gathering.recordPacket(NodeID(node), at: moment) }
         return gathering
@@ -23,9 +23,9 @@ import Testing
 
     /// Were each join that cannot be believed an answer to the other's, they would fill the network with joins (found by the simulator: five
     /// nodes, one lost, 150,000 joins in 50 ms).
-    @Test func whoIsHeardHasNotFailedWhateverOthersSay() {
-        for members in [strangers, members] {
-            var gathering = gathering(hearing: [2, 3])
+    @Test func aReachableNodeHasNotFailedWhateverOthersReport() {
+        for members in [nonMembers, members] {
+            var gathering = gathering(reaching: [2, 3])
             #expect(
                 gathering.apply(join(of: 2, failed: [3]), node: NodeID(1), members: members, silentSince: moment)
                     == .nothingNew)
@@ -33,8 +33,8 @@ import Testing
     }
 
     @Test func ofWhomNothingIsHeardAnybodyIsBelieved() {
-        for members in [strangers, members] {
-            var gathering = gathering(hearing: [2])
+        for members in [nonMembers, members] {
+            var gathering = gathering(reaching: [2])
             #expect(
                 gathering.apply(join(of: 2, failed: [3]), node: NodeID(1), members: members, silentSince: moment)
                     == .changed)
@@ -42,17 +42,17 @@ import Testing
     }
 
     @Test func whoHasJustBegunToListenBelievesNobody() {
-        for members in [strangers, members] {
-            var early = gathering(hearing: [2])
+        for members in [nonMembers, members] {
+            var early = gathering(reaching: [2])
             #expect(
                 early.apply(join(of: 2, failed: [3]), node: NodeID(1), members: members, silentSince: nil)
                     == .nothingNew)
         }
     }
 
-    /// Found by the simulator: a node gave up the same failed ones at every timeout, and waited for ever for one that it heard.
+    /// Found by the simulator: a node marked the same nodes as failed at every timeout, and waited forever for a reachable one.
     @Test func everyTimeoutGivesUpAnotherCandidate() {
-        var gathering = gathering(hearing: [2])
+        var gathering = gathering(reaching: [2])
         gathering.restartAgreement(of: NodeID(1))
         for expected in [[NodeID(3), NodeID(4)], [NodeID(2)]] {
             let unreliable = gathering.unreliable(silentSince: moment)
@@ -65,28 +65,28 @@ import Testing
     @Test func ofTwoThatDoNotHearEachOtherOneStaysOut() {
         let words = [join(of: 2, failed: [3]), join(of: 3, failed: [2])]
         for order in [words, words.reversed()] {
-            var gathering = gathering(hearing: [2, 3, 4])
-            for word in order { _ = gathering.apply(word, node: NodeID(1), members: strangers, silentSince: moment) }
+            var gathering = gathering(reaching: [2, 3, 4])
+            for word in order { _ = gathering.apply(word, node: NodeID(1), members: nonMembers, silentSince: moment) }
             #expect(gathering.failed == NodeSet([NodeID(3)]))
         }
         // Who comes back from elsewhere, and has missed what was agreed on, puts no member out.
-        for stranger: UInt32 in 2...3 {
-            var gathering = gathering(hearing: [2, 3, 4])
-            let members = NodeSet([NodeID(1), NodeID(5 - stranger), NodeID(4)])
+        for outsider: UInt32 in 2...3 {
+            var gathering = gathering(reaching: [2, 3, 4])
+            let members = NodeSet([NodeID(1), NodeID(5 - outsider), NodeID(4)])
             for word in words { _ = gathering.apply(word, node: NodeID(1), members: members, silentSince: moment) }
-            #expect(gathering.failed == NodeSet([NodeID(stranger)]))
+            #expect(gathering.failed == NodeSet([NodeID(outsider)]))
         }
         // Two do without node 2, one without node 3.
-        var gathering = gathering(hearing: [2, 3, 4])
+        var gathering = gathering(reaching: [2, 3, 4])
         for word in [join(of: 4, failed: [2])] + words {
-            _ = gathering.apply(word, node: NodeID(1), members: strangers, silentSince: moment)
+            _ = gathering.apply(word, node: NodeID(1), members: nonMembers, silentSince: moment)
         }
         #expect(gathering.failed == NodeSet([NodeID(2)]))
     }
 
     /// Found by chaos: node 2 died and was back at once. Node 3 had given it up, and was left out and fenced for that.
-    @Test(arguments: [true, false]) func aMemberThatHasBegunAnewPutsNoOtherOut(isMissed: Bool) {
-        var gathering = gathering(hearing: [2, 3, 4])
+    @Test(arguments: [true, false]) func aRestartedMemberExcludesNoOtherMember(isMissed: Bool) {
+        var gathering = gathering(reaching: [2, 3, 4])
         var words = [join(of: 3, failed: [2]), join(of: 2, failed: [3])]
         if isMissed {
             gathering.recordDaemonMissing(of: NodeID(2))

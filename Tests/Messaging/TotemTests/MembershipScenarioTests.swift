@@ -42,7 +42,7 @@ struct MembershipScenarioTests {
         #expect(network.histories.last(of: Self.one)?.stretches.count == 1)
     }
 
-    @Test("Nodes whose links come up one after the other are one ring without a consensus timeout")
+    @Test("Nodes whose links come up one at a time form one ring without a consensus timeout")
     func scatteredStart() {
         for seed in 1...20 as ClosedRange<UInt64> {
             var network = RingNetwork(nodeCount: 5, seed: seed)
@@ -157,7 +157,7 @@ struct MembershipScenarioTests {
     }
 
     @Test(
-        "A node that is stopped for less than the token timeout stays a member, whoever it is and whatever the ring does",
+        "A node that is stopped for less than the token timeout stays a member, for any node and any ring state",
         arguments: [2, 3], [1, 2])
     func shortPause(count: Int, paused: Int) {
         for (isBusy, reportsReachability) in [(false, true), (true, true), (false, false)] {
@@ -215,7 +215,7 @@ struct MembershipScenarioTests {
         #expect(network.ring(Self.one)?.ring == before)
     }
 
-    @Test("A node behind links that do not lead to everybody ends rings ever more rarely")
+    @Test("A node that cannot reach all others breaks up rings less and less often")
     func nonTransitiveLinks() {
         var network = converged(3)
         network.cut(Self.one, Self.three)
@@ -230,7 +230,7 @@ struct MembershipScenarioTests {
     }
 
     /// Found by chaos: its one neighbour believed it, and both left a healthy majority without quorum.
-    @Test("A member that hears one other only takes nobody out of the ring with it", arguments: 0..<5, 1..<5)
+    @Test("A member that receives from only one node causes no other node to be excluded", arguments: 0..<5, 1..<5)
     func memberThatHearsBadly(place: Int, distance: Int) {
         var network = converged(5, seed: UInt64(place * 5 + distance))
         let (member, neighbour) = (network.ids[place], network.ids[(place + distance) % 5])
@@ -260,7 +260,7 @@ struct MembershipScenarioTests {
         #expect(departures == [Departure(Self.three, .leftCleanly)])
     }
 
-    @Test("A node that restarts before anybody noticed joins as a new member")
+    @Test("A node that restarts unnoticed joins as a new member")
     func quickRestart() {
         var network = converged(2)
         let before = network.ring(Self.one)?.ring

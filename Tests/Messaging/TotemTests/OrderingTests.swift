@@ -78,7 +78,7 @@ struct OrderingTests {
         return delivered
     }
 
-    @Test("Delivery stops at a gap and goes on when it is filled")
+    @Test("Delivery stops at a gap and continues when it is filled")
     func gap() {
         var log = log([1, 2, 4])
         #expect(deliverable(&log, safeUpTo: 0) == [1, 2])
@@ -88,7 +88,7 @@ struct OrderingTests {
         #expect(deliverable(&log, safeUpTo: 0) == [3, 4])
     }
 
-    @Test("A safe message, and all after it, wait until everybody has it")
+    @Test("A safe message, and all after it, wait until every node has it")
     func safe() {
         var log = log([1, 2, 3], safe: [2])
         #expect(deliverable(&log, safeUpTo: 1) == [1])

@@ -127,7 +127,7 @@ struct PackingTests {
         }
     }
 
-    @Test("What a departed node left unfinished is never completed by its next life")
+    @Test("What a departed node left unfinished is never completed by its next incarnation")
     func departure() throws {
         var assembler = MessageAssembler()
         var packer = MessagePacker(payloadLimit: 200)

@@ -131,7 +131,7 @@ struct RingTraceTests {
         #expect(ignored == [])
     }
 
-    @Test("Joins of a node without links are not answered: it could not hear the answer")
+    @Test("Joins of a node without links are not answered: it could not receive the answer")
     func unheard() {
         var driver = Driver()
         _ = driver.start()
@@ -159,7 +159,7 @@ struct RingTraceTests {
         _ = driver.start()
         let leaving = driver.receive(.leaveRequested)
         guard case .broadcast(let packet) = leaving.first else {
-            Issue.record("nobody was told")
+            Issue.record("nothing was reported")
             return
         }
         #expect(packet[5..<9].allSatisfy { $0 == 0 }, "a leave message has no node in its header")

@@ -84,11 +84,11 @@ struct TokenComponentTests {
         #expect(TotemTimeouts.derived(token: .zero).tokenHold > .zero)
     }
 
-    @Test("No life of a node names a ring as an earlier one did, though the disk kept only what each began with")
+    @Test("A restarted node never reuses a ring ID, although the disk stores only each run's first one")
     func ringNumbers() {
         var stored: UInt64 = 100
         var used: Set<UInt64> = []
-        for life in 0..<50 as Range<UInt64> {
+        for run in 0..<50 as Range<UInt64> {
             var numbers = RingSequenceGenerator(after: stored)
             #expect(numbers.first > stored)
             stored = numbers.stored
@@ -96,10 +96,10 @@ struct TokenComponentTests {
             for ring in 0..<100 as Range<UInt64> {
                 let next = numbers.next(above: highest)
                 #expect(next > highest && next - highest <= RingSequenceGenerator.startCount)
-                #expect(used.insert(next).inserted, "ring \(ring) of life \(life)")
+                #expect(used.insert(next).inserted, "ring \(ring) of run \(run)")
                 _ = numbers.store(for: next)
-                // Now and then somebody else names one.
-                highest = next + (ring * life) % 7
+                // Occasionally another node assigns a ring ID.
+                highest = next + (ring * run) % 7
             }
         }
     }
@@ -126,21 +126,21 @@ struct TokenComponentTests {
         #expect(nodes([]).isEmpty)
     }
 
-    @Test("A node that was left out of a ring is left alone for longer each time, until its links change")
-    func shunning() {
-        var shunning = MergeBackoff()
+    @Test("A node that was left out of a ring is ignored for longer each time, until its links change")
+    func backoff() {
+        var backoff = MergeBackoff()
         let node = NodeID(3)
         let at = { (milliseconds: Int64) in Instant(nanoseconds: milliseconds * 1_000_000) }
-        let exclude = { (shunning: inout MergeBackoff, now: Int64) in
-            shunning.ringInstalled(
+        let exclude = { (backoff: inout MergeBackoff, now: Int64) in
+            backoff.ringInstalled(
                 without: NodeSet([node]), members: NodeSet([NodeID(1)]), base: .milliseconds(200), now: at(now))
         }
-        exclude(&shunning, 0)
-        #expect(shunning.isInBackoff(node, now: at(199)))
-        #expect(!shunning.isInBackoff(node, now: at(200)))
-        exclude(&shunning, 1000)
-        #expect(shunning.isInBackoff(node, now: at(1399)))
-        shunning.linksChanged(to: node)
-        #expect(!shunning.isInBackoff(node, now: at(1399)))
+        exclude(&backoff, 0)
+        #expect(backoff.isInBackoff(node, now: at(199)))
+        #expect(!backoff.isInBackoff(node, now: at(200)))
+        exclude(&backoff, 1000)
+        #expect(backoff.isInBackoff(node, now: at(1399)))
+        backoff.linksChanged(to: node)
+        #expect(!backoff.isInBackoff(node, now: at(1399)))
     }
 }

@@ -79,7 +79,7 @@ private final class Bench {
         bench.store(password: "new-word")
         bench.run(1, "test $OCF_RESKEY_password = new-word")
         #expect(bench.outcome().ending == .exited(0))
-        // Lets the write go on, and reads until it has ended.
+        // Lets the write continue, and reads until it has ended.
         _ = try File.read(fifo, limit: 100)
     }
 

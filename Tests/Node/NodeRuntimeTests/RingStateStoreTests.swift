@@ -13,7 +13,7 @@ struct RingStateStoreTests {
         let numbers = Mutex<[UInt64]>([])
     }
 
-    /// The folder that is not there yet stands for the disk that is full.
+    /// A missing directory simulates a full disk.
     @Test func aRefusedWriteIsTriedAgainAndNeverTakesTheNumberBack() throws {
         let directory = try TemporaryDirectory()
         let ringPath = directory.path + "/ring"
@@ -40,7 +40,7 @@ struct RingStateStoreTests {
         #expect(try disk.load().expectedVotes == 7)
     }
 
-    /// Where nothing can be created, as on a full disk: a folder in the place of the new file stands for it, since tests run as root.
+    /// Simulates a full disk with a directory in place of the new file, because tests run as root.
     @Test func aNumberIsWrittenInPlaceOnceItsFileIsThere() throws {
         let directory = try TemporaryDirectory()
         let number = StoredNumber(path: directory.path + "/sequence", meaning: "a number", remedy: "none")

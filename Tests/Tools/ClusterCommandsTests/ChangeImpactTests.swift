@@ -13,7 +13,7 @@ import XMLTree
 @Suite struct ChangeImpactTests {
     private func cluster(_ change: String...) throws -> TestCluster {
         let cluster = try TestCluster()
-        // With the digest of no parameters: without one a resource counts as configured anew.
+        // With the digest of no parameters: without one a resource counts as reconfigured.
         let history = StatusFixture.running.replacing(
             "exec-time", with: "op-digest=\"f2317cad3d54cec5d7d7aa7d0bf35cf8\" exec-time")
         cluster.stored = try StatusFixture.document(
@@ -97,7 +97,7 @@ import XMLTree
             #expect(refused.errors.contains("stops web, d and s on n1"), "\(refused.errors)")
             let forced = try run(line + " --force", on: cluster, isTerminal: true)
             #expect(forced.status == 0 && cluster.changes.count == 1 && forced.errors.contains("stops web, d and s"))
-            // Scripts are told and go on.
+            // Scripts get the warning and continue.
             let script = try run(line, on: self.cluster())
             #expect(script.status == 0 && script.errors.contains("stops web, d and s on n1"))
         }
@@ -115,7 +115,7 @@ import XMLTree
             #expect(
                 refused.errors.contains("d and s on n1 as soon as a fence device is configured"), "\(refused.errors)")
             #expect(try run(line, on: self.cluster()).errors.contains("WARNING: this "))
-            // Nor is it one that nobody would stop them.
+            // Neither is a situation in which the cluster would not stop them.
             let kept = try self.cluster("configure property maintenance-mode=true")
             try (text + "property maintenance-mode=true stonith-enabled=false").write(
                 toFile: path, atomically: true, encoding: .utf8)
@@ -211,7 +211,7 @@ import XMLTree
             cluster.stored.configuration.firstDescendant(id: "a-meta_attributes-target-role")?["value"] == "Started")
     }
 
-    /// Each change of the configuration lets the cluster decide anew where everything belongs: a third one could move what was restarted.
+    /// Each configuration change makes the scheduler place all resources again, so a third change could move the restarted resource.
     @Test func aRestartLeavesTheConfigurationAsItWas() throws {
         let cluster = try cluster("resource start web")
         let (before, count) = (cluster.stored.configuration, cluster.changes.count)

@@ -166,7 +166,7 @@ import XMLTree
         #expect(cluster.changes.isEmpty)
     }
 
-    @Test func aChangeIsMadeAgainWhenSomebodyWasFaster() throws {
+    @Test func aChangeIsRetriedAfterAConcurrentChange() throws {
         let cluster = try TestCluster(["primitive z ocf:heartbeat:Dummy", "primitive a ocf:heartbeat:Dummy"])
         let other = XMLElement("primitive", ["id": "other", "class": "ocf", "provider": "heartbeat", "type": "Dummy"])
         cluster.conflicts = [.create(other, in: .section(.resources))]

@@ -111,7 +111,7 @@ import XMLTree
         #expect(cluster.stored.configuration == draft.configuration)
     }
 
-    /// What else is in the object may be hidden from the user, or be changed by somebody else.
+    /// What else is in the object may be hidden from the user, or be changed by another user.
     @Test func aPlanTouchesOnlyTheChangedPart() throws {
         let cluster = try TestCluster([
             "primitive d ocf:heartbeat:Dummy params state=a fake=b meta priority=1 target-role=Started"

@@ -49,7 +49,7 @@ import XMLTree
 
     private func lost(_ survival: FailoverPrediction) -> [FailoverPrediction.Service] { survival.ends.flatMap(\.lost) }
 
-    @Test func nobodyCountsOnADeviceThatHasFailed() throws {
+    @Test func aFailedDeviceIsNotReliedOn() throws {
         let survival = try survival(isFenced: true, hasFailedDevice: true)
         #expect(!survival.isSafe && survival.obstacle == "no fence device can fence n1 (f1 failed)")
     }

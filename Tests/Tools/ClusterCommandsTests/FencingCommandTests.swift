@@ -65,7 +65,7 @@ import ToolReports
         #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
     }
 
-    @Test(arguments: [0, 1]) func twoNodesDoNotGetOneBoard(present: Int) throws {
+    @Test(arguments: [0, 1]) func twoNodesDoNotGetTheSameBMC(present: Int) throws {
         let cluster = try TestCluster(Array(pair.prefix(present)))
         let outcome = try run("fencing setup fence_test ip=10.0.9.1", on: cluster)
         #expect(outcome.errors.contains("ip=10.0.9.1 for n2 refers to the host that"))
@@ -92,7 +92,7 @@ import ToolReports
         #expect(failed.output == "n2: f2, queried from n1: no answer\n" && failed.status == ExitCode.failure.rawValue)
     }
 
-    @Test("a node that is switched off and on is proven, until its devices change")
+    @Test("a node that is powered off and on counts as tested, until its devices change")
     func proof() throws {
         let cluster = try TestCluster(pair)
         let (both, one) = (
@@ -131,7 +131,7 @@ import ToolReports
         let outcome = try run("fencing test --for-real n2 --yes --return 1", on: cluster)
         #expect(outcome.status == ExitCode.failure.rawValue && outcome.errors.contains("but n2 kept running"))
         #expect(cluster.calls.count == 2 && cluster.calls.first == "fence n2 reboot on trial")
-        // Nobody is sent to try the same again, until the device is another.
+        // The same test is not suggested again until the device changes.
         let value = try #require(cluster.calls.last?.firstMatch(of: #/fencing-disproven=(\S+) forever/#)?.output.1)
         #expect(try run("node attribute n2 set fencing-disproven \(value)", on: cluster).status == 0)
         #expect(try run("fencing status", on: cluster).output.contains("reported success, but the node kept running"))
@@ -149,14 +149,14 @@ import ToolReports
         #expect(cluster.calls.isEmpty)
     }
 
-    @Test("who sets up fencing has every machine proven by one command, the one at which that is typed last")
-    func allAreProven() throws {
+    @Test("one command tests fencing for every node, the local node last")
+    func allAreTested() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("fencing setup --for-real", on: cluster).errors.contains("without confirmation, use --yes."))
         let outcome = try run("fencing setup --for-real --yes", on: cluster)
         #expect(cluster.calls.dropLast() == ["fence n2 reboot on trial", "fence n1 reboot on trial"])
         #expect(cluster.calls.last?.hasPrefix("n1 fencing-disproven=") == true)
-        // Who reads the end of it was not switched off.
+        // If the command finishes, the local node was not fenced.
         #expect(outcome.errors.contains("but n1 kept running and is still running now"))
     }
 

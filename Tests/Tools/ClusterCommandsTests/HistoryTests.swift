@@ -73,7 +73,7 @@ import XMLTree
         #expect(found.isEmpty)
     }
 
-    @Test func aCloneIsDownWhenNobodyRunsIt() throws {
+    @Test func aCloneIsDownWhenNoNodeRunsIt() throws {
         let found = try outages([
             (0, action("finished", "web_start_0", "n1")), (1, action("finished", "web_start_0", "n2")),
             (5, "\"resource-failed\",\"resource\":\"web\",\"node\":\"n1\",\"code\":7"),

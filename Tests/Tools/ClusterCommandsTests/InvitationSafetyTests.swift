@@ -33,7 +33,7 @@ import ToolReports
         #expect(throws: CommandFailure.self) { try directory.bind(name, to: "beta at 192.0.2.2") }
     }
 
-    @Test func silentConnectionsGetNoProcessAndKeepNobodyOut() throws {
+    @Test func silentConnectionsGetNoProcessAndBlockNoClient() throws {
         let socket = try JoinSockets.listen(at: "127.0.0.1", port: UInt16.random(in: 49152...65535))
         var clients: [Int32] = []
         defer { for descriptor in clients + [socket.descriptor] { close(descriptor) } }

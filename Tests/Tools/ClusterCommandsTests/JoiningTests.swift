@@ -69,7 +69,7 @@ import ToolReports
         JoinRequest(name: name, addresses: addresses, isChosen: isChosen)
     }
 
-    @Test func aNewNodeGetsANumberThatNobodyHad() throws {
+    @Test func aNewNodeGetsAnUnusedID() throws {
         var settings = try settings()
         settings.totem.configVersion = 7
         let expected = ClusterFileChange(
@@ -85,7 +85,7 @@ import ToolReports
         #expect(throws: JoinRefusal.self) { try Admission(of: request("a b"), to: settings, online: ["alpha"]) }
         let taken = [InterfaceAddress(interface: "eth0", address: "10.0.0.1", prefixLength: 24)]
         #expect(throws: JoinRefusal.self) { try Admission(of: request("beta", taken), to: settings, online: ["alpha"]) }
-        // The same machine after an attempt that broke off.
+        // The same machine after an attempt that was interrupted.
         #expect(try Admission(of: request("alpha", taken), to: settings, online: []) == .known)
     }
 
@@ -134,8 +134,8 @@ import ToolReports
         let usual = try AddressSelection().chosen(from: Self.home, usual: "192.0.2.2")
         #expect(usual.map(\.address) == ["192.0.2.2"])
         #expect(try AddressSelection().chosen(from: Self.home, usual: nil).map(\.address) == ["10.0.0.2"])
-        let wish = AddressSelection(interfaces: ["eth2", "eth0"])
-        #expect(try wish.chosen(from: Self.home, usual: nil).map(\.address) == ["10.1.255.2", "192.0.2.2"])
+        let selection = AddressSelection(interfaces: ["eth2", "eth0"])
+        #expect(try selection.chosen(from: Self.home, usual: nil).map(\.address) == ["10.1.255.2", "192.0.2.2"])
         #expect(throws: CommandFailure.self) {
             try AddressSelection(interfaces: ["x"]).chosen(from: Self.home, usual: nil)
         }

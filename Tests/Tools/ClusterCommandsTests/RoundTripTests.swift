@@ -72,7 +72,7 @@ let wholeConfiguration = """
     @Test func whatIsShownCanBeTypedAgain() throws {
         let first = try TestCluster([wholeConfiguration]).stored
         let shown = text(of: first.configuration)
-        // Resources are shown by kind, so their order in the document differs; everything else must not.
+        // Resources are shown by kind, so their order in the CIB differs; everything else must not.
         var again = ConfigurationDraft(CIBDocument())
         for (_, words, _) in try splitLines(shown) {
             var statement = try parseStatement(words)

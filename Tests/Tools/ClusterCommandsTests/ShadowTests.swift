@@ -52,7 +52,7 @@ import XMLTree
         }
     }
 
-    /// The way in which the incumbents' front ends change a configuration.
+    /// The way in which crmsh and pcs change a configuration.
     @Test func aDifferenceOfFilesIsAPatch() throws {
         try withDirectory { directory in
             let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
@@ -70,7 +70,7 @@ import XMLTree
             try patch.output.write(toFile: directory + "/patch", atomically: true, encoding: .utf8)
             let result = try run("crm_diff -o \(old) -p \(directory)/patch", on: cluster)
             #expect(result.output.contains("description=\"x\""), "\(result.errors)")
-            // Nobody has changed a cluster, and the document does not say so.
+            // No cluster was changed, and the CIB records no change.
             #expect(!result.output.contains("update-client=\"crm_diff\""))
             #expect(try run("cibadmin -P -x \(directory)/patch", on: cluster).status == 0)
             #expect(cluster.stored.configuration.firstDescendant(id: "a")?["description"] == "x")

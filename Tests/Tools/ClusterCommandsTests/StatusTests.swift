@@ -168,7 +168,7 @@ import XMLTree
         #expect(body?.child("ul")?.child("li")?.child("ul")?.children.count == 2)
     }
 
-    @Test("a program hears of each operation whose result is new, and of none that was there before")
+    @Test("a program is notified of each operation whose result is new, and of none that was there before")
     func operationAgent() throws {
         func document(_ operations: String...) throws -> CIBDocument {
             let records = operations.map { text in
@@ -196,7 +196,7 @@ import XMLTree
         #expect(wrapped("  * aaa bbb ccc ddd", to: 15) == "  * aaa bbb ccc\n      ddd")
         #expect(wrapped("  * \u{1b}[31maaa\u{1b}[0m bbb ccc", to: 15) == "  * \u{1b}[31maaa\u{1b}[0m bbb ccc")
         #expect(wrapped("  * one\ttwo three", to: 17) == "  * one\ttwo three")
-        // Columns go on below where there is no room for them.
+        // Columns continue on the next line if they do not fit.
         #expect(
             wrapped("  * a-long-name\t(agent):\t Started n1", to: 28)
                 == "  * a-long-name\n      (agent):\t Started n1")

@@ -93,7 +93,7 @@ import XMLTree
         #expect(try attention(["property stonith-enabled=false no-quorum-policy=ignore"], alone).isEmpty)
     }
 
-    /// Of that the web page makes what it shows above all else.
+    /// The web UI builds its most prominent warning from this.
     @Test func programsHearOfIt() throws {
         let cluster = try TestCluster(["property stonith-enabled=false"])
         var activity = pair
@@ -119,7 +119,7 @@ import XMLTree
         let cluster = try TestCluster()
         cluster.activities = [NodeStatus(node: "n1", phase: .joining)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
-        // The document is from before this start: not even the node that answers counts as there.
+        // The CIB predates this start, so not even the responding node counts as online.
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"], work: .computing)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
     }

@@ -16,7 +16,7 @@ import Testing
         streams.write("heard", to: ends[1])
         var buffer = [UInt8](repeating: 0, count: 5)
         #expect(read(ends[0], &buffer, 5) == 5 && buffer == Array("heard".utf8))
-        // A reader that hangs: the pipe is full, and writing must not wait for ever.
+        // A reader that hangs: the pipe is full, and writing must not wait forever.
         streams.write(String(repeating: "x", count: 4096 * 64), to: ends[1])
         streams.write("more", to: ends[1])
         close(ends[0])

@@ -105,7 +105,7 @@ func run(
             "", "Rule has more than one date expression"
         ),
     ])
-    func judges(_ rule: String, _ code: Int32, _ output: String, _ reason: String) {
+    func evaluates(_ rule: String, _ code: Int32, _ output: String, _ reason: String) {
         let result = run(runRuleTool, ["-c", "-r", "r", "-X", cib(rule)])
         let error = reason.isEmpty ? "" : "Could not determine whether rule r is in effect: \(reason)\n"
         #expect(result == ToolRun(code: code, output: output, error: error))

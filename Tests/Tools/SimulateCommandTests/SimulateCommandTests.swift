@@ -4,7 +4,7 @@ import ToolReports
 
 @Suite struct SimulateCommandTests {
     @Test(
-        "arguments are read in every form the incumbent takes",
+        "arguments are read in every form that Pacemaker accepts",
         arguments: [
             ["-x", "a.xml", "-S", "-s", "-Q"], ["-xa.xml", "-sSQ"], ["--xml-file", "a.xml", "-SsQ"],
             ["--xml-file=a.xml", "--simulate", "--show-scores", "--quiet"], ["-sSQxa.xml"],
@@ -24,7 +24,7 @@ import ToolReports
     }
 
     @Test(
-        "what cannot be understood is refused in the incumbent's words",
+        "invalid arguments are rejected with Pacemaker's messages",
         arguments: [
             (["-Z"], "Unknown option -Z"), (["--nothing"], "Unknown option --nothing"),
             (["-12"], "Unknown option -12"), (["-x"], "Missing argument for -x"),
@@ -42,7 +42,7 @@ import ToolReports
         #expect(throws: UsageFailure.self) { try SimulateOptions(arguments: ["--help-nothing"]) }
     }
 
-    @Test("the quorum alone changes nothing, as with the incumbent")
+    @Test("the quorum alone changes nothing, as with Pacemaker")
     func quorumAlone() throws {
         #expect(try SimulateOptions(arguments: ["-q", "1"]).injections.isEmpty)
         #expect(try !SimulateOptions(arguments: ["-q", "1", "-u", "n"]).injections.isEmpty)

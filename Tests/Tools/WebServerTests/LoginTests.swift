@@ -22,38 +22,38 @@ import Testing
         #expect(sessions.user("c", at: 0) == nil)
     }
 
-    @Test func nobodyFillsTheMemoryWithLogins() {
+    @Test func loginsCannotExhaustMemory() {
         var sessions = LoginSessions()
         for number in 0..<3000 { sessions.open("\(number)", user: WebLogin(user: "alice"), at: Int64(number) / 100) }
         #expect(sessions.user("2999", at: 30)?.user == "alice")
         #expect(sessions.user("0", at: 30) == nil)
     }
 
-    @Test func whoGuessesWaitsLongerEachTime() {
-        var pace = LoginThrottle()
+    @Test func eachFailedLoginLengthensTheDelay() {
+        var throttle = LoginThrottle()
         var waits: [Int64] = []
         for _ in 0..<12 {
-            pace.fail(user: "a", from: "x", at: 100)
-            waits.append(pace.wait(user: "a", from: "x", at: 100))
+            throttle.fail(user: "a", from: "x", at: 100)
+            waits.append(throttle.wait(user: "a", from: "x", at: 100))
         }
         #expect(waits == [0, 0, 0, 2, 4, 8, 16, 32, 60, 60, 60, 60])
-        #expect(pace.wait(user: "b", from: "x", at: 130) == 30)
-        #expect(pace.wait(user: "a", from: "x", at: 160) == 0)
-        pace.succeed(user: "b", from: "x")
-        #expect(pace.wait(user: "a", from: "x", at: 100) == 60, "a login as another user resets nothing")
+        #expect(throttle.wait(user: "b", from: "x", at: 130) == 30)
+        #expect(throttle.wait(user: "a", from: "x", at: 160) == 0)
+        throttle.succeed(user: "b", from: "x")
+        #expect(throttle.wait(user: "a", from: "x", at: 100) == 60, "a login as another user resets nothing")
         // After a quarter of an hour a typing error is one again.
-        pace.fail(user: "a", from: "x", at: 2000)
-        #expect(pace.wait(user: "a", from: "x", at: 2000) == 0)
+        throttle.fail(user: "a", from: "x", at: 2000)
+        #expect(throttle.wait(user: "a", from: "x", at: 2000) == 0)
     }
 
-    @Test func guessingLocksNobodyOutAtAnotherAddress() {
-        var pace = LoginThrottle()
-        for _ in 0..<12 { pace.fail(user: "root", from: "x", at: 100) }
-        #expect(pace.wait(user: "root", from: "y", at: 100) == 0)
-        pace.fail(user: "root", from: "y", at: 100)
-        #expect(pace.wait(user: "root", from: "y", at: 100) == 60, "further addresses get no free guesses")
-        pace.fail(user: "root", from: "x", at: 159)
-        #expect(pace.wait(user: "root", from: "y", at: 160) == 0)
+    @Test func guessingDoesNotLockOutOtherAddresses() {
+        var throttle = LoginThrottle()
+        for _ in 0..<12 { throttle.fail(user: "root", from: "x", at: 100) }
+        #expect(throttle.wait(user: "root", from: "y", at: 100) == 0)
+        throttle.fail(user: "root", from: "y", at: 100)
+        #expect(throttle.wait(user: "root", from: "y", at: 100) == 60, "further addresses get no free guesses")
+        throttle.fail(user: "root", from: "x", at: 159)
+        #expect(throttle.wait(user: "root", from: "y", at: 160) == 0)
     }
 
     @Test func idleConnectionsMakeWayAndAuthenticatedOnesStay() {

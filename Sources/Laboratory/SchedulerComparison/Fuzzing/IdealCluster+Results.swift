@@ -1,5 +1,4 @@
 internal import Agents
-internal import ClusterTypes
 internal import Executor
 internal import TransitionGraph
 internal import XMLTree

@@ -1,4 +1,3 @@
-internal import Scheduler
 package import TransitionGraph
 package import XMLTree
 

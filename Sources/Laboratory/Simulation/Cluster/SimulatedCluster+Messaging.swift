@@ -1,7 +1,6 @@
 internal import ClusterTypes
 internal import LocalServices
 internal import Messaging
-internal import Totem
 
 // Drives the `MessagingDaemon` of each node, as `MessagingDriver` does in the daemon.
 extension SimulatedCluster {

@@ -2,7 +2,6 @@ internal import CIB
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
-internal import Totem
 
 /// A deterministic simulation of a cluster in one process. The network, disks and clocks are all driven by a seed.
 ///
@@ -87,8 +86,8 @@ final class SimulatedCluster {
         let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
         // The `wide-area` scope uses the default token timeout and `token_coefficient`.
         token = options.scope == .wideArea ? .milliseconds(1000 + 650 * (count - 2)) : drawnToken
-        let pace = Duration.milliseconds([200, 600, 1500][generator.below(3)])
-        faultInterval = pace / 4...pace * 2
+        let typicalInterval = Duration.milliseconds([200, 600, 1500][generator.below(3)])
+        faultInterval = typicalInterval / 4...typicalInterval * 2
         // With watchdogs, the two device timeouts keep their default ratio, which determines how dangerous a stalled
         // device is.
         let device =

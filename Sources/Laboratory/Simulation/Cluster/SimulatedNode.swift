@@ -1,7 +1,6 @@
 internal import CIB
 internal import ClusterTypes
 internal import LocalServices
-internal import Messaging
 
 /// A simulated node: its daemon's state while it is up, and the data on its disk, which survives a crash.
 ///

@@ -50,7 +50,7 @@ struct MergeModel: Sendable {
         guard state.isMade, !state.isAcknowledged else { return false }
         return (0..<nodeCount).contains { node in
             let members = state[node].members
-            guard members == all || remembering(members, in: state).count * 2 > nodeCount,
+            guard members == all || withIntactDisks(members, in: state).count * 2 > nodeCount,
                 isRingIntact(node, in: state), state[node].memory.hasChange
             else { return false }
             let isStill = (0..<nodeCount).allSatisfy { member in
@@ -153,19 +153,19 @@ extension MergeModel {
 
     /// Returns the members that remember the cluster's history, meaning those whose disks have not been replaced. In a
     /// new cluster, which has no history yet, it returns all members.
-    private func remembering(_ members: NodeSet, in state: MergeState) -> NodeSet {
+    private func withIntactDisks(_ members: NodeSet, in state: MergeState) -> NodeSet {
         if (0..<nodeCount).allSatisfy({ !members.contains($0) || state[$0].memory.reserved == 0 }) { return members }
-        var remembering = members
+        var withIntactDisks = members
         for node in 0..<nodeCount where state[node].memory.isSecondHand {
-            remembering = remembering.subtracting(NodeSet(node: node))
+            withIntactDisks = withIntactDisks.subtracting(NodeSet(node: node))
         }
-        return remembering
+        return withIntactDisks
     }
 
     private func isPrimary(_ node: Int, in state: MergeState) -> Bool {
         let own = state[node]
         return rule.isPrimary(
-            own.members, remembering: remembering(own.members, in: state), on: own.ring,
+            own.members, withIntactDisks: withIntactDisks(own.members, in: state), on: own.ring,
             isInstalledOnIt: own.isInstalledHere,
             isQuorate: isQuorate(node, in: state),
             othersAreDown: all.subtracting(own.members).isSubset(of: own.knownOff))

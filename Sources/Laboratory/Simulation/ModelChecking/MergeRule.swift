@@ -8,14 +8,14 @@ struct MergeRule: Sendable {
     /// changes as durable. Its arguments are:
     ///
     /// - `members`: the nodes whose resource managers are in the partition.
-    /// - `remembering`: the members whose disks have not been replaced.
+    /// - `withIntactDisks`: the members whose disks have not been replaced.
     /// - `ring`: the nodes in the Totem ring.
     /// - `isInstalledOnIt`: whether the membership was formed in this ring and not in an earlier one.
     /// - `isQuorate`: whether the ring has quorum.
     /// - `othersAreDown`: whether all other nodes are known to be off.
     typealias Primacy =
         @Sendable (
-            _ members: NodeSet, _ remembering: NodeSet, _ ring: NodeSet, _ isInstalledOnIt: Bool, _ isQuorate: Bool,
+            _ members: NodeSet, _ withIntactDisks: NodeSet, _ ring: NodeSet, _ isInstalledOnIt: Bool, _ isQuorate: Bool,
             _ othersAreDown: Bool
         ) -> Bool
 
@@ -56,11 +56,11 @@ struct MergeRule: Sendable {
     }
 
     func isPrimary(
-        _ members: NodeSet, remembering: NodeSet, on ring: NodeSet, isInstalledOnIt: Bool, isQuorate: Bool,
+        _ members: NodeSet, withIntactDisks: NodeSet, on ring: NodeSet, isInstalledOnIt: Bool, isQuorate: Bool,
         othersAreDown: Bool
     ) -> Bool {
         let flags = (isInstalledOnIt ? 64 : 0) | (isQuorate ? 128 : 0) | (othersAreDown ? 256 : 0)
-        return table[Int(members.bits) | Int(ring.bits) << 3 | flags | Int(remembering.bits) << 9]
+        return table[Int(members.bits) | Int(ring.bits) << 3 | flags | Int(withIntactDisks.bits) << 9]
     }
 
     /// Returns the current rules, as implemented by `CIBReplica` and `InitialSyncGate`. Setting a flag to `false`
@@ -74,12 +74,13 @@ struct MergeRule: Sendable {
         nodeCount: Int, waitsForDisks: Bool = true, waitsForComparison: Bool = true, discountsNewDisks: Bool = true
     ) -> MergeRule {
         MergeRule(nodeCount: nodeCount, waitsForDisks: waitsForDisks, waitsForComparison: waitsForComparison) {
-            members, remembering, ring, _, isQuorate, othersAreDown in
+            members, withIntactDisks, ring, _, isQuorate, othersAreDown in
             let view = QuorumView(
                 isQuorate: isQuorate, ring: RingID(representative: NodeID(1), sequence: 1), members: ring.ids,
                 votes: ring.count, expectedVotes: nodeCount, quorum: nodeCount == 2 ? 1 : nodeCount / 2 + 1)
             return PrimaryMembership(
-                nodes: members.ids, remembering: discountsNewDisks ? remembering.count : members.count, view: view,
+                nodes: members.ids, intactDiskCount: discountsNewDisks ? withIntactDisks.count : members.count,
+                view: view,
                 othersAreDown: othersAreDown
             ).isPrimary
         }
@@ -90,7 +91,7 @@ struct MergeRule: Sendable {
     /// - Parameter asksForOthers: If `false`, a safeguard is disabled: any partition that may act for the cluster may
     ///   then also acknowledge changes as durable.
     static func withDevice(asksForOthers: Bool = true) -> MergeRule {
-        @Sendable func membership(_ members: NodeSet, _ remembering: NodeSet, _ ring: NodeSet, _ isQuorate: Bool)
+        @Sendable func membership(_ members: NodeSet, _ withIntactDisks: NodeSet, _ ring: NodeSet, _ isQuorate: Bool)
             -> PrimaryMembership
         {
             let deviceVotes = isQuorate ? 1 : 0
@@ -99,13 +100,13 @@ struct MergeRule: Sendable {
                 votes: ring.count + deviceVotes, expectedVotes: 3, quorum: 2)
             (view.deviceVotes, view.expectedDeviceVotes) = (deviceVotes, 1)
             return PrimaryMembership(
-                nodes: members.ids, remembering: remembering.count, view: view, othersAreDown: false)
+                nodes: members.ids, intactDiskCount: withIntactDisks.count, view: view, othersAreDown: false)
         }
         return MergeRule(
             nodeCount: 2,
-            promises: { members, ring in !asksForOthers || membership(members, members, ring, true).isLasting },
-            isPrimary: { members, remembering, ring, _, isQuorate, _ in
-                membership(members, remembering, ring, isQuorate).isPrimary
+            promises: { members, ring in !asksForOthers || membership(members, members, ring, true).isDurable },
+            isPrimary: { members, withIntactDisks, ring, _, isQuorate, _ in
+                membership(members, withIntactDisks, ring, isQuorate).isPrimary
             })
     }
 

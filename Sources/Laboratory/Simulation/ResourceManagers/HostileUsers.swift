@@ -2,7 +2,6 @@ internal import APIMessages
 internal import CIB
 internal import ClusterTypes
 internal import Fencing
-internal import ResourceManager
 internal import XMLTree
 
 /// Two simulated users in the `haclient` group who try every kind of request, to test the ACLs. The user `reader` may

@@ -4,7 +4,6 @@ internal import ClusterTypes
 internal import LocalServices
 internal import Messaging
 internal import RemoteExecution
-internal import Replication
 internal import ResourceManager
 internal import Scheduler
 
@@ -76,7 +75,7 @@ extension SimulatedCluster {
             }
             let time = nodes[node].localTime(now)
             nodes[node].manager?.unsent = []
-            nodes[node].manager?.pace.sent(at: time)
+            nodes[node].manager?.batching.sent(at: time)
             request(unsent, by: member, on: node)
         case .timerExpires(let timer, let generation):
             if isAlive, let end = hangEnd(node) { return scheduleForManager(node, event, after: end - now) }
@@ -160,7 +159,7 @@ extension SimulatedCluster {
     private func send(_ request: MessagingRequest, on node: Int) {
         checkSize(of: request, on: node)
         let time = nodes[node].localTime(now)
-        if nodes[node].manager?.unsent.isEmpty == true, let turn = nodes[node].manager?.pace.next(at: time) {
+        if nodes[node].manager?.unsent.isEmpty == true, let turn = nodes[node].manager?.batching.next(at: time) {
             scheduleForManager(node, .sendingIsDue, after: turn - time)
         }
         nodes[node].manager?.unsent.append(request)

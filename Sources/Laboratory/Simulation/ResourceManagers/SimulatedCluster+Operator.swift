@@ -67,10 +67,10 @@ extension SimulatedCluster {
 
     func answered(_ request: RequestID, _ response: ClientResponse, by node: Int) {
         switch response {
-        case .changed(let version, let isLasting, let diskFailures):
+        case .changed(let version, let isDurable, let diskFailures):
             frozenDisk?.answers[request] = diskFailures.map(\.node)
-            trace(node, "acknowledges change-\(request) as \(version)\(isLasting ? "" : ", which may be lost")")
-            if isLasting {
+            trace(node, "acknowledges change-\(request) as \(version)\(isDurable ? "" : ", which may be lost")")
+            if isDurable {
                 // Without `wait_for_all`, either node of a two-node cluster can run alone, unaware of the other's
                 // changes.
                 if nodes.count > 2 || (waitsForAll && !options.isMild) || qnetd != nil {
@@ -95,8 +95,8 @@ extension SimulatedCluster {
         // A response does not wait long for a hung disk.
         guard nodes.allSatisfy({ $0.diskHangsUntil < now + .seconds(-2) }) else { return false }
         // A node with a new disk counts only if all nodes are present.
-        let remembering = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
-        let isMajority = view.members.count == nodes.count || remembering * 2 > nodes.count
+        let intactDiskCount = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
+        let isMajority = view.members.count == nodes.count || intactDiskCount * 2 > nodes.count
         return isMajority && quorumChecker.ringAge(of: nodes[node].id, at: now) > .seconds(2)
             && view.members.allSatisfy { member in groundTruth.lastFaultEnd(member) < now + .seconds(-2) }
     }

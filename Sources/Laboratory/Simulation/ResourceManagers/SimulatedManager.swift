@@ -11,7 +11,7 @@ struct SimulatedManager {
     var timers: [ResourceManagerNode.Timer: UInt32] = [:]
     /// Requests to the messaging layer that are waiting to be sent in one batch, as in the real daemon.
     var unsent: [MessagingRequest] = []
-    var pace = SendBatching()
+    var batching = SendBatching()
     /// The agents that have not reported a result yet.
     var openRuns: Set<AgentRun> = []
     /// The latest scheduler request. Earlier requests need no response.

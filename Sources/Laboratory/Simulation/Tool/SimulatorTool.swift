@@ -1,5 +1,4 @@
 internal import ClusterTypes
-internal import Glibc
 internal import Synchronization
 internal import SystemAccess
 

@@ -1,4 +1,3 @@
-internal import CIB
 internal import ClusterTypes
 internal import Fencing
 internal import JSONText

@@ -13,10 +13,10 @@ package enum ClientResponse: Sendable, Equatable {
     case document(XMLElement, CIBVersion)
     /// The CIB was changed and now has the given version.
     ///
-    /// - `isLasting`: Whether the change is durable, meaning that it cannot be lost when network partitions merge.
+    /// - `isDurable`: Whether the change is durable, meaning that it cannot be lost when network partitions merge.
     /// - `diskFailures`: The members that could not write a configuration change to disk. All other members have
     ///   written it.
-    case changed(CIBVersion, isLasting: Bool, diskFailures: [DiskFailure] = [])
+    case changed(CIBVersion, isDurable: Bool, diskFailures: [DiskFailure] = [])
     /// The request succeeded: for example, the attribute is set, the node is fenced, or the shutdown has begun.
     case done
     case refused(ClientFailure)

@@ -42,11 +42,11 @@ package struct EncodedResponse: Sendable, Equatable {
                 self.init(xml: XMLElement("elements", children: elements))
             }
         case .document(let root, _): self.init(xml: root)
-        case .changed(let version, let isLasting, let failures):
+        case .changed(let version, let isDurable, let failures):
             self.init(
                 200,
                 json: .object([
-                    "version": .string(version.description), "quorate": .bool(isLasting),
+                    "version": .string(version.description), "quorate": .bool(isDurable),
                     "disk_failures": DiskFailure.json(failures),
                 ]))
         case .done: self.init(200, json: .object([:]))
@@ -74,7 +74,7 @@ extension ClientResponse {
                 self = .done
                 return
             }
-            self = .changed(version, isLasting: json["quorate"]?.bool ?? true, diskFailures: DiskFailure.all(in: json))
+            self = .changed(version, isDurable: json["quorate"]?.bool ?? true, diskFailures: DiskFailure.all(in: json))
         }
     }
 }

@@ -88,7 +88,7 @@ package struct CIBReplica: Sendable {
     /// The number of members whose disk records that they have been in a partition that was allowed to change the CIB
     /// (`CIBLineage.isRemembered`). A member with a new disk is not counted, because it may have lost acknowledged
     /// changes. In a new cluster, all members count.
-    private var remembering = 0
+    private var intactDiskCount = 0
     /// Whether no member's CIB has a generation number (`CIBLineage`) yet, as in a new cluster.
     private var isNew = false
     /// The CIB generation number (`CIBLineage`) to reserve if this partition is primary, or `nil` once it is reserved.
@@ -210,7 +210,7 @@ extension CIBReplica {
         guard let best = ReplicaRank.best(of: reported, previouslySynced: previouslySynced) else { return }
         holders = reported.filter { $0.1.isSameDocument(as: best.1) }.map(\.0)
         isNew = reported.allSatisfy { $0.1.lineage == .none }
-        remembering = reported.count { isNew || $0.1.lineage.isRemembered }
+        intactDiskCount = reported.count { isNew || $0.1.lineage.isRemembered }
         if holders.count == reported.count {
             diskWrites.setLineage(commonLineage(best.1))
             synchronise(&effects)
@@ -263,23 +263,23 @@ extension CIBReplica {
 
     /// The inputs that decide whether the current membership is primary, or `nil` until the CIB is synchronized and the
     /// quorum state is known.
-    private var standing: PrimaryMembership? {
+    private var primaryMembership: PrimaryMembership? {
         guard isSynchronised, let quorum else { return nil }
         let nodes = members.map(\.node)
         return PrimaryMembership(
-            nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreDown: othersAreDown)
+            nodes: nodes, intactDiskCount: intactDiskCount, isNew: isNew, view: quorum, othersAreDown: othersAreDown)
     }
 
     /// Whether this partition is the only one that can act for the cluster (see `PrimaryMembership`).
-    private var isPrimary: Bool { standing?.isPrimary ?? false }
+    private var isPrimary: Bool { primaryMembership?.isPrimary ?? false }
 
     /// Whether changes made in this partition are certain to survive a later merge with another partition. For a
     /// configuration change, the caller must also check that every member has written it to disk.
-    private var promises: Bool { standing?.isLasting ?? false }
+    private var promises: Bool { primaryMembership?.isDurable ?? false }
 
     /// Whether this partition is primary and every member has written the CIB's new generation number (`CIBLineage`) to
     /// disk. No older copy of the CIB can then win against this one when partitions merge.
-    private var isLasting: Bool { nextLineage == nil && isPrimary && diskWrites.isLineageOnAllDisks }
+    private var isDurable: Bool { nextLineage == nil && isPrimary && diskWrites.isLineageOnAllDisks }
 
     /// Moves the CIB to a new generation number (`CIBLineage`): first reserves the number, and adopts it once every
     /// member has the reservation on disk. This happens if the partition is primary, or to catch up with another
@@ -306,9 +306,9 @@ extension CIBReplica {
         // In a primary membership, the acknowledgment waits for the lineage so that it can guarantee durability.
         guard isSynchronised, diskWrites.hasWaitingRequests else { return }
         let disksWork = diskFailures.isEmpty
-        guard !isPrimary || isLasting || !disksWork else { return }
+        guard !isPrimary || isDurable || !disksWork else { return }
         for (request, summary) in diskWrites.takeStored() {
-            effects.append(.acknowledge(request, .done(summary, isLasting: promises && disksWork)))
+            effects.append(.acknowledge(request, .done(summary, isDurable: promises && disksWork)))
         }
     }
 }
@@ -358,8 +358,8 @@ extension CIBReplica {
             } else {
                 // The status section is never stored, so no disk can bring back an older one. A change with no effect
                 // may repeat one that a disk has not stored.
-                let isLasting = promises && (summary.changedStatus || diskFailures.isEmpty)
-                effects.append(.acknowledge(request, .done(summary, isLasting: isLasting)))
+                let isDurable = promises && (summary.changedStatus || diskFailures.isEmpty)
+                effects.append(.acknowledge(request, .done(summary, isDurable: isDurable)))
             }
         } catch {
             if isOwn { effects.append(.acknowledge(request, .refused(error))) }

@@ -20,10 +20,10 @@ package enum CIBOutcome: Sendable, Equatable {
     /// The change was applied on all members. A configuration change has also been written to disk by every member,
     /// except those in `CIBReplica.diskFailures`.
     ///
-    /// `isLasting` is true if the change is durable: no disk has failed, and the change is certain to survive when
+    /// `isDurable` is true if the change is durable: no disk has failed, and the change is certain to survive when
     /// partitions merge (see docs/cib-durability.md). If it is false, the change is lost if the cluster later adopts
     /// the CIB of nodes that are unreachable now.
-    case done(CIBChangeSummary, isLasting: Bool)
+    case done(CIBChangeSummary, isDurable: Bool)
     case refused(CIBFailure)
 }
 

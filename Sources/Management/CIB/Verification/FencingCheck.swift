@@ -1,4 +1,3 @@
-internal import ClusterTypes
 internal import XMLTree
 
 /// Detects that no resources can start because fencing is enabled but no fence device is configured.

@@ -20,8 +20,8 @@ extension TargetIncarnation {
 extension AbsentNode {
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
         let name = try reader.readText()
-        let life = try reader.readFlag() ? try reader.read(UInt64.self) : nil
-        self.init(name, life: life, hasEnded: try reader.readFlag())
+        let incarnation = try reader.readFlag() ? try reader.read(UInt64.self) : nil
+        self.init(name, incarnation: incarnation, hasEnded: try reader.readFlag())
     }
 }
 
@@ -33,7 +33,7 @@ extension FencingRequest {
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
         let id = ID(try reader.readText())
         let target = try reader.readText()
-        let life = try TargetIncarnation(from: &reader)
+        let targetIncarnation = try TargetIncarnation(from: &reader)
         let number = try reader.read(UInt8.self)
         guard let purpose = Purpose(rawValue: number) else {
             throw reader.failure("unknown fencing request purpose \(number)")
@@ -43,7 +43,8 @@ extension FencingRequest {
         let delay = try readDelay(from: &reader)
         let origin = try reader.readText()
         self.init(
-            id: id, target: target, life: life, purpose: purpose, action: action, timeout: timeout, delay: delay,
+            id: id, target: target, targetIncarnation: targetIncarnation, purpose: purpose, action: action,
+            timeout: timeout, delay: delay,
             origin: origin, client: try reader.readText())
     }
 }
@@ -60,11 +61,12 @@ extension FencingStep {
         let id = try ID(from: &reader)
         let device = try reader.readText()
         let target = try reader.readText()
-        let life = try TargetIncarnation(from: &reader)
+        let targetIncarnation = try TargetIncarnation(from: &reader)
         let action = try FencingAction(from: &reader)
         let timeout = try reader.readDuration()
         self.init(
-            id: id, device: device, target: target, life: life, action: action, timeout: timeout,
+            id: id, device: device, target: target, targetIncarnation: targetIncarnation, action: action,
+            timeout: timeout,
             delay: try readDelay(from: &reader))
     }
 }
@@ -88,7 +90,7 @@ extension FencingOutcome {
             FencingRequest.ID(try reader.readText())
         }
         let target = try reader.readText()
-        let life = try TargetIncarnation(from: &reader)
+        let targetIncarnation = try TargetIncarnation(from: &reader)
         let action = try FencingAction(from: &reader)
         let result = try Result(from: &reader)
         let executor = try reader.readFlag() ? try reader.readText() : nil
@@ -98,7 +100,8 @@ extension FencingOutcome {
         let seconds = try reader.read(Int64.self)
         let nanoseconds = try reader.read(Int32.self)
         self.init(
-            requests: requests, target: target, life: life, action: action, result: result, executor: executor,
+            requests: requests, target: target, targetIncarnation: targetIncarnation, action: action, result: result,
+            executor: executor,
             devices: devices, origin: origin, client: client,
             completed: WallTime(seconds: seconds, nanoseconds: min(max(nanoseconds, 0), 999_999_999)))
     }

@@ -11,8 +11,8 @@ extension TargetIncarnation {
 extension AbsentNode {
     package func write(to writer: inout ByteWriter) {
         writer.write(name)
-        writer.write(life != nil)
-        if let life { writer.write(life) }
+        writer.write(incarnation != nil)
+        if let incarnation { writer.write(incarnation) }
         writer.write(hasEnded)
     }
 }
@@ -21,7 +21,7 @@ extension FencingRequest {
     package func write(to writer: inout ByteWriter) {
         writer.write(id.rawValue)
         writer.write(target)
-        life.write(to: &writer)
+        targetIncarnation.write(to: &writer)
         writer.write(purpose.rawValue)
         writer.write(action.rawValue)
         writer.write(timeout)
@@ -50,7 +50,7 @@ extension FencingStep {
         id.write(to: &writer)
         writer.write(device)
         writer.write(target)
-        life.write(to: &writer)
+        targetIncarnation.write(to: &writer)
         writer.write(action.rawValue)
         writer.write(timeout)
         writer.write(optional: delay)
@@ -76,7 +76,7 @@ extension FencingOutcome {
     package func write(to writer: inout ByteWriter) {
         writer.writeList(requests) { writer, id in writer.write(id.rawValue) }
         writer.write(target)
-        life.write(to: &writer)
+        targetIncarnation.write(to: &writer)
         writer.write(action.rawValue)
         result.write(to: &writer)
         writer.write(executor != nil)

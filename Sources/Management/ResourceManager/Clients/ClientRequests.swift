@@ -257,10 +257,10 @@ struct ClientRequests: Sendable {
     ) -> [ComponentEffect] {
         switch outcome {
         case .refused(let failure): return [.respond(id, .refused(ClientFailure(failure)))]
-        case .done(let summary, let isLasting):
+        case .done(let summary, let isDurable):
             let isStatusOnly = summary.changedStatus && !summary.changedConfiguration
             let failures = isStatusOnly ? [] : diskFailures
-            let changed = ClientResponse.changed(summary.version, isLasting: isLasting, diskFailures: failures)
+            let changed = ClientResponse.changed(summary.version, isDurable: isDurable, diskFailures: failures)
             let response: ClientResponse =
                 switch request {
                 case .changeCIB: changed

@@ -192,12 +192,12 @@ extension Controller.Context {
     /// Returns whether the target may be fenced now. After a failed attempt, the result is `false` until the backoff
     /// has expired, even if a new transition asks for the fencing again.
     fileprivate func mayFenceNow(_ target: String, _ action: FencingAction) -> Bool {
-        pace.wait(for: target, action, limit: options.fencingMaxAttempts, at: now) == .zero
+        backoff.wait(for: target, action, limit: options.fencingMaxAttempts, at: now) == .zero
     }
 
     /// Arms a timer that runs the scheduler as soon as a failed fencing action may be retried.
     func armFencingRetry(into effects: inout [Controller.Effect]) {
-        guard let wait = pace.shortestWait(limit: options.fencingMaxAttempts, at: now) else { return }
+        guard let wait = backoff.shortestWait(limit: options.fencingMaxAttempts, at: now) else { return }
         effects.append(.arm(.retry, after: wait))
     }
 }

@@ -1,4 +1,3 @@
-internal import APIMessages
 import CIB
 import ClusterTypes
 import Executor
@@ -65,7 +64,7 @@ struct Controller: Sendable {
         var dependencies: ResourceDependencies
         var inFlight: InFlightActions
         /// The backoff after failed fencing: which nodes could not be fenced, and when the next attempt is allowed.
-        var pace: FencingBackoff
+        var backoff: FencingBackoff
         var now: Instant
         var wallTime: WallTime
         /// Whether all members have joined and hold the same CIB. Until then no action starts, because the membership

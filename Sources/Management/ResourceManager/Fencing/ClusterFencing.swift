@@ -102,7 +102,7 @@ struct ClusterFencing: Sendable {
         controller: NodeID, in cluster: ClusterView
     ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
         let (known, messages) = unsettled.finish()
-        let members = cluster.members.map { FencingMember(cluster.name(of: $0.node), life: $0.incarnation) }
+        let members = cluster.members.map { FencingMember(cluster.name(of: $0.node), incarnation: $0.incarnation) }
         var effects: [ComponentEffect] = known.map { [.fencer(.operationsSynced($0))] } ?? []
         effects.append(
             .fencer(.membersChanged(members, controller: cluster.name(of: controller), isQuorate: cluster.isQuorate)))
@@ -117,7 +117,9 @@ struct ClusterFencing: Sendable {
         requesting request: FencingRequest, isConfirmation: Bool = false, in cluster: ClusterView
     ) -> ManagerMessage {
         var request = request
-        if cluster.node(named: request.target) != nil { request.life = fencer.life(of: request.target) }
+        if cluster.node(named: request.target) != nil {
+            request.targetIncarnation = fencer.targetIncarnation(of: request.target)
+        }
         return .fencingWanted(request, isConfirmation: isConfirmation)
     }
 
@@ -145,7 +147,7 @@ struct ClusterFencing: Sendable {
             let started = ComponentEffect.publish(
                 .fencingStarted(target: step.target, action: step.action.rawValue, device: step.device, by: executor))
             if step.device == FencingConfiguration.watchdog, step.target == cluster.settings.nodeName,
-                step.life.incarnation == cluster.incarnation
+                step.targetIncarnation.incarnation == cluster.incarnation
             {
                 // The other nodes rely on this node resetting itself.
                 return [started, .exit(.fenced(by: executor, resetsMachine: true))]
@@ -185,7 +187,7 @@ struct ClusterFencing: Sendable {
         // A fenced node is still running if the device only cuts it off from storage or the network. A result for an
         // earlier incarnation does not apply to this one.
         if outcome.target == cluster.settings.nodeName, outcome.result == .succeeded, outcome.action != .on,
-            outcome.life.incarnation == cluster.incarnation
+            outcome.targetIncarnation.incarnation == cluster.incarnation
         {
             let peer = outcome.executor ?? outcome.origin
             return effects + [.exit(.fenced(by: peer, resetsMachine: cluster.options.panicsWhenFenced))]

@@ -1,4 +1,3 @@
-internal import APIMessages
 import Agents
 import CIB
 import ClusterTypes

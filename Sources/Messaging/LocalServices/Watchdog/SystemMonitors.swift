@@ -1,6 +1,5 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
-internal import Messaging
 
 /// Polls this node's memory use and load, and publishes in the configuration map whether they are within their limits.
 ///

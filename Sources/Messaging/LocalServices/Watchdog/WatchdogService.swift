@@ -1,6 +1,5 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
-internal import Messaging
 
 /// Pings the hardware watchdog as long as all watched processes and system monitors are healthy. Corosync calls these
 /// "resources", and describes them in the cmap under `resources.process` and `resources.system`. They are not cluster

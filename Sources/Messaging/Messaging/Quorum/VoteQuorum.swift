@@ -1,4 +1,3 @@
-internal import ClusterConfiguration
 package import ClusterTypes
 
 /// Decides from the votes of the ring's members whether this partition is quorate.

@@ -16,12 +16,9 @@ struct ServiceHeader: Equatable {
 
     var service: UInt16
     var function: UInt16
+}
 
-    init(service: UInt16, function: UInt16) {
-        self.service = service
-        self.function = function
-    }
-
+extension ServiceHeader {
     init(from reader: inout WireReader) throws(MessageFailure) {
         let number = try reader.uint32()
         try reader.align()

@@ -1,5 +1,3 @@
-internal import ClusterTypes
-
 /// The packing header of a frame: the lengths of its messages, and whether the first and last are fragments.
 ///
 /// - Source: `struct totempg_mcast` in Corosync 3: version, type, fragmented, continuation and count, followed by the

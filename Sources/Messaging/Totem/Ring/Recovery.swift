@@ -1,5 +1,3 @@
-internal import ClusterTypes
-
 /// The state of the recovery phase, in which a new ring exchanges the messages of old rings before it is installed.
 ///
 /// - Source: Amir et al. 1995, section 6. The counters are those of Corosync 3, because its nodes must install the ring

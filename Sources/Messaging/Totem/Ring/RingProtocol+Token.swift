@@ -77,8 +77,8 @@ extension RingProtocol {
         guard state == .operational, let forwardedAt = token.forwardedAt else { return }
         let hold = token.wasHeld ? settings.timeouts.idleHold : .zero
         // Uses nanoseconds, because multiplying and dividing a Duration would take a seventh of the time of a visit.
-        let patience = settings.timeouts.tokenRetransmit.nanoseconds / 4 * 3
-        if (now - forwardedAt - hold).nanoseconds > patience { token.lateAt = now }
+        let limit = settings.timeouts.tokenRetransmit.nanoseconds / 4 * 3
+        if (now - forwardedAt - hold).nanoseconds > limit { token.lateAt = now }
     }
 
     private mutating func noteIdleness(of visiting: Token) {

@@ -8,21 +8,15 @@ internal import ClusterTypes
 struct JoinMessage: Sendable, Equatable {
     static let fixedSize = PacketHeader.size + 20
 
-    var isLeave: Bool
+    var isLeave = false
     var sender: NodeID
     var processors: NodeSet
     var failed: NodeSet
     /// The sequence number of the latest ring that the sender took part in.
     var ringSequence: UInt64
+}
 
-    init(isLeave: Bool = false, sender: NodeID, processors: NodeSet, failed: NodeSet, ringSequence: UInt64) {
-        self.isLeave = isLeave
-        self.sender = sender
-        self.processors = processors
-        self.failed = failed
-        self.ringSequence = ringSequence
-    }
-
+extension JoinMessage {
     init(header: PacketHeader, from reader: inout PacketReader) throws(WireFailure) {
         isLeave = header.node == NodeID(0)
         sender = try reader.node("the sender")

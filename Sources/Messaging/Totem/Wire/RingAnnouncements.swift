@@ -6,12 +6,9 @@ internal import ClusterTypes
 struct MergeDetect: Sendable, Equatable {
     var sender: NodeID
     var ring: RingID
+}
 
-    init(sender: NodeID, ring: RingID) {
-        self.sender = sender
-        self.ring = ring
-    }
-
+extension MergeDetect {
     init(header: PacketHeader, from reader: inout PacketReader) throws(WireFailure) {
         sender = try reader.node("the sender")
         ring = try reader.ring("the ring")
@@ -32,12 +29,9 @@ struct MergeDetect: Sendable, Equatable {
 struct TokenHoldCancel: Sendable, Equatable {
     var sender: NodeID
     var ring: RingID
+}
 
-    init(sender: NodeID, ring: RingID) {
-        self.sender = sender
-        self.ring = ring
-    }
-
+extension TokenHoldCancel {
     init(header: PacketHeader, from reader: inout PacketReader) throws(WireFailure) {
         sender = header.node
         ring = try reader.ring("the ring")

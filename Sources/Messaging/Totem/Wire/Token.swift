@@ -23,30 +23,15 @@ struct Token: Sendable, Equatable {
     var allReceivedNode: NodeID
     var ring: RingID
     /// The number of messages queued on all nodes.
-    var backlog: UInt32
+    var backlog: UInt32 = 0
     /// The number of messages sent in the last rotation.
-    var flowControlCount: UInt32
+    var flowControlCount: UInt32 = 0
     /// Whether a member still has messages of an old ring to send.
-    var isRetransmitting: Bool
-    var requests: [Request]
+    var isRetransmitting = false
+    var requests: [Request] = []
+}
 
-    init(
-        node: NodeID, sequence: SequenceNumber, visit: SequenceNumber, allReceivedUpTo: SequenceNumber,
-        allReceivedNode: NodeID, ring: RingID, backlog: UInt32 = 0, flowControlCount: UInt32 = 0,
-        isRetransmitting: Bool = false, requests: [Request] = []
-    ) {
-        self.node = node
-        self.sequence = sequence
-        self.visit = visit
-        self.allReceivedUpTo = allReceivedUpTo
-        self.allReceivedNode = allReceivedNode
-        self.ring = ring
-        self.backlog = backlog
-        self.flowControlCount = flowControlCount
-        self.isRetransmitting = isRetransmitting
-        self.requests = requests
-    }
-
+extension Token {
     init(header: PacketHeader, from reader: inout PacketReader) throws(WireFailure) {
         node = header.node
         sequence = try reader.sequence("the highest sequence")
@@ -58,7 +43,6 @@ struct Token: Sendable, Equatable {
         flowControlCount = try reader.uint32("the flow control count")
         isRetransmitting = try reader.uint32("the retransmission flag") != 0
         let count = try reader.count(limit: WireLimits.retransmitRequests, "the number of retransmit requests")
-        requests = []
         requests.reserveCapacity(count)
         for _ in 0..<count {
             let ring = try reader.ring("the ring of a retransmit request")

@@ -1,5 +1,4 @@
 package import CIB
-internal import XMLTree
 
 extension CIBPatch {
     /// The patch restricted to the configuration section and without versions, so that it applies to any CIB with the

@@ -1,7 +1,6 @@
 internal import ClusterSession
 internal import CommandLineSupport
 internal import JSONText
-internal import XMLTree
 
 /// Formats the result of a simulated failure as text or JSON.
 struct FailoverPredictionReport {

@@ -1,6 +1,5 @@
 internal import CIB
 internal import ClusterClient
-internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
 internal import ConfigurationLanguage

@@ -1,7 +1,5 @@
 internal import CIB
-internal import ClusterConfiguration
 package import ClusterSession
-internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
 internal import ToolReports

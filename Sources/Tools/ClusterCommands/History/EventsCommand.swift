@@ -1,5 +1,6 @@
 internal import ClusterClient
 package import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import JSONText
 internal import ToolReports

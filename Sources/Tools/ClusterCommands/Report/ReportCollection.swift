@@ -5,6 +5,7 @@ internal import ClusterStore
 internal import CommandLineSupport
 internal import Glibc
 internal import RegularExpressions
+internal import SystemAccess
 internal import XMLTree
 
 /// Collects one node's part of a report into a directory. Anything that cannot be collected is listed in `missing.txt`.

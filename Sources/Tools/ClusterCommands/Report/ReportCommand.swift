@@ -2,6 +2,7 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// `report`: collects troubleshooting information from all nodes in one archive.

@@ -1,5 +1,4 @@
 internal import Agents
-internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport

@@ -1,4 +1,3 @@
-internal import ClusterSession
 package import CommandLineSupport
 package import ConfigurationLanguage
 internal import ToolReports

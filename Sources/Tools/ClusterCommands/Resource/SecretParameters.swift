@@ -6,7 +6,6 @@ internal import ClusterStore
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import ToolReports
-internal import XMLTree
 
 /// Runs a `cibsecret` command.
 ///

@@ -1,10 +1,10 @@
 internal import Agents
 internal import ClusterSession
 internal import ClusterTypes
-package import CommandLineSupport
+internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import ToolReports
-package import XMLTree
+internal import XMLTree
 
 /// The operations of a resource to trace, and the directory for the traces.
 struct TraceRequest {

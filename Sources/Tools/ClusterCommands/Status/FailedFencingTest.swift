@@ -16,7 +16,7 @@ extension FencingConfiguration {
         guard let failure = text.flatMap({ FencingTestRecord($0) }), failure.devices == devicesDigest(of: node) else {
             return nil
         }
-        if case .verified(let time) = standing(of: node), time > failure.time { return nil }
+        if case .verified(let time) = testStatus(of: node), time > failure.time { return nil }
         return failure.time
     }
 }

@@ -1,5 +1,3 @@
-internal import APIMessages
-internal import CIB
 package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
@@ -38,9 +36,9 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
                         .red))
             continue
         }
-        let standing = fencing.standing(of: name)
-        say("  " + console.styled(standing.words, standing.isGood ? .green : .yellow))
-        if let last = events.last(where: { $0.target == name && $0.action != "on" }), !standing.isVerified(by: last) {
+        let testStatus = fencing.testStatus(of: name)
+        say("  " + console.styled(testStatus.words, testStatus.isGood ? .green : .yellow))
+        if let last = events.last(where: { $0.target == name && $0.action != "on" }), !testStatus.isVerified(by: last) {
             say("  last: " + FencingReport([last], view, .local).line(last))
         }
     }
@@ -55,7 +53,7 @@ private func device(_ fencing: FencingConfiguration, _ id: String, _ status: Clu
         + (nodes.isEmpty ? "not started" : "started on \(list(nodes, last: "and"))") + ")"
 }
 
-extension FencingConfiguration.Standing {
+extension FencingConfiguration.TestStatus {
     /// The test status as a short phrase for display.
     var words: String {
         switch self {

@@ -40,14 +40,14 @@ extension Session {
         let all = Maintenance.all(in: present.status)
         guard !all.isEmpty else { return [] }
         let store = CIBFileStore(directory: NodeDirectory(root: root).cib)
-        var lasting = Set(all)
+        var ongoing = Set(all)
         var ages: [Maintenance: Int64] = [:]
-        for number in store.copies.reversed() where !lasting.isEmpty {
+        for number in store.copies.reversed() where !ongoing.isEmpty {
             guard let copy = store.copy(number), let time = store.timeOfCopy(number) else { break }
             var input = present.input
             input.cib.withChild("configuration") { $0 = NormalizedConfiguration(copy).document.configuration }
-            lasting.formIntersection(Maintenance.all(in: readClusterStatus(input)))
-            for maintenance in lasting { ages[maintenance] = input.now.seconds - Int64(time) }
+            ongoing.formIntersection(Maintenance.all(in: readClusterStatus(input)))
+            for maintenance in ongoing { ages[maintenance] = input.now.seconds - Int64(time) }
         }
         return all.compactMap { maintenance in
             guard let age = ages[maintenance], age >= 86_400 else { return nil }

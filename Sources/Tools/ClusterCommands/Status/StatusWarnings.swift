@@ -1,6 +1,5 @@
 package import APIMessages
 internal import Agents
-internal import ClusterClient
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
@@ -165,7 +164,7 @@ package struct StatusWarnings {
                 "\(node) kept running during a fencing test: the device may have powered off a different host, and "
                 + "resources could run twice. To check the device's address and plug, run: \(programName) configure edit \(devices)"
         }
-        let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
+        let bare = nodes.filter { fencing.testStatus(of: $0) == .impossible }
         guard !bare.isEmpty else { return nil }
         return "No fence device can fence \(list(bare, last: "or")). If "
             + "\(bare.count == 1 ? "that node" : "one of them") fails, its resources will stay down. "
@@ -181,7 +180,7 @@ package struct StatusWarnings {
         else { return nil }
         if let danger = danger(in: fencing, status) { return danger }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        let untested = nodes.filter { !fencing.standing(of: $0).isGood }
+        let untested = nodes.filter { !fencing.testStatus(of: $0).isGood }
         guard let first = untested.first, nodes.count > 1 else { return nil }
         // Suggest another node, because a user who fences the local node cannot see the result.
         let other = untested.first { $0 != activity?.node }

@@ -3,7 +3,6 @@ internal import ClusterConfiguration
 internal import ClusterStore
 package import CommandLineSupport
 internal import ToolReports
-internal import XMLTree
 
 /// A past configuration change, reconstructed from the CIB versions saved on this node's disk.
 package struct ConfigurationChange {

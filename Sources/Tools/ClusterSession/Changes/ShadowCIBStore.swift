@@ -3,6 +3,7 @@ package import ClusterClient
 internal import ClusterConfiguration
 package import CommandLineSupport
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 package import XMLTree
 

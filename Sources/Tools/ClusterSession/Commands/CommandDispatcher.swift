@@ -1,7 +1,3 @@
-internal import ClusterClient
-internal import CommandLineSupport
-internal import ToolReports
-
 /// Finds and runs commands by name, so that one command can call another without importing the table of all commands.
 package protocol CommandDispatcher: Sendable {
     /// Runs a command given as words, such as `resource move web n2`.

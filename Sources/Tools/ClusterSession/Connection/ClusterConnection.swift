@@ -1,6 +1,5 @@
 package import APIMessages
 package import CIB
-internal import ClusterTypes
 package import CommandLineSupport
 package import ToolReports
 package import XMLTree

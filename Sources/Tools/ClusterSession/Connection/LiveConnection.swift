@@ -51,10 +51,10 @@ package final class LiveConnection: ClusterConnection {
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) -> CIBVersion {
         let response = try send(.changeCIB(operations, expectedVersion: version))
-        guard case .changed(let version, let isLasting, let diskFailures) = response else {
+        guard case .changed(let version, let isDurable, let diskFailures) = response else {
             throw CommandFailure(.protocolError, "the daemon did not report the version of the changed CIB")
         }
-        if !isLasting, diskFailures.isEmpty {
+        if !isDurable, diskFailures.isEmpty {
             warn(
                 "the change is in effect but may be lost: some nodes are unreachable and not confirmed down, "
                     + "and their copy of the CIB could later replace this one"

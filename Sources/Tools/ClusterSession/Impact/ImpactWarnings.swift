@@ -1,5 +1,4 @@
 package import CIB
-internal import ClusterTypes
 package import CommandLineSupport
 package import ConfigurationLanguage
 internal import Scheduler

@@ -3,6 +3,7 @@ internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import PacemakerTools
 internal import Scheduler
 internal import ToolReports

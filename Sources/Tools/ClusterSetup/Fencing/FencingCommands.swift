@@ -1,6 +1,5 @@
 internal import ClusterCommands
 package import ClusterSession
-internal import ClusterTypes
 internal import CommandLineSupport
 
 /// `fencing …`: sets up, tests and shows fencing.

@@ -1,4 +1,3 @@
-internal import ClusterConfiguration
 package import ClusterSession
 internal import CommandLineSupport
 

@@ -1,6 +1,5 @@
 internal import APIMessages
 internal import Agents
-internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes
@@ -37,7 +36,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     let present = try session.clusterSnapshot(of: session.connection().document())
     let nodes = try session.fencedNodes([], present.status)
     let own = try session.connection().activity()?.node
-    let untested = nodes.filter { !present.fencing().standing(of: $0).isGood }
+    let untested = nodes.filter { !present.fencing().testStatus(of: $0).isGood }
     guard nodes.count > 1, !untested.isEmpty else { return }
     let order = untested.filter { $0 != own } + untested.filter { $0 == own }
     let warning =

@@ -1,7 +1,6 @@
 internal import APIMessages
 internal import CIB
 internal import ClusterCommands
-internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -181,7 +180,7 @@ struct FencingTest {
         guard activity.members.contains(node) else {
             throw CommandFailure(.unavailable, "cannot test fencing of \(node): it is not currently a cluster member")
         }
-        guard fencing.standing(of: node) != .impossible else {
+        guard fencing.testStatus(of: node) != .impossible else {
             throw CommandFailure(
                 .notConfigured, "no fence device can fence \(node)",
                 advice: "To set up fencing, run: \(program) fencing setup")

@@ -1,5 +1,4 @@
 internal import APIMessages
-internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
 internal import Glibc

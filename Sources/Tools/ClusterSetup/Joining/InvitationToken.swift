@@ -19,13 +19,9 @@ struct InvitationToken: Sendable, Equatable {
     /// An IP address or host name.
     var host: String
     var port = standardPort
+}
 
-    init(secret: String, host: String, port: UInt16 = standardPort) {
-        self.secret = secret
-        self.host = host
-        self.port = port
-    }
-
+extension InvitationToken {
     /// Returns a secret with one character for each byte of `random`.
     static func secret(from random: [UInt8]) -> String { String(random.map { letters[Int($0 % 32)] }) }
 

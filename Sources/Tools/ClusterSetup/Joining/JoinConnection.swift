@@ -47,7 +47,7 @@ final class JoinConnection {
 
     /// Returns the next message.
     func receive(within limit: Duration) throws(JoinConnectionError) -> JSON {
-        let patience = WaitDeadline(limit)
+        let deadline = WaitDeadline(limit)
         while true {
             if let end = received.firstIndex(of: UInt8(ascii: "\n")) {
                 let line = Array(received[..<end])
@@ -56,7 +56,7 @@ final class JoinConnection {
                     throw JoinConnectionError("received invalid JSON: \(error)")
                 }
             }
-            do { received += try session.receive(within: patience.rest) } catch {
+            do { received += try session.receive(within: deadline.rest) } catch {
                 throw JoinConnectionError(error.description)
             }
             guard received.count <= Self.limit else { throw JoinConnectionError("the received message is too large") }

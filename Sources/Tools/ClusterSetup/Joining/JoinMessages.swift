@@ -26,13 +26,9 @@ struct JoinRequest: Sendable, Equatable {
                 }),
         ])
     }
+}
 
-    init(name: String, addresses: [InterfaceAddress], isChosen: Bool) {
-        self.name = name
-        self.addresses = addresses
-        self.isChosen = isChosen
-    }
-
+extension JoinRequest {
     /// Parses a request received from a joining host.
     ///
     /// - Throws: The refusal to send back if the request is malformed or from an incompatible version.

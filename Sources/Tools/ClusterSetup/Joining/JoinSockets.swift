@@ -1,6 +1,6 @@
-internal import CommandLineSupport
 internal import Glibc
 internal import NetworkAddresses
+internal import SystemAccess
 
 /// Opens TCP connections and listening sockets for joining a cluster.
 enum JoinSockets {

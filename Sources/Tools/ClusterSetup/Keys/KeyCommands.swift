@@ -1,7 +1,6 @@
 internal import ClusterConfiguration
 package import ClusterSession
 internal import CommandLineSupport
-internal import Glibc
 internal import SystemAccess
 internal import ToolReports
 

@@ -1,6 +1,7 @@
 package import CIB
 internal import ClusterTypes
 package import CommandLineSupport
+internal import ToolReports
 package import XMLTree
 
 /// A configuration being edited: the CIB as it was read, plus the changes made since.

@@ -59,18 +59,20 @@ func parsePair(_ reader: inout WordReader) -> XMLElement? {
         "nvpair", ["id": parts.first, "name": parts.count > 1 ? parts[1] : parts.first, "value": value])
 }
 
-/// Parses an object's clauses (`params …`, `meta …`, `op …`) in any order, up to the end of the line.
+/// Parses an object's optional `description=TEXT`, and then its clauses (`params …`, `meta …`, `op …`) in any order, up
+/// to the end of the line. `NAME=VALUE` pairs before the first keyword are instance attributes.
 ///
 /// - Parameters:
 ///   - parts: The keyword and XML element name of each allowed clause.
-///   - implicit: The XML element name for `NAME=VALUE` pairs that come before any keyword.
 ///   - allowsOperations: Whether `op` and `operations` are allowed.
 func parseParts(
-    _ reader: inout WordReader, into element: inout XMLElement, parts: KeyValuePairs<String, String>, implicit: String,
+    _ reader: inout WordReader, into element: inout XMLElement,
+    parts: KeyValuePairs<String, String> = ["params": "instance_attributes", "meta": "meta_attributes"],
     allowsOperations: Bool = false
 ) throws(CommandFailure) {
+    if let description = reader.take(attribute: "description") { element["description"] = description.value }
     if let word = reader.next, splitPair(word) != nil || word.hasPrefix("@") {
-        element.children.append(try parseAttributeSet(&reader, elementName: implicit))
+        element.children.append(try parseAttributeSet(&reader, elementName: "instance_attributes"))
     }
     let keywords = parts.map(\.key) + (allowsOperations ? ["op", "operations"] : [])
     while let word = reader.next?.lowercased() {

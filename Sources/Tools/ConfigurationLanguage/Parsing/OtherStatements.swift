@@ -49,10 +49,7 @@ func parseNode(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
         }
         element["type"] = name[1]
     }
-    if let description = reader.take(attribute: "description") { element["description"] = description.value }
-    try parseParts(
-        &reader, into: &element, parts: ["attributes": "instance_attributes", "utilization": "utilization"],
-        implicit: "instance_attributes")
+    try parseParts(&reader, into: &element, parts: ["attributes": "instance_attributes", "utilization": "utilization"])
     if element.id == nil { element["id"] = element["uname"] }
     return ConfigurationStatement(.object(.nodes), element)
 }

@@ -17,11 +17,10 @@ func parsePrimitive(_ reader: inout WordReader, isTemplate: Bool) throws(Command
     } else {
         unresolved = try setAgent(agent, of: &element, reader)
     }
-    if let description = reader.take(attribute: "description") { element["description"] = description.value }
     try parseParts(
         &reader, into: &element,
         parts: ["params": "instance_attributes", "meta": "meta_attributes", "utilization": "utilization"],
-        implicit: "instance_attributes", allowsOperations: true)
+        allowsOperations: true)
     var statement = ConfigurationStatement(.object(.resources), element)
     statement.unresolvedAgent = unresolved
     return statement
@@ -64,10 +63,7 @@ func parseGroup(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
         members.append(word)
     }
     if members.isEmpty { throw reader.failure("the group has no members", expected: "one or more resource IDs") }
-    if let description = reader.take(attribute: "description") { element["description"] = description.value }
-    try parseParts(
-        &reader, into: &element, parts: ["params": "instance_attributes", "meta": "meta_attributes"],
-        implicit: "instance_attributes")
+    try parseParts(&reader, into: &element)
     var statement = ConfigurationStatement(.object(.resources), element)
     statement.members = members
     return statement
@@ -78,10 +74,7 @@ func parseClone(_ reader: inout WordReader, elementName: String) throws(CommandF
     var element = XMLElement(elementName)
     element["id"] = try reader.takeIdentifier("the ID of the new clone")
     let member = try reader.take("the ID of the resource to clone")
-    if let description = reader.take(attribute: "description") { element["description"] = description.value }
-    try parseParts(
-        &reader, into: &element, parts: ["params": "instance_attributes", "meta": "meta_attributes"],
-        implicit: "instance_attributes")
+    try parseParts(&reader, into: &element)
     var statement = ConfigurationStatement(.object(.resources), element)
     statement.members = [member]
     return statement

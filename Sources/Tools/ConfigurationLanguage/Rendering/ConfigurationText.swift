@@ -1,4 +1,3 @@
-internal import CIB
 internal import CommandLineSupport
 package import XMLTree
 

@@ -2,7 +2,6 @@ internal import ClusterTypes
 package import Scheduler
 internal import ToolReports
 internal import TransitionGraph
-internal import XMLTree
 
 /// A dry run of a cluster: repeatedly runs the scheduler and simulates the transition until there is nothing left to
 /// do.

@@ -168,7 +168,7 @@ import XMLTree
         try document.apply(CIBChange([.bump], subject: ACLSubject(user: "u"), origin: testOrigin))
     }
 
-    // MARK: - Where ours is stricter than the incumbent
+    // MARK: - Where Lockstep is stricter than Pacemaker
 
     private func attempt(_ change: CIBOperation, _ permissions: String) throws -> Result<CIBChangeSummary, CIBFailure> {
         var document = try Self.document(permissions)
@@ -177,7 +177,7 @@ import XMLTree
         }
     }
 
-    /// The order of a group is that of its starts: whoever may not write it may not turn it round.
+    /// A group's member order is its start order, so reordering requires write permission.
     @Test func anOrderCannotBeChangedByReaders() throws {
         var resources = try #require(try Self.document("").section(.resources))
         resources.children.swapAt(0, 1)
@@ -281,7 +281,7 @@ import XMLTree
         #expect(throws: CIBFailure.self) { try attempt(.deleteMatching(xpath: "//nothing"), "read xpath /cib").get() }
     }
 
-    /// What a `deny` is for must not become open because nobody can say what that is.
+    /// A `deny` rule whose target cannot be determined must not grant access.
     @Test func aDenialThatCannotBeReadHidesEverything() throws {
         let document = try Self.document("read xpath /cib|deny xpath //nvpair[")
         let rules = try #require(ACLPermissions(in: document, for: ACLSubject(user: "u")))

@@ -35,7 +35,7 @@ import XMLTree
         var cib = CIBDocument()
         for _ in 0..<400 {
             let change = CIBChange([edit(&generator)], origin: testOrigin)
-            // Of a member that has just got the document.
+            // The cache of a member that has just received the CIB.
             var other = try CIBDocument(cib.root)
             let outcome = Result { () throws(CIBFailure) in try cib.apply(change) }
             #expect(outcome == Result { () throws(CIBFailure) in try other.apply(change) })

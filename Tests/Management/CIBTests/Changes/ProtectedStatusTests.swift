@@ -62,7 +62,7 @@ import XMLTree
         }
     }
 
-    @Test func theStatusSectionIsNobodysToReplace() throws {
+    @Test func noClientMayReplaceTheStatusSection() throws {
         let status = backup.children[1]
         for operation in [
             CIBOperation.replace(status), .replace(backup, in: .section(.status)),
@@ -106,16 +106,16 @@ import XMLTree
         let ticket = xml("<tickets><ticket_state id='t' granted='true'/></tickets>")
         #expect(try changed(.create(ticket, in: .section(.status))).status.child("tickets") == ticket)
         // Of an unknown node only the attributes.
-        let stranger = try changed(.create(xml(Self.state(7, running: ["d"])), in: .section(.status))).status.children[
+        let unknown = try changed(.create(xml(Self.state(7, running: ["d"])), in: .section(.status))).status.children[
             3]
-        #expect(stranger["in_ccm"] == nil && stranger.children.map(\.name) == ["transient_attributes"])
+        #expect(unknown["in_ccm"] == nil && unknown.children.map(\.name) == ["transient_attributes"])
     }
 
     @Test func aPatchBetweenTwoDaysMakesTheClusterLookAgain() throws {
         let result = try changed(.patch(CIBPatch(from: cib, to: try CIBDocument(backup))))
         #expect(result.status.children.map { $0["in_ccm"] } == ["true", "true", "false"])
         #expect(result.status.firstDescendant(id: "d_last_0") == nil)
-        // Nobody would look for this one.
+        // No lookup would find this one.
         #expect(result.status.firstDescendant(id: "e_last_0") != nil)
     }
 
@@ -140,7 +140,7 @@ import XMLTree
             try entries("<node id='11' uname='n1'>\(set)</node><node id='12' uname='n2'/>") == ["1 n1 1", "2 n2 0"])
         // Exchanged.
         #expect(try entries("<node id='1' uname='n2'/><node id='2' uname='n1'>\(set)</node>") == ["1 n1 1", "2 n2 0"])
-        // Names that nobody here has.
+        // Names that are unknown here.
         #expect(try entries("<node id='1' uname='a'>\(set)</node><node id='2' uname='b'/>") == ["1 n1 1", "2 n2 0"])
         #expect(try entries("<node id='1' uname='n2'/><node id='2' uname='x'/>") == ["1 n1 0", "2 n2 0"])
         #expect(try entries("") == ["1 n1 0", "2 n2 0"])

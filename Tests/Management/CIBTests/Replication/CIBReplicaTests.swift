@@ -17,7 +17,7 @@ import XMLTree
         #expect(world.outcomes.isEmpty, "node 2 has not written it yet")
         world.finishWrite(NodeID(2))
         world.deliverNext()
-        guard case .done(let summary, isLasting: true) = world.outcomes[CIBRequestID(1)] else {
+        guard case .done(let summary, isDurable: true) = world.outcomes[CIBRequestID(1)] else {
             Issue.record("no answer")
             return
         }
@@ -209,7 +209,7 @@ import XMLTree
             #expect(disk.configuration == documents[0].configuration)
         }
         for (request, resource) in requests {
-            if case .done(_, isLasting: true) = world.outcomes[request] {
+            if case .done(_, isDurable: true) = world.outcomes[request] {
                 #expect(documents[0].resourceIDs.contains(resource))
             }
         }

@@ -15,11 +15,11 @@ import Testing
     private mutating func change(_ number: UInt64, _ change: CIBChange? = nil) -> Bool? {
         world.request(CIBRequestID(number), change ?? creation("r\(number)"), at: NodeID(1))
         world.settle()
-        return isLasting(number)
+        return isDurable(number)
     }
 
-    private func isLasting(_ number: UInt64) -> Bool? {
-        if case .done(_, let isLasting) = world.outcomes[CIBRequestID(number)] { isLasting } else { nil }
+    private func isDurable(_ number: UInt64) -> Bool? {
+        if case .done(_, let isDurable) = world.outcomes[CIBRequestID(number)] { isDurable } else { nil }
     }
 
     private var failing: [NodeID]? { world.nodes[NodeID(1)]?.replica.diskFailures.map(\.node) }
@@ -50,7 +50,7 @@ import Testing
         #expect(first == nil)
         world.give(.storeTimedOut, to: NodeID(2))
         world.settle()
-        #expect(isLasting(1) == false)
+        #expect(isDurable(1) == false)
         world.installGroup()
         let second = change(2)
         #expect(second == false && failing == [NodeID(2)])

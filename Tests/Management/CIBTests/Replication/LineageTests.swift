@@ -29,8 +29,8 @@ import XMLTree
         world.request(CIBRequestID(1), creation("kept"), at: NodeID(1))
         world.settle()
         overruleWhatTheThirdDoesAlone(in: &world, 2...5)
-        guard case .done(_, isLasting: true) = world.outcomes[CIBRequestID(1)],
-            case .done(_, isLasting: false) = world.outcomes[CIBRequestID(2)]
+        guard case .done(_, isDurable: true) = world.outcomes[CIBRequestID(1)],
+            case .done(_, isDurable: false) = world.outcomes[CIBRequestID(2)]
         else {
             Issue.record("\(world.outcomes)")
             return
@@ -45,7 +45,7 @@ import XMLTree
         world.stop(NodeID(3))
         world.request(CIBRequestID(1), creation("kept"), at: NodeID(1))
         world.settle()
-        guard case .done(_, isLasting: true) = world.outcomes[CIBRequestID(1)] else {
+        guard case .done(_, isDurable: true) = world.outcomes[CIBRequestID(1)] else {
             Issue.record("\(world.outcomes)")
             return
         }
@@ -75,18 +75,18 @@ import XMLTree
         world.settle()
         for node: UInt32 in 1...2 { #expect(world.document(node)?.resourceIDs == ["early", "kept"]) }
         for number: UInt64 in [1, 5, 6] {
-            guard case .done(_, isLasting: false) = world.outcomes[CIBRequestID(number)] else {
+            guard case .done(_, isDurable: false) = world.outcomes[CIBRequestID(number)] else {
                 Issue.record("request \(number) was promised to last")
                 return
             }
         }
-        guard case .done(_, isLasting: true) = world.outcomes[CIBRequestID(7)] else {
+        guard case .done(_, isDurable: true) = world.outcomes[CIBRequestID(7)] else {
             Issue.record("request 7 was not promised to last")
             return
         }
     }
 
-    /// Everything goes on, and so do promises as soon as the disk does, or the others know that they are without it.
+    /// The cluster keeps working. Changes are durable again once the disk recovers or the other nodes know that it has failed.
     @Test(arguments: [false, true]) func aHangingDiskDelaysPromisesOnly(diesHanging: Bool) {
         var world = ReplicaHarness(3)
         world.installGroup()
@@ -106,7 +106,7 @@ import XMLTree
         #expect((world.outcomes[CIBRequestID(1)] != nil) == diesHanging)
         world.hangingDisk = nil
         world.settle()
-        guard case .done(_, isLasting: true) = world.outcomes[CIBRequestID(1)] else {
+        guard case .done(_, isDurable: true) = world.outcomes[CIBRequestID(1)] else {
             Issue.record("the change was not promised to last")
             return
         }
@@ -178,9 +178,9 @@ import XMLTree
         world.request(CIBRequestID(3), creation("new"), at: NodeID(1))
         world.settle()
         for node: UInt32 in [1, 3] { #expect(world.document(node)?.resourceIDs == ["kept", "new"]) }
-        guard case .done(_, isLasting: true) = world.outcomes[CIBRequestID(1)],
-            case .done(_, isLasting: false) = world.outcomes[CIBRequestID(2)],
-            case .done(_, isLasting: true) = world.outcomes[CIBRequestID(3)]
+        guard case .done(_, isDurable: true) = world.outcomes[CIBRequestID(1)],
+            case .done(_, isDurable: false) = world.outcomes[CIBRequestID(2)],
+            case .done(_, isDurable: true) = world.outcomes[CIBRequestID(3)]
         else {
             Issue.record("\(world.outcomes)")
             return

@@ -82,7 +82,7 @@ struct ReplicaHarness {
         for other in up { give(.quorumChanged(view), to: other) }
     }
 
-    /// The node loses everything but its disk; what it had sent and nobody got is lost when `losing`.
+    /// The node loses everything but its disk. With `losing`, messages that it sent but no node received are lost too.
     mutating func crash(_ id: NodeID, losing: Bool) {
         let member = member(id)
         nodes[id]?.isUp = false

@@ -95,7 +95,7 @@ private func specification(_ field: String) -> String {
         #expect(SchemaCheck(cib(options: options).root).conforms(to: version) == isAllowed)
     }
 
-    /// What 3.0 took away, 4.0 leaves to whoever wants a meta attribute of that name.
+    /// Schema 4.0 allows the names that 3.0 removed as ordinary meta attributes.
     @Test func isolationIsRefusedIn3Only() {
         let document = cib(resources: meta("isolation", "1")).root
         for version in SchemaVersion.all {

@@ -152,10 +152,10 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         expectRefusal(.schemaViolation, broken, .upgrade())
     }
 
-    @Test func aChangeIsJudgedByWhatItTouches() throws {
+    @Test func aChangeIsCheckedByWhatItTouches() throws {
         let stated = "validate-with='pacemaker-3.9'"
         var broken = cib(resources: "<x/>", attributes: stated)
-        // Somebody must still be able to say that nothing is to be touched.
+        // The administrator must still be able to stop the cluster from managing resources.
         try broken.make(.create(xml("<tag id='t'><obj_ref id='a'/></tag>"), in: .section(.tags)))
         try broken.make(.create(dummy("a")))
         expectRefusal(.schemaViolation, broken, .create(xml("<primitive id='b' class='ocf' type='x'/>")))

@@ -133,7 +133,7 @@ import XMLTree
         #expect(said.count == 1 && said.first?.contains(words) == true, "\(said)")
     }
 
-    /// A change may name a small part only: what that is in the document counts, and nothing that was there before.
+    /// A change may name only a small part of the CIB. Only that part is checked, not settings that existed before.
     @Test func whatAChangeSetsIsNamed() throws {
         let set = "/cib/configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']"
         func patch(_ operation: String, _ path: String, _ inside: String) throws -> CIBOperation {

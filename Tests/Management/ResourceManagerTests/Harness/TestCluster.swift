@@ -19,13 +19,13 @@ final class TestCluster {
         var at: Instant
         var serial: Int
         var node: NodeID
-        var life: Int
+        var startCount: Int
         var event: ResourceManagerNode.Event
     }
 
     struct Node {
         var id: NodeID
-        var life = 0
+        var startCount = 0
         var manager: ResourceManagerNode?
         var disk: CIBDocument?
         var lineage = CIBLineage.none
@@ -80,7 +80,7 @@ final class TestCluster {
     private(set) var now = Instant.origin
     var nodes: [Node]
     private var members: [GroupMember] = []
-    /// The node that neither hears the others nor is heard by them.
+    /// The node that is partitioned from all others.
     private var lonely: NodeID?
     private var bus: [GroupMessage] = []
     private var queue: [Due] = []
@@ -91,7 +91,7 @@ final class TestCluster {
     var operations: [String] = []
     /// Machines with a remote node's daemon, by address.
     var remotes: [String: TestRemote] = [:]
-    /// Every program that was told of something: its node and what it was given.
+    /// Every alert agent call: its node and its input.
     var alerts: [(node: Int, invocation: AgentInvocation)] = []
     private(set) var scheduleCount = 0
     /// Whether corosync.conf has no names, so that a node knows the others' addresses only.
@@ -120,14 +120,14 @@ final class TestCluster {
 
     // MARK: - Lives
 
-    /// - Parameter hearsOfRingFirst: whether the messaging is quicker than the manager.
+    /// - Parameter hearsOfRingFirst: whether the messaging layer is faster than the resource manager.
     func start(
         _ number: Int, document: CIBDocument? = nil, hearsOfRingFirst: Bool = false
     ) {
         let index = number - 1
-        nodes[index].life += 1
+        nodes[index].startCount += 1
         nodes[index].exit = nil
-        let member = GroupMember(node: nodes[index].id, processID: UInt32(100 + nodes[index].life))
+        let member = GroupMember(node: nodes[index].id, processID: UInt32(100 + nodes[index].startCount))
         var settings = ManagerSettings(
             member: member, nodeName: name(number),
             nodes: nodes.map { node in
@@ -141,7 +141,7 @@ final class TestCluster {
         replication(number, &settings.replication)
         backlogs[number] = nil
         nodes[index].manager = ResourceManagerNode(settings: settings)
-        let incarnation = UInt64(1000 * number + nodes[index].life)
+        let incarnation = UInt64(1000 * number + nodes[index].startCount)
         if hearsOfRingFirst {
             ring += 4
             isRingFormed = true
@@ -178,7 +178,7 @@ final class TestCluster {
 
     // MARK: - The network
 
-    /// The node and the others go on without each other.
+    /// Partitions the node from the others.
     func cut(_ number: Int) {
         lonely = nodes[number - 1].id
         ring += 4
@@ -187,7 +187,7 @@ final class TestCluster {
         changeGroup(others, joined: [], left: alone.map { GroupMembershipChange($0, .nodeDown) })
     }
 
-    func mend() {
+    func healPartition() {
         let returned = members.filter { $0.node == lonely }
         lonely = nil
         ring += 4
@@ -300,14 +300,15 @@ final class TestCluster {
     func schedule(_ delay: Duration, _ number: Int, _ event: ResourceManagerNode.Event) {
         serial += 1
         let due = Due(
-            at: now + delay, serial: serial, node: nodes[number - 1].id, life: nodes[number - 1].life, event: event)
+            at: now + delay, serial: serial, node: nodes[number - 1].id, startCount: nodes[number - 1].startCount,
+            event: event)
         let position = queue.firstIndex { ($0.at, $0.serial) > (due.at, due.serial) } ?? queue.count
         queue.insert(due, at: position)
     }
 
     private func fire(_ due: Due) {
         let number = Int(due.node.rawValue)
-        guard nodes[number - 1].life == due.life else { return }
+        guard nodes[number - 1].startCount == due.startCount else { return }
         give(number, due.event)
     }
 
@@ -333,7 +334,7 @@ final class TestCluster {
         observer(effect)
         switch effect {
         case .messaging(.join):
-            let member = GroupMember(node: nodes[index].id, processID: UInt32(100 + nodes[index].life))
+            let member = GroupMember(node: nodes[index].id, processID: UInt32(100 + nodes[index].startCount))
             members.append(member)
             if !isRingFormed { ring += 4 }
             isRingFormed = false

@@ -43,7 +43,7 @@ enum EffectSearch {
             || scenarios.contains { differs(item, in: $0, ObservedBehavior.differ) }
     }
 
-    /// Two values that make a difference between them are read; what the document itself says is one. One alone must differ from
+    /// Two values that make a difference between them are read; the CIB's own value is one of them. One alone must differ from
     /// silence, and a word from one that means nothing, too: what cannot be read may have an effect of its own.
     private static func differs<Outcome>(
         _ item: SchemaItem, in example: Case<Outcome>, _ differ: (Outcome, Outcome, String) -> Bool

@@ -146,7 +146,7 @@ enum ObservedBehavior {
         let cluster = TestCluster(count)
         var effects: [ResourceManagerNode.Effect] = []
         cluster.observer = { effect in
-            // An answer repeats attributes of the document whether or not they mean anything: only what is answered counts.
+            // An answer repeats attributes of the CIB whether or not they mean anything: only what is answered counts.
             if case .respond(let request, .elements(let elements)) = effect {
                 effects.append(.respond(request, .elements(elements.map { XMLElement($0.name) })))
             } else if isTelling(effect) {

@@ -19,7 +19,7 @@ import XMLTree
         "update-origin": "written by daemons", "update-client": "written by daemons",
         "update-user": "written by daemons",
         "dc-uuid": "written by daemons", "execution-date": "written by daemons", "have-quorum": "written by daemons",
-        "no-quorum-panic": "written by daemons", "cib": "the document itself",
+        "no-quorum-panic": "written by daemons", "cib": "the CIB itself",
         "have-watchdog": "written by daemons", "dc-version": "written by daemons",
         "cluster-infrastructure": "written by daemons",
         "last-lrm-refresh": "a time: that it changes has the cluster look again",
@@ -50,7 +50,7 @@ import XMLTree
         #expect(isSpoken, "\(item): neither carried out nor named")
     }
 
-    /// The judge itself: what nobody knows does nothing, and what is misspelt is named.
+    /// Tests the checker itself: an unknown setting has no effect, and a misspelt one is reported.
     @Test func whatIsInventedIsSilent() {
         let invented = SchemaItem(place: .attribute(of: "rsc_order"), name: "invented", words: ["true", "false"])
         #expect(

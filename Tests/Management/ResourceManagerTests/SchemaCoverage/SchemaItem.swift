@@ -32,7 +32,7 @@ struct SchemaItem: Hashable, CustomStringConvertible, Sendable {
         }
     }
 
-    /// Says it, or with `nil` does not; returns whether the document has a place for it.
+    /// Sets the value, or omits it if `nil`. Returns whether the CIB has a place for it.
     func say(_ value: String?, in cib: inout XMLElement) -> Bool {
         var isThere = false
         edit(&cib, parent: nil, &isThere) { element, parent in

@@ -81,7 +81,7 @@ import Testing
         #expect(world.daemon.configurationMap.map["config.reload_error_message"] == nil)
     }
 
-    @Test func newKeysAreUsedWhenAllKnowThemAndOldOnesForgottenWhenNobodyUsesThem() {
+    @Test func newKeysAreUsedWhenAllNodesHaveThemAndUnusedKeysAreRemoved() {
         let (own, other, third) = (NodeID(1), NodeID(2), NodeID(3))
         var change = KeyRotation()
         func next(_ members: [NodeID] = [NodeID(1), NodeID(2)]) -> KeyRotation.Step? {
@@ -95,7 +95,7 @@ import Testing
         #expect(next() == nil)
         change.reached(phase: 2, by: other)
         #expect(next() == .forget && next() == nil)
-        // Whoever is lost is not waited for; nobody takes a step that this node is not ready for.
+        // Lost nodes are not waited for, and no node takes a step that this node is not ready for.
         change.reached(phase: 1, by: own)
         change.reached(phase: 1, by: other)
         #expect(
@@ -103,7 +103,7 @@ import Testing
         #expect(next() == .use)
         change.reached(phase: 1, by: other)
         #expect(next([other]) == nil)
-        // A reading begins the counting anew.
+        // A reload resets the count.
         change.began()
         change.reached(phase: 1, by: own)
         #expect(next() == nil)
@@ -138,7 +138,7 @@ import Testing
         #expect(world.ask(other, Function.replyToShutdown) { $0.padded(1) }?.error == .ok)
         #expect(world.answers[requester.id]?.first.map { ServiceHarness.Answer(bytes: $0).error } == .busy)
         #expect(world.requests.isEmpty)
-        // Nobody runs a vote now.
+        // No vote is in progress now.
         #expect(world.ask(tracker, Function.replyToShutdown) { $0.padded(1) }?.error == .access)
         // Without refusal, and when one of them is gone instead of answering.
         #expect(world.ask(requester, Function.tryShutdown) { $0.padded(0) } == nil)

@@ -39,7 +39,7 @@ struct RingNetwork {
         var ring: PackedRing
         var incarnation = 0
         var isAlive = true
-        /// Its machine runs without it, and answers each packet that nobody listens.
+        /// The host is up but the daemon is not, so each packet is answered with "port unreachable".
         var isRefusing = false
         /// Survives a crash.
         var storedSequence: UInt64 = 0
@@ -59,7 +59,7 @@ struct RingNetwork {
     private var generator: SeededGenerator
     private var queue: [Scheduled] = []
     private var scheduledCount: UInt64 = 0
-    /// Nodes with different numbers cannot hear each other.
+    /// Nodes with different numbers cannot reach each other.
     private var partition: [NodeID: Int] = [:]
     private var cuts: Set<[NodeID]> = []
     private let adjust: (inout RingSettings) -> Void
@@ -125,7 +125,7 @@ struct RingNetwork {
         split([])
     }
 
-    /// These two cannot hear each other any more.
+    /// Blocks traffic between these two nodes.
     mutating func cut(_ one: NodeID, _ other: NodeID) {
         cuts.formUnion([[one, other], [other, one]])
         observeLinks()
@@ -203,7 +203,7 @@ struct RingNetwork {
         let end = now + duration
         let packetLimit = packetCount + 200_000
         while !isDone(self) {
-            // Whoever sends that much in one step has lost its calm; the test will find that nothing converged.
+            // A node that sends this much in one step is flooding the network; the test will report that the ring did not converge.
             guard let next = queue.first, next.time <= end, packetCount < packetLimit else {
                 now = end
                 break

@@ -12,7 +12,7 @@ func expectGolden(_ text: String, _ name: String, sourceLocation: SourceLocation
         return
     }
     let expected = try String(contentsOf: file, encoding: .utf8)
-    #expect(text == expected, "\(name) differs; LOCKSTEP_RECORD=1 records it anew", sourceLocation: sourceLocation)
+    #expect(text == expected, "\(name) differs; LOCKSTEP_RECORD=1 records it again", sourceLocation: sourceLocation)
 }
 
 /// Runs a program to completion. Returns `nil` if it is not installed.

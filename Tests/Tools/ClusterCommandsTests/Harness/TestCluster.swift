@@ -16,7 +16,7 @@ import XMLTree
 final class TestCluster: ClusterConnection {
     var stored: CIBDocument
     var isLive = true
-    /// Changes that are refused as outdated before one is accepted; somebody else's edit comes with each.
+    /// Changes that are refused as outdated before one is accepted; another user's edit comes with each.
     var conflicts: [CIBOperation] = []
     /// Answers to `activity`, the last one repeats.
     var activities: [NodeStatus] = [NodeStatus(node: "n1", members: ["n1", "n2"])]
