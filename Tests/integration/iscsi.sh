@@ -12,10 +12,9 @@ mkdir "$scratch/shared" "$scratch/mounted"
 truncate -s 64M "$scratch/shared/disk"
 # The daemon of the targets belongs to the machine, not to the cluster.
 node_mounts='tgtd'
-for node in n1 n2; do start_node $node; done
-wait_for 20 "both nodes to be online" both_online n1
+start_pair
 
-# Without allowed_initiators the agent lets nobody in, on every cluster: findings/iscsitarget-on-tgt-admits-nobody.sh.
+# Without allowed_initiators the agent admits no initiator, on every cluster: findings/iscsitarget-on-tgt-admits-nobody.sh.
 cat >"$scratch/lines" <<LINES
 primitive fence-n1 stonith:fence_lockstep_demo params root=$scratch/n1 pcmk_host_list=n1
 primitive fence-n2 stonith:fence_lockstep_demo params root=$scratch/n2 pcmk_host_list=n2

@@ -12,11 +12,8 @@ sed 's/^/fence: /' >>"$scratch/fence-input"
 [ "\$1" != -o ] || exit 0
 AGENT
 chmod 755 "$scratch/agents/fence_test"
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
+start_pair
 cibsecret() { in_node n1 env LOCKSTEP_ROOT="$scratch/n1" "$scratch/n1/run/tools/cibsecret" "$@"; }
 file() { echo "$scratch/$1/var/lib/pacemaker/lrm/secrets/$2"; }
 same() { cmp -s "$(file n1 "$1")" "$(file n2 "$1")" && cmp -s "$(file n1 "$1.sign")" "$(file n2 "$1.sign")"; }
@@ -35,7 +32,7 @@ on n1 configure show d | grep -q 'state="lrm://"' || fail "the CIB does not refe
 cibsecret check d state
 on n1 resource start d
 wait_for 20 "the service, with its secret" test -e "$scratch/open-sesame"
-[ "$(stat -c %a "$scratch/open-sesame")" = 640 ] || fail "everybody may read what agents write"
+[ "$(stat -c %a "$scratch/open-sesame")" = 640 ] || fail "any user may read what agents write"
 
 # An agent that complains of a secret, under another name of its resource.
 on n1 configure primitive old ocf:heartbeat:Filesystem params device=/dev/herring directory=/nowhere fstype=ext4 meta target-role=Stopped

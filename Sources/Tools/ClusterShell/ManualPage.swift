@@ -39,7 +39,7 @@ struct ManualPage {
                 lines.removeFirst()
                 var meaning = [words]
                 while let more = lines.first, more.hasPrefix("        "), Self.entry(in: more) == nil {
-                    meaning.append(Self.trimmed(more))
+                    meaning.append(trimmed(more))
                     lines.removeFirst()
                 }
                 entry(name, meaning.filter { !$0.isEmpty }.joined(separator: " "))
@@ -71,10 +71,6 @@ struct ManualPage {
         guard content.hasPrefix("-") else { return nil }
         guard let gap = content.firstRange(of: "  ") else { return line.hasPrefix(" ") ? (content, "") : nil }
         return (String(content[..<gap.lowerBound]), trimmed(String(content[gap.lowerBound...])))
-    }
-
-    private static func trimmed(_ line: String) -> String {
-        String(line.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
     }
 
     /// Escapes text so that it cannot start a roff request, and so that hyphens can be copied and pasted.

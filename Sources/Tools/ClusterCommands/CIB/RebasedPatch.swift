@@ -1,5 +1,4 @@
 package import CIB
-internal import XMLTree
 
 extension CIBPatch {
     /// The patch restricted to the configuration section and without versions, so that it applies to any CIB with the
@@ -79,14 +78,5 @@ extension CIBPatch.Change {
             return .partly(.modify(path: path, remaining))
         default: return .nothing
         }
-    }
-}
-
-extension XMLElement {
-    /// The XPath step that identifies this element among its siblings in a patch.
-    fileprivate var patchStep: String {
-        guard let id else { return "/" + name }
-        let quote = id.contains("'") ? "\"" : "'"
-        return "/\(name)[@id=\(quote)\(id)\(quote)]"
     }
 }

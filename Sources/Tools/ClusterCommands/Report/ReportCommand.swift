@@ -2,6 +2,7 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// `report`: collects troubleshooting information from all nodes in one archive.
@@ -51,7 +52,9 @@ private let reportOptions = [
 private func makeReport(_ session: Session, _ arguments: Arguments) throws {
     let order = try ReportRequest(session, arguments)
     var template = Array("/tmp/report.XXXXXX".utf8CString)
-    guard mkdtemp(&template) != nil else { throw CommandFailure(.cannotCreate, "/tmp: \(systemError())") }
+    guard mkdtemp(&template) != nil else {
+        throw CommandFailure(.cannotCreate, SystemCallFailure.latest("/tmp").description)
+    }
     let work = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     defer { _ = runShellLine("rm -rf '\(work)'") }
     let destination = "\(work)/\(order.name)"

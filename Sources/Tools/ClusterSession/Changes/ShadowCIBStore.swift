@@ -3,6 +3,7 @@ package import ClusterClient
 internal import ClusterConfiguration
 package import CommandLineSupport
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 package import XMLTree
 
@@ -76,7 +77,8 @@ package struct ShadowCIBStore {
 
     package func delete(_ name: String) throws(CommandFailure) {
         guard unlink(directory.file(of: name)) == 0 || errno == ENOENT else {
-            throw CommandFailure(.cannotCreate, "cannot remove \(directory.file(of: name)): \(systemError())")
+            throw CommandFailure(
+                .cannotCreate, SystemCallFailure.latest("cannot remove \(directory.file(of: name))").description)
         }
         unlink(originFile(of: name))
     }

@@ -1,6 +1,7 @@
 package import CIB
 internal import ClusterTypes
 package import CommandLineSupport
+internal import ToolReports
 package import XMLTree
 
 /// A configuration being edited: the CIB as it was read, plus the changes made since.
@@ -66,6 +67,15 @@ extension ConfigurationDraft {
     package func requireResource(_ id: String) throws(CommandFailure) -> XMLElement {
         if let resource = resource(id) { return resource }
         throw .noSuchObject("resource \"\(id)\" does not exist", advice: suggestion(for: id, among: resourceIDs))
+    }
+
+    /// Returns a resource that must be of a particular kind, such as `primitive` or `group`.
+    package func requireResource(_ id: String, ofKind kind: String) throws(CommandFailure) -> XMLElement {
+        let element = try requireResource(id)
+        guard element.name == kind else {
+            throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a \(kind)")
+        }
+        return element
     }
 
     /// The names of all nodes, in document order.
