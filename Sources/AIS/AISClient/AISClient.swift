@@ -52,8 +52,7 @@ package final class AISClient {
 
     /// Returns this node's description of a service, or of the services as a whole for `.session`.
     package func report(_ service: ServiceKind, timeout: Duration? = .seconds(30)) throws(AISClientFailure) -> JSON {
-        let text = try call(.session, SessionOperation.report.rawValue, [service.rawValue], timeout: timeout)
-        do { return try JSON(parsing: text) } catch { throw .malformedReply(error.description) }
+        try JSON(report: try call(.session, SessionOperation.report.rawValue, [service.rawValue], timeout: timeout))
     }
 
     /// Sends a request and returns the body of its reply. Other frames are kept for `nextFrame`.
@@ -113,7 +112,9 @@ package final class AISClient {
         while true {
             if let frame = try ServerFrame.takeFirst(from: &input) { return frame }
             guard wait(for: POLLIN, until: deadline) else { return nil }
-            var buffer = [UInt8](repeating: 0, count: 64 << 10)
+            // Reading no further than this frame leaves the socket usable by another process that shares it.
+            let missing = (ClientFrame.size(ofFirstIn: input[...]) ?? ClientFrame.headerSize) - input.count
+            var buffer = [UInt8](repeating: 0, count: min(missing, 256 << 10))
             let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
             if count == 0 || count < 0 && errno != EAGAIN && errno != EINTR { throw .disconnected }
             input += buffer.prefix(max(count, 0))
@@ -132,12 +133,13 @@ package final class AISClient {
     }
 
     /// Returns a close-on-exec socket that is connected to `path`.
-    package static func connect(to path: String) throws(AISClientFailure) -> Int32 {
+    package static func connect(to path: String, isBlocking: Bool = true) throws(AISClientFailure) -> Int32 {
         let operation = "cannot connect to \(path)"
         guard var address = UnixSocketAddress.file(path).address else {
             throw .cannotConnect(SystemCallFailure(operation, code: ENAMETOOLONG))
         }
-        let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        let type = SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | (isBlocking ? 0 : SOCK_NONBLOCK.rawValue)
+        let descriptor = socket(AF_UNIX, Int32(type), 0)
         guard descriptor >= 0 else { throw .cannotConnect(.latest(operation)) }
         let size = socklen_t(MemoryLayout<sockaddr_un>.size)
         let isConnected = withUnsafePointer(to: &address) {
@@ -159,9 +161,26 @@ extension ServerFrame {
         do { return try ServerFrame(from: &reader) } catch { throw .malformedReply(error.description) }
     }
 
+    /// The failure that this frame reports. A revocation counts as `AISClientFailure.unavailable`.
+    package var failure: AISClientFailure? {
+        switch kind {
+        case .reply: AISClientFailure(self)
+        case .revocation: .unavailable(reason ?? "the session was revoked")
+        case .callback, .overflow: nil
+        }
+    }
+
     /// The explanation in a revocation or in a `tryAgain` reply, if there is one.
     package var reason: String? {
         var reader = ByteReader(body[...])
         return try? reader.readText()
+    }
+}
+
+extension JSON {
+    /// Decodes the reply to `SessionOperation.report`.
+    package init(report body: [UInt8]) throws(AISClientFailure) {
+        var reader = ByteReader(body[...])
+        do { try self.init(parsing: try reader.readBytes()) } catch { throw .malformedReply(String(describing: error)) }
     }
 }

@@ -1,3 +1,4 @@
+internal import AISCommands
 internal import APIMessages
 internal import ClusterCommands
 package import ClusterSession
@@ -13,7 +14,7 @@ package let commandLevels: [CommandLevel] = [
 /// The top-level commands that belong to no level.
 package let plainCommands: [Command] = [
     statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
-    reportCommand, superviseCommand, keygenCommand,
+    reportCommand, superviseCommand, lockCommand, lockGuardianCommand, keygenCommand,
     completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand,
     helpCommand,
     stopCommand,

@@ -1,3 +1,4 @@
+internal import AISCommands
 internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
@@ -6,7 +7,7 @@ internal import Glibc
 /// Returns whether the command runs until it is interrupted with Ctrl-C.
 func runsUntilInterrupted(_ words: [String]) -> Bool {
     guard let first = words.first else { return false }
-    if eventsCommand.answers(to: first) { return true }
+    if eventsCommand.answers(to: first) || lockCommand.answers(to: first) { return true }
     return statusCommand.answers(to: first)
         && (try? parseArguments(words.dropFirst(), for: statusCommand))?.has("watch") == true
 }

@@ -80,6 +80,8 @@ func runWords(_ words: [String], _ session: Session) throws {
     }
     guard let first = words.first else { return }
     if let level = commandLevels.first(where: { $0.answers(to: first) }) {
+        let namesNoCommand = words.dropFirst().first.map { $0.hasPrefix("--") && $0 != "--help" } ?? true
+        if let name = level.defaultCommand, namesNoCommand { words.insert(name, at: 1) }
         guard words.count > 1 else { return try runShell(session, startingAt: level) }
         try run(words.dropFirst(), in: level, session)
     } else if let command = plainCommands.first(where: { $0.answers(to: first) }) {
@@ -138,7 +140,9 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
     session.invalidateCachedCIB()
     session.printedMessages = []
     defer { session.options = before }
-    try session.options.apply(arguments)
+    // A command that runs another program has its own --wait and --timeout, which are those of flock(1).
+    let own = command.programPosition == nil ? [] : command.options.map(\.long)
+    try session.options.apply(Arguments(words: [], values: arguments.values.filter { !own.contains($0.option) }))
     try command.run(session, arguments)
     if session.options.confirmTimeout != nil, !session.hasUnconfirmedChange, !session.isShell {
         session.once(

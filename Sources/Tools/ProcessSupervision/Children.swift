@@ -2,11 +2,23 @@ internal import Glibc
 internal import SystemAccess
 
 /// The child processes of this process, as listed in /proc.
-enum Children {
+package enum Children {
     /// Returns all children, including zombies.
     static func all() -> [pid_t] {
         let own = getpid()
         return Directory.names(in: "/proc").compactMap { pid_t($0) }.filter { parent(of: $0) == own }
+    }
+
+    /// Returns all children, their children, and so on, parents first.
+    package static func descendants() -> [Int32] {
+        var children = Dictionary(grouping: Directory.names(in: "/proc").compactMap { pid_t($0) }, by: parent(of:))
+        var found = [getpid()]
+        var next = 0
+        while next < found.count {
+            found += children.removeValue(forKey: found[next]) ?? []
+            next += 1
+        }
+        return Array(found.dropFirst())
     }
 
     /// Reaps children that have exited, except `others`, which other code is waiting for.

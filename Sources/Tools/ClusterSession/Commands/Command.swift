@@ -15,6 +15,9 @@ package struct Command: Sendable {
     package var words: [WordKind]
     /// Whether arguments may begin with `-` without being options (for scores such as `-inf:`).
     package var takesRawWords: Bool
+    /// The index of the positional argument that names another program to run. All arguments after it belong to that
+    /// program, even if they look like options.
+    package var programPosition: Int?
     package var run: @Sendable (Session, Arguments) throws -> Void
 
     package init(
@@ -44,6 +47,13 @@ package struct Command: Sendable {
             takesRawWords: takesRawWords, run: run)
     }
 
+    /// Returns a copy of this command with the given `programPosition`.
+    package func runningProgram(at position: Int) -> Command {
+        var copy = self
+        copy.programPosition = position
+        return copy
+    }
+
     package func answers(to word: String) -> Bool { name == word || aliases.contains(word) }
 
     /// Whether the command is internal and omitted from help.
@@ -58,11 +68,14 @@ package struct CommandLevel: Sendable {
     package var commands: [Command]
     /// Unsupported crmsh subcommands, each with advice on what to use instead.
     package var unsupported: [String: String]
+    /// The subcommand that runs if none is named. If it is `nil`, the interactive shell starts at this level instead.
+    package var defaultCommand: String?
 
     package init(
         _ name: String, _ aliases: [String], _ summary: String, _ commands: [Command],
-        unsupported: [String: String] = [:]
+        unsupported: [String: String] = [:], defaultCommand: String? = nil
     ) {
+        self.defaultCommand = defaultCommand
         self.unsupported = unsupported
         self.name = name
         self.aliases = aliases

@@ -9,7 +9,9 @@ package func parseArguments(_ words: some Sequence<String>, for command: Command
     var arguments = Arguments(words: [])
     var rest = Array(words)[...]
     while let word = rest.popFirst() {
-        if word == "--" {
+        if let position = command.programPosition, arguments.words.count > position {
+            arguments.words.append(word)
+        } else if word == "--" {
             arguments.words += rest
             break
         } else if isValue(word, after: arguments.words, of: command) {

@@ -1,0 +1,71 @@
+package import AISClient
+internal import AISTypes
+internal import ClusterConfiguration
+package import ClusterSession
+internal import ClusterTypes
+package import CommandLineSupport
+internal import Glibc
+internal import SystemAccess
+internal import ToolReports
+
+/// How long a command waits for a request that the cluster normally answers at once.
+let requestTimeout = Duration.seconds(30)
+/// The pause between attempts while the services are unavailable.
+let retryInterval = Duration.milliseconds(200)
+
+extension Session {
+    var aisSocket: String { NodeDirectory(root: root).aisSocket }
+
+    /// Runs `body` with a new AIS session, and converts an `AISClientFailure` into a `CommandFailure`.
+    package func withAISClient<Value>(_ body: (AISClient) throws -> Value) throws -> Value {
+        do { return try body(try AISClient(path: aisSocket)) } catch let failure as AISClientFailure {
+            throw commandFailure(failure)
+        }
+    }
+
+    package func commandFailure(_ failure: AISClientFailure) -> CommandFailure {
+        switch failure {
+        case .cannotConnect(let cause) where cause.code == ENOENT || cause.code == ECONNREFUSED:
+            CommandFailure(
+                .disconnected, "lockstepd is not running (\(cause))",
+                advice: DaemonDownAdvice(programName: programName, root: root).advice)
+        case .cannotConnect, .disconnected: CommandFailure(.disconnected, failure.description)
+        case .timedOut: CommandFailure(.timeout, failure.description)
+        case .unavailable: CommandFailure(.temporaryFailure, failure.description)
+        case .refused(.access):
+            CommandFailure(
+                .insufficientPrivileges, "permission denied: this user may not use the AIS services",
+                advice: "Run the command as root, or add the user or group to the uidgid section of corosync.conf.")
+        case .refused: CommandFailure(.failure, failure.description)
+        case .malformedReply: CommandFailure(.protocolError, failure.description)
+        }
+    }
+}
+
+/// The `--output-as` option of the AIS commands.
+let formatOption = CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json")
+
+extension Arguments {
+    var wantsJSON: Bool { value("output-as") == "json" }
+
+    /// Returns the first positional argument as the name of a lock or checkpoint.
+    func name(of kind: String) throws(CommandFailure) -> AISName {
+        guard let word = word(0), !word.isEmpty else { throw .usage("the name of a \(kind) is required") }
+        guard word.utf8.count <= AISName.lengthLimit else {
+            throw .usage("the name of a \(kind) must not be longer than \(AISName.lengthLimit) bytes")
+        }
+        return AISName(word)
+    }
+
+    func expectWords(atMost count: Int) throws(CommandFailure) {
+        if let extra = word(count) { throw .usage("unexpected argument \"\(extra)\"") }
+    }
+}
+
+/// Decodes the body of a frame.
+func decode<Value>(
+    _ body: [UInt8], _ read: (inout ByteReader) throws(DecodingFailure) -> Value
+) throws(AISClientFailure) -> Value {
+    var reader = ByteReader(body[...])
+    do { return try read(&reader) } catch { throw .malformedReply(error.description) }
+}

@@ -1,0 +1,44 @@
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import JSONText
+
+/// Text in aligned columns.
+struct Table {
+    let heading: [String]
+    var rows: [[String]]
+
+    /// Returns the heading and the rows. If `width` is given, longer lines lose the end of their last column.
+    func lines(width: Int? = nil) -> [String] {
+        let all = [heading] + rows.map { $0.map(printable) }
+        let widths = heading.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
+        return all.map { row in
+            let start = zip(row.dropLast(), widths).map { $0.padded(to: $1 + 2) }.joined()
+            let (last, room) = (row.last ?? "", (width ?? .max) - start.count)
+            return start + (last.count > room && room > 10 ? last.prefix(room - 1) + "…" : last)
+        }
+    }
+}
+
+extension Console {
+    func print(_ table: Table) { for line in table.lines(width: isTerminal ? width : nil) { print(line) } }
+}
+
+/// Replaces control characters. Any client can choose names and labels, and they must not control the terminal.
+func printable(_ text: String) -> String {
+    String(String.UnicodeScalarView(text.unicodeScalars.map { $0.properties.generalCategory == .control ? "?" : $0 }))
+}
+
+extension JSON {
+    /// Returns a member of this object as the text of a table cell. An array is shown as the number of its elements.
+    func cell(_ name: String) -> String {
+        switch self[name] {
+        case nil, .null?, .string("")?: "-"
+        case .string(let text)?: text
+        case .bool(let value)?: value ? "yes" : "no"
+        case .array(let elements)?: String(elements.count)
+        case let value?: value.text
+        }
+    }
+
+    func elements(_ name: String) -> [JSON] { self[name]?.array ?? [] }
+}
