@@ -45,7 +45,8 @@ objects = $(patsubst %.c,$(BUILD)/objects/$1/%.o,$(wildcard $(addsuffix /*.c,$2)
 # The files of a library, relative to the library directory and to the include directory.
 library_files = $(call soname,$1) $(call name,$1).so pkgconfig/$(call name,$1).pc \
 	$(if $(call opensaf_soname,$1),$(call opensaf_soname,$1) openais/$(call name,$1).so pkgconfig/opensaf-$1.pc)
-header_files = $(call header,$1) $(if $(filter $1,$(AIS)),openais/$(call header,$1) saAis.h openais/saAis.h)
+header_files = $(call header,$1) $(notdir $(wildcard include/$(basename $(call header,$1))_*.h)) \
+	$(if $(filter $1,$(AIS)),openais/$(call header,$1) saAis.h openais/saAis.h)
 all_of = $(sort $(foreach library,$(LIBRARIES),$(call $1,$(library))))
 
 # -fexceptions runs cleanup functions when a thread is canceled. Fork handlers and threads rule out unloading.

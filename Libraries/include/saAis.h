@@ -1,8 +1,8 @@
 /*
  * The types and constants that all services of the SA Forum Application Interface Specification (AIS) share.
  *
- * The definitions match OpenSAF's. If LOCKSTEP_OPENAIS_ABI is defined, as it is by the headers in <openais/>, they match
- * those of OpenAIS instead.
+ * The definitions match OpenSAF's. If LOCKSTEP_OPENAIS_ABI is defined, as it is by the headers in <openais/>, they
+ * match those of OpenAIS instead.
  */
 #ifndef LOCKSTEP_SA_AIS_H
 #define LOCKSTEP_SA_AIS_H
@@ -74,8 +74,8 @@ typedef struct {
 #endif
 
 /*
- * Sets a name. A string of up to 255 bytes is copied. A longer one, of up to 2,048 bytes, must stay valid while the name
- * is in use, and is accepted only if the environment variable SA_ENABLE_EXTENDED_NAMES is 1.
+ * Sets a name. A string of up to 255 bytes is copied. A longer one, of up to 2,048 bytes, must stay valid while the
+ * name is in use, and is accepted only if the environment variable SA_ENABLE_EXTENDED_NAMES is 1.
  */
 void saAisNameLend(SaConstStringT value, SaNameT *name);
 
@@ -109,6 +109,12 @@ typedef union {
 
 /* Identifies a notification. Lockstep has no notification service, but some functions take such an argument. */
 typedef SaUint64T SaNtfIdentifierT;
+
+typedef struct {
+    SaNtfIdentifierT rootCorrelationId;
+    SaNtfIdentifierT parentCorrelationId;
+    SaNtfIdentifierT notificationId;
+} SaNtfCorrelationIdsT;
 
 /* Flags of the Track functions. */
 #define SA_TRACK_CURRENT 0x01       /* report the current state once */

@@ -13,8 +13,8 @@ struct MembershipView: Sendable {
 
         func writeNode(to writer: inout ByteWriter) {
             writer.write(node.id.rawValue)
-            writer.writeBytes(Array(node.name.utf8))
-            writer.writeBytes(Array(node.address.utf8))
+            writer.write(node.name)
+            writer.write(node.address)
             writer.write(joinTime)
             writer.write(initialView)
         }
