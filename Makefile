@@ -128,6 +128,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@Benchmarks/resources/run
 	@Benchmarks/tools/run
 	@Benchmarks/messaging/run
+	@Benchmarks/ais/run
 	@Benchmarks/scheduler/run --short
 
 install: programs ## install under DESTDIR and PREFIX (/usr/local); COMPAT=no omits crm, crm_mon, etc.
