@@ -196,7 +196,7 @@ AIS_EXPORT SaAisErrorT saCkptCheckpointSynchronizeAsync(SaCkptCheckpointHandleT 
     CKPT_CHECKPOINT(checkpoint, handle);
     struct ckpt_session *session = ckpt_session_of(checkpoint);
     if (session->synchronized == NULL) return SA_AIS_ERR_INIT;
-    /* OpenSAF returns all errors from the call itself, and only the service knows whether there is an active replica. */
+    /* OpenSAF returns all errors from the call itself, and only the service knows if there is an active replica. */
     SaAisErrorT error = saCkptCheckpointSynchronize(handle, 0);
     if (error != SA_AIS_OK) return error;
     struct ais_writer body = ckpt_request(checkpoint);

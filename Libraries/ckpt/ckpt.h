@@ -37,7 +37,7 @@ struct ckpt_session {
     struct ais_session base;
     SaCkptCheckpointOpenCallbackT opened;
     SaCkptCheckpointSynchronizeCallbackT synchronized;
-    _Atomic SaCkptCheckpointTrackCallbackT changed;
+    SaCkptCheckpointTrackCallbackT changed;
 };
 
 struct ckpt_checkpoint {

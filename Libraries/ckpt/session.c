@@ -90,17 +90,13 @@ AIS_EXPORT SaAisErrorT saCkptDispatch(SaCkptHandleT handle, SaDispatchFlagsT fla
 
 AIS_EXPORT SaAisErrorT saCkptFinalize(SaCkptHandleT handle) { return ais_finalize(&ckpt_library, handle); }
 
-static SaAisErrorT send_tracking(struct ckpt_session *session, bool is_enabled) {
-    struct ais_writer body = {0};
-    ais_put8(&body, is_enabled);
-    return ais_call(&session->base, CKPT_TRACK, &body, AIS_DEFAULT_TIMEOUT, NULL);
-}
-
 static SaAisErrorT set_tracking(SaCkptHandleT handle, bool is_enabled) {
     CKPT_SESSION(session, handle);
     if (!has_tracking(session->base.version)) return SA_AIS_ERR_VERSION;
     if (session->changed == NULL) return SA_AIS_ERR_INIT;
-    return send_tracking(session, is_enabled);
+    struct ais_writer body = {0};
+    ais_put8(&body, is_enabled);
+    return ais_call(&session->base, CKPT_TRACK, &body, AIS_DEFAULT_TIMEOUT, NULL);
 }
 
 AIS_EXPORT SaAisErrorT saCkptTrack(SaCkptHandleT handle) { return set_tracking(handle, true); }
@@ -115,13 +111,4 @@ AIS_EXPORT SaAisErrorT saCkptCheckpointTrack(SaCkptCheckpointHandleT handle) {
 AIS_EXPORT SaAisErrorT saCkptCheckpointTrackStop(SaCkptCheckpointHandleT handle) {
     (void)handle;
     return SA_AIS_ERR_NOT_SUPPORTED;
-}
-
-/* OpenSAF's predecessor of saCkptTrack. It is only for existing binaries, so saCkpt.h does not declare it. */
-AIS_EXPORT SaAisErrorT ncsCkptRegisterCkptArrivalCallback(SaCkptHandleT handle,
-                                                          SaCkptCheckpointTrackCallbackT callback) {
-    CKPT_SESSION(session, handle);
-    if (callback == NULL) return SA_AIS_ERR_INVALID_PARAM;
-    session->changed = callback;
-    return send_tracking(session, true);
 }

@@ -168,8 +168,8 @@ SaAisErrorT saCkptCheckpointWrite(SaCkptCheckpointHandleT checkpointHandle, cons
 SaAisErrorT saCkptSectionOverwrite(SaCkptCheckpointHandleT checkpointHandle, const SaCkptSectionIdT *sectionId,
                                    const void *dataBuffer, SaSizeT dataSize);
 /*
- * If an element's buffer is NULL, the rest of the section is read into a new buffer, unless that would be empty. Release
- * the buffer with saCkptIOVectorElementDataFree.
+ * If an element's buffer is NULL, the rest of the section is read into a new buffer, unless that would be empty.
+ * Release the buffer with saCkptIOVectorElementDataFree.
  */
 SaAisErrorT saCkptCheckpointRead(SaCkptCheckpointHandleT checkpointHandle, SaCkptIOVectorElementT *ioVector,
                                  SaUint32T numberOfElements, SaUint32T *erroneousVectorIndex);

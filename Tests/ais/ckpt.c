@@ -191,7 +191,8 @@ static void test_default_section(void) {
 static void test_sections(void) {
     SaCkptCheckpointHandleT handle = open_checkpoint(session, "sections", &standard, ALL_FLAGS);
     SaCkptSectionIdT generated = SA_CKPT_GENERATED_SECTION_ID;
-    EXPECT(SA_AIS_OK, saCkptSectionCreate(handle, &(SaCkptSectionCreationAttributesT){&generated, SA_TIME_END}, "g", 1));
+    EXPECT(SA_AIS_OK,
+           saCkptSectionCreate(handle, &(SaCkptSectionCreationAttributesT){&generated, SA_TIME_END}, "g", 1));
     CHECK(generated.idLen == 4 && contains(handle, generated, "g", 1));
     EXPECT(SA_AIS_OK, create(handle, ID("b"), ""));
     EXPECT(SA_AIS_OK, create(handle, ID("c"), ""));
@@ -212,7 +213,8 @@ static void test_sections(void) {
     EXPECT(SA_AIS_ERR_INVALID_PARAM, saCkptSectionExpirationTimeSet(handle, &ID("a"), 1));
     SaTimeT later = (time(NULL) + 3600) * SA_TIME_ONE_SECOND;
     EXPECT(SA_AIS_OK, saCkptSectionExpirationTimeSet(handle, &ID("b"), later));
-    EXPECT(SA_AIS_OK, saCkptSectionIterationInitialize(handle, SA_CKPT_SECTIONS_LEQ_EXPIRATION_TIME, later, &iteration));
+    EXPECT(SA_AIS_OK,
+           saCkptSectionIterationInitialize(handle, SA_CKPT_SECTIONS_LEQ_EXPIRATION_TIME, later, &iteration));
     if (EXPECT(SA_AIS_OK, saCkptSectionIterationNext(iteration, sections))) EXPECT(later, sections->expirationTime);
     EXPECT(SA_AIS_ERR_NO_SECTIONS, saCkptSectionIterationNext(iteration, sections));
     EXPECT(SA_AIS_OK, saCkptSectionCreate(handle, &(SaCkptSectionCreationAttributesT){&ID("old"), 1}, NULL, 0));

@@ -136,28 +136,25 @@ struct Checkpoint: Sendable {
             case .activeReplica: "active-replica"
             case .activeReplicaWeak: "active-replica-weak"
             }
-        let userList = users.map { user in
-            JSON.object([
-                JSON.Member("node", .string(nodeName(user.session.node))),
-                JSON.Member("pid", .integer(Int64(user.session.processID))),
-            ])
+        let userList = users.map(\.session).map {
+            JSON.object(["node": .string(nodeName($0.node)), "pid": .integer(Int64($0.processID))])
         }
-        let retention: JSON = attributes.retention == .max ? .null : .number(Double(attributes.retention) / 1e9)
+        let retention: JSON = attributes.retention == .max ? .null : .integer(attributes.retention / 1_000_000)
         let active: JSON = activeNode.map { JSON.string(nodeName($0)) } ?? .null
         return .object([
-            JSON.Member("name", .string(name.description)),
-            JSON.Member("sections", .integer(Int64(sections.all.count))),
-            JSON.Member("size", .integer(Int64(sections.dataSize))),
-            JSON.Member("unlinked", .bool(isUnlinked)),
-            JSON.Member("retentionSeconds", retention),
-            JSON.Member("updateMode", .string(mode)),
-            JSON.Member("collocated", .bool(attributes.isCollocated)),
-            JSON.Member("activeNode", active),
-            JSON.Member("checkpointSize", .integer(Int64(clamping: attributes.checkpointSize))),
-            JSON.Member("maxSections", .integer(Int64(attributes.maxSections))),
-            JSON.Member("maxSectionSize", .integer(Int64(clamping: attributes.maxSectionSize))),
-            JSON.Member("maxSectionIdSize", .integer(Int64(clamping: attributes.maxSectionIDSize))),
-            JSON.Member("users", .array(userList)),
+            "name": .string(name.description),
+            "sections": .integer(Int64(sections.all.count)),
+            "size": .integer(Int64(sections.dataSize)),
+            "unlinked": .bool(isUnlinked),
+            "retention_ms": retention,
+            "update_mode": .string(mode),
+            "collocated": .bool(attributes.isCollocated),
+            "active_node": active,
+            "checkpoint_size": .integer(Int64(clamping: attributes.checkpointSize)),
+            "max_sections": .integer(Int64(attributes.maxSections)),
+            "max_section_size": .integer(Int64(clamping: attributes.maxSectionSize)),
+            "max_section_id_size": .integer(Int64(clamping: attributes.maxSectionIDSize)),
+            "users": .array(userList),
         ])
     }
 

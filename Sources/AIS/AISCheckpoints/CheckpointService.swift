@@ -129,7 +129,8 @@ package struct CheckpointService: ReplicatedService {
         let key = try call.readHandle()
         let handle = try handles.remove(key)
         store.release(handle.upload.count)
-        store.update(handle.checkpoint, at: context.now) { checkpoint, _ in checkpoint.close(in: context) { $0 == key }
+        store.update(handle.checkpoint, at: context.now) { checkpoint, _ in
+            checkpoint.close(in: context) { $0 == key }
         }
         context.reply(to: call.caller)
     }

@@ -68,7 +68,7 @@ struct SectionTable: Sendable {
         let growth = end - all[index].data.count
         if growth > 0 {
             guard end <= CheckpointLimits.sectionSize, growth <= room else { throw .noResources }
-            all[index].data.append(contentsOf: repeatElement(0, count: growth))
+            all[index].data += [UInt8](repeating: 0, count: growth)
             dataSize += growth
         }
         all[index].data.replaceSubrange(offset..<end, with: data)
