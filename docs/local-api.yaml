@@ -349,8 +349,122 @@ paths:
             application/x-ndjson:
               schema: { $ref: "#/components/schemas/Event" }
         default: { $ref: "#/components/responses/Error" }
+  /v1/ais/{list}:
+    get:
+      summary: Get this node's copy of the state of the AIS services, as `lockstep ais LIST --output-as json` prints it
+      description: |
+        All paths below `/v1/ais` also require access to the AIS services (the `uidgid` section of corosync.conf). ACLs do not
+        apply to their contents, and they do not accept `Lockstep-User`. See docs/ais/commands.md.
+      parameters:
+        - name: list
+          in: path
+          required: true
+          schema: { enum: [status, checkpoints, locks, queues, channels, components, members] }
+      responses:
+        "200":
+          description: The list or status
+          content:
+            application/json: {}
+        default: { $ref: "#/components/responses/Error" }
+  /v1/ais/locks/{name}:
+    parameters: [{ $ref: "#/components/parameters/AISName" }]
+    get:
+      summary: Get or watch the holders of a lock
+      parameters:
+        - name: watch
+          in: query
+          description: |
+            Stream one line now, and one whenever the holders change. If this node can no longer know the holders, the stream
+            ends with a line that has only `name` and `error`.
+          schema: { type: boolean }
+      responses:
+        "200":
+          description: The holders and waiters
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Lock" }
+            application/x-ndjson:
+              schema: { $ref: "#/components/schemas/Lock" }
+        default: { $ref: "#/components/responses/Error" }
+    post:
+      summary: Take a lock, and hold it until the connection closes
+      parameters:
+        - { name: shared, in: query, schema: { type: boolean } }
+        - { name: wait, in: query, description: Seconds after which the request fails with 409. The default is no limit., schema: { type: number } }
+        - { name: label, in: query, description: Text to show in the list of locks, schema: { type: string } }
+      responses:
+        "200":
+          description: |
+            A stream that starts when the lock is granted. After `revoked`, the client has 10 seconds to stop using the lock and
+            disconnect. After `lost`, or if the stream ends, it no longer has the lock.
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                required: [state]
+                properties:
+                  state: { enum: [granted, revoked, lost] }
+                  token: { type: integer, description: The fencing token }
+                  reason: { type: string, description: Why the lock was revoked }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/ais/checkpoints/{name}:
+    parameters: [{ $ref: "#/components/parameters/AISName" }]
+    get:
+      summary: List up to 1,000 sections of a checkpoint, in the order of their IDs
+      parameters:
+        - { name: after, in: query, description: The last ID of the previous response, schema: { type: string } }
+      responses:
+        "200":
+          description: The sections
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sections, more]
+                properties:
+                  more: { type: boolean, description: Whether further sections follow }
+                  sections:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, size, updated]
+                      properties:
+                        id: { type: string, description: The percent-encoded ID; empty for the default section }
+                        size: { type: integer, description: The size in bytes }
+                        updated: { type: integer, description: The time of the last write in seconds since 1970 }
+                        expires: { type: integer, description: The expiration time in seconds since 1970; absent for never }
+        default: { $ref: "#/components/responses/Error" }
+    delete:
+      summary: Unlink a checkpoint
+      responses: { default: { $ref: "#/components/responses/DoneOrError" } }
+  /v1/ais/checkpoints/{name}/sections/{id}:
+    description: For the default section, which has no ID, use `/v1/ais/checkpoints/{name}/default-section` instead.
+    parameters:
+      - { $ref: "#/components/parameters/AISName" }
+      - { name: id, in: path, required: true, schema: { type: string } }
+    get:
+      summary: Read a section
+      responses:
+        "200":
+          description: The data
+          content:
+            application/octet-stream: {}
+        default: { $ref: "#/components/responses/Error" }
+    put:
+      summary: Write a section, and create it and its checkpoint if necessary. The status is 409 if a condition does not hold.
+      parameters:
+        - { name: if-absent, in: query, description: Write only if the section does not exist, schema: { type: boolean } }
+        - { name: if-equal, in: query, description: Write only if the section has exactly this value, schema: { type: string } }
+      requestBody:
+        content:
+          application/octet-stream: {}
+      responses: { default: { $ref: "#/components/responses/DoneOrError" } }
+    delete:
+      summary: Delete a section
+      responses: { default: { $ref: "#/components/responses/DoneOrError" } }
 components:
   parameters:
+    AISName: { name: name, in: path, required: true, description: Up to 2048 arbitrary bytes, schema: { type: string } }
     Resource: { name: id, in: path, required: true, schema: { type: string } }
     Node: { name: name, in: path, required: true, schema: { type: string } }
     OnNode:
@@ -367,11 +481,12 @@ components:
         - 403: The user does not have permission.
         - 404: The path, resource, node or element does not exist.
         - 405: The path requires a different method.
-        - 409: The CIB does not have the expected version.
+        - 409: The CIB does not have the expected version, a lock is not available, or a condition for a write does not hold.
         - 413: The request body is too large.
         - 422: The request is invalid, or its result would violate the schema.
         - 500: The operation was attempted and failed.
-        - 503: The node has not joined the cluster yet, or is leaving it.
+        - 503: The node has not joined the cluster yet, or is leaving it, or the AIS services are unavailable.
+        - 504: The AIS services did not answer. The request may still take effect.
       content:
         application/json:
           schema:
@@ -382,11 +497,31 @@ components:
                 type: object
                 required: [code, message]
                 properties:
-                  code: { enum: [forbidden, invalid, exists, version-conflict, not-found, unavailable, failed] }
+                  code: { enum: [forbidden, invalid, exists, version-conflict, conflict, not-found, unavailable, timeout, failed] }
                   message: { type: string, description: "What went wrong, where (line or element ID), and what was expected" }
     DoneOrError:
       description: Status 200 with an empty object on success, otherwise an error
   schemas:
+    Lock:
+      type: object
+      required: [name]
+      properties:
+        name: { type: string }
+        holders: { $ref: "#/components/schemas/LockUsers" }
+        waiters: { $ref: "#/components/schemas/LockUsers" }
+        orphans: { $ref: "#/components/schemas/LockUsers" }
+        error: { type: string }
+    LockUsers:
+      type: array
+      items:
+        type: object
+        required: [node, pid, mode]
+        properties:
+          node: { type: string }
+          pid: { type: integer }
+          mode: { enum: [shared, exclusive] }
+          token: { type: integer, description: The fencing token; absent for a waiter }
+          label: { type: string }
     NodeListDigest:
       type: string
       description: A digest of the node list that the change is based on, as computed by `nodeListDigest` in the source code. The request is refused if the current node list differs.

@@ -37,7 +37,12 @@ package final class AISClient {
     ) throws(AISClientFailure) -> (id: NodeID, name: String) {
         let body = Self.helloBody(handlesRevocation: handlesRevocation)
         var reader = ByteReader(try call(.session, SessionOperation.hello.rawValue, body, timeout: timeout)[...])
-        do { return (NodeID(try reader.read()), try reader.readText()) } catch {
+        do {
+            let node = (NodeID(try reader.read()), try reader.readText())
+            // If this fails, the session simply ends with the connection.
+            _ = UnixSocketAddress.abstract(try reader.readText()).bind(descriptor)
+            return node
+        } catch {
             throw .malformedReply(error.description)
         }
     }
@@ -57,7 +62,7 @@ package final class AISClient {
 
     /// Sends a request and returns the body of its reply. Other frames are kept for `nextFrame`.
     ///
-    /// - Parameter timeout: `nil` waits for ever.
+    /// - Parameter timeout: `nil` waits forever.
     @discardableResult
     package func call(
         _ service: ServiceKind, _ operation: UInt16, _ body: [UInt8] = [], waitsForService: Bool = false,
@@ -102,7 +107,7 @@ package final class AISClient {
 
     /// Returns the next frame that `call` has not consumed, or `nil` if none arrives in time.
     ///
-    /// - Parameter timeout: `nil` waits for ever.
+    /// - Parameter timeout: `nil` waits forever.
     package func nextFrame(timeout: Duration? = nil) throws(AISClientFailure) -> ServerFrame? {
         if let frame = backlog.popFirst() { return frame }
         return try receive(until: timeout.map { ContinuousClock.now + $0 })
@@ -133,13 +138,12 @@ package final class AISClient {
     }
 
     /// Returns a close-on-exec socket that is connected to `path`.
-    package static func connect(to path: String, isBlocking: Bool = true) throws(AISClientFailure) -> Int32 {
+    package static func connect(to path: String) throws(AISClientFailure) -> Int32 {
         let operation = "cannot connect to \(path)"
         guard var address = UnixSocketAddress.file(path).address else {
             throw .cannotConnect(SystemCallFailure(operation, code: ENAMETOOLONG))
         }
-        let type = SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | (isBlocking ? 0 : SOCK_NONBLOCK.rawValue)
-        let descriptor = socket(AF_UNIX, Int32(type), 0)
+        let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { throw .cannotConnect(.latest(operation)) }
         let size = socklen_t(MemoryLayout<sockaddr_un>.size)
         let isConnected = withUnsafePointer(to: &address) {
@@ -180,7 +184,20 @@ extension ServerFrame {
 extension JSON {
     /// Decodes the reply to `SessionOperation.report`.
     package init(report body: [UInt8]) throws(AISClientFailure) {
-        var reader = ByteReader(body[...])
-        do { try self.init(parsing: try reader.readBytes()) } catch { throw .malformedReply(String(describing: error)) }
+        let text = try decodeBytes(body)
+        do { try self.init(parsing: text) } catch { throw .malformedReply(error.description) }
     }
+}
+
+/// Decodes the body of a frame.
+package func decode<Value>(
+    _ body: [UInt8], _ read: (inout ByteReader) throws(DecodingFailure) -> Value
+) throws(AISClientFailure) -> Value {
+    var reader = ByteReader(body[...])
+    do { return try read(&reader) } catch { throw .malformedReply(error.description) }
+}
+
+/// Decodes a body that is one byte string.
+package func decodeBytes(_ body: [UInt8]) throws(AISClientFailure) -> [UInt8] {
+    try decode(body) { reader throws(DecodingFailure) in try reader.readBytes() }
 }

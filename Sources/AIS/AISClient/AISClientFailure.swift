@@ -20,6 +20,8 @@ package enum AISClientFailure: Error, Equatable, CustomStringConvertible {
         self = error == .tryAgain ? .unavailable(reply.reason ?? "the cluster is not ready") : .refused(error)
     }
 
+    package var isUnavailable: Bool { if case .unavailable = self { true } else { false } }
+
     package var description: String {
         switch self {
         case .cannotConnect(let failure): failure.description

@@ -1,5 +1,6 @@
+package import AISClient
 package import AISLocks
-internal import AISTypes
+package import AISTypes
 internal import ClusterTypes
 package import JSONText
 
@@ -22,6 +23,15 @@ extension LockSummary {
             "name": .string(name.description), "holders": .array(holders.filter { !$0.isOrphan }.map(describe)),
             "waiters": .array(waiters.map(describe)), "orphans": .array(holders.filter(\.isOrphan).map(describe)),
         ])
+    }
+}
+
+extension JSON {
+    /// Tells a watcher that this node cannot know who holds a lock.
+    package static func unknownHolders(of name: AISName, because failure: AISClientFailure) -> JSON {
+        var reason = failure.description
+        if case .unavailable(let cause) = failure { reason = cause }
+        return .object(["name": .string(name.description), "error": .string(reason)])
     }
 }
 

@@ -1,5 +1,6 @@
 internal import AISTypes
 package import ClusterTypes
+internal import HTTPMessages
 package import JSONText
 
 /// A part of the list of a checkpoint's sections.

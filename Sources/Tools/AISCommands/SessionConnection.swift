@@ -43,7 +43,8 @@ extension Session {
 }
 
 /// The `--output-as` option of the AIS commands.
-let formatOption = CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json")
+let formatOption = CommandOption(
+    "output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json")
 
 extension Arguments {
     var wantsJSON: Bool { value("output-as") == "json" }
@@ -60,12 +61,4 @@ extension Arguments {
     func expectWords(atMost count: Int) throws(CommandFailure) {
         if let extra = word(count) { throw .usage("unexpected argument \"\(extra)\"") }
     }
-}
-
-/// Decodes the body of a frame.
-func decode<Value>(
-    _ body: [UInt8], _ read: (inout ByteReader) throws(DecodingFailure) -> Value
-) throws(AISClientFailure) -> Value {
-    var reader = ByteReader(body[...])
-    do { return try read(&reader) } catch { throw .malformedReply(error.description) }
 }

@@ -4,6 +4,8 @@ internal import JSONText
 
 /// Text in aligned columns.
 struct Table {
+    /// A line above the heading. The table is then indented.
+    var title: String?
     let heading: [String]
     var rows: [[String]]
 
@@ -11,11 +13,14 @@ struct Table {
     func lines(width: Int? = nil) -> [String] {
         let all = [heading] + rows.map { $0.map(printable) }
         let widths = heading.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
-        return all.map { row in
-            let start = zip(row.dropLast(), widths).map { $0.padded(to: $1 + 2) }.joined()
-            let (last, room) = (row.last ?? "", (width ?? .max) - start.count)
-            return start + (last.count > room && room > 10 ? last.prefix(room - 1) + "…" : last)
-        }
+        let titleLines = title.map { [printable($0) + ":"] } ?? []
+        return titleLines
+            + all.map { row in
+                let start =
+                    (title == nil ? "" : "  ") + zip(row.dropLast(), widths).map { $0.padded(to: $1 + 2) }.joined()
+                let (last, room) = (row.last ?? "", (width ?? .max) - start.count)
+                return start + (last.count > room && room > 10 ? last.prefix(room - 1) + "…" : last)
+            }
     }
 }
 

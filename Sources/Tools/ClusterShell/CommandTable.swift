@@ -1,4 +1,5 @@
 internal import AISCommands
+internal import AMFCommands
 internal import APIMessages
 internal import ClusterCommands
 package import ClusterSession
@@ -8,14 +9,14 @@ internal import WebConsole
 /// The command levels, in the order in which help lists them.
 package let commandLevels: [CommandLevel] = [
     configureLevel, scriptLevel, resourceLevel, nodeLevel, fencingLevel, cibLevel, agentLevel, clusterLevel,
-    corosyncLevel, maintenanceLevel, siteLevel, historyLevel, checkLevel, webLevel,
+    corosyncLevel, maintenanceLevel, siteLevel, historyLevel, checkLevel, webLevel, aisLevel, amfLevel,
 ]
 
 /// The top-level commands that belong to no level.
 package let plainCommands: [Command] = [
     statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
     reportCommand, superviseCommand, lockCommand, lockGuardianCommand, keygenCommand,
-    completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand,
+    completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand, amfAgentCommand,
     helpCommand,
     stopCommand,
 ]

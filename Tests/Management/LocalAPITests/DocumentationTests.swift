@@ -20,7 +20,8 @@ import Testing
             for method in ["get", "post"] where text.hasPrefix("    \(method):") && !path.isEmpty {
                 places.append((method.uppercased(), path))
             }
-            if text.hasPrefix("components:") { break }
+            // The AIS routes come last, and AISRoutesTests covers them.
+            if path.hasPrefix("/v1/ais") || text.hasPrefix("components:") { break }
         }
         return places
     }

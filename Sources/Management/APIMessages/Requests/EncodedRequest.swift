@@ -1,5 +1,6 @@
 internal import ClusterTypes
 internal import Fencing
+internal import HTTPMessages
 internal import JSONText
 internal import XMLTree
 
@@ -67,19 +68,5 @@ package struct EncodedRequest: Sendable, Equatable {
         body = json.map { Array($0.text.utf8) }
     }
 
-    /// Percent-encodes everything except the unreserved characters of RFC 3986.
-    private static func escape(_ text: String) -> String {
-        let digits = Array("0123456789ABCDEF".utf8)
-        var output: [UInt8] = []
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),
-                UInt8(ascii: "~"):
-                output.append(byte)
-            default: output += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-            }
-        }
-        return String(decoding: output, as: UTF8.self)
-    }
+    private static func escape(_ text: String) -> String { PercentEncoding.encode(text.utf8) }
 }

@@ -23,7 +23,18 @@ package struct RouteFailure: Error, Sendable, Equatable {
         self.message = message
     }
 
-    static func invalid(_ message: String) -> RouteFailure { RouteFailure(422, "invalid", message) }
+    package static let malformedURL = RouteFailure(400, "invalid", "the request URL is malformed")
+
+    package static func invalid(_ message: String) -> RouteFailure { RouteFailure(422, "invalid", message) }
+
+    package static func unknownPath(_ path: String) -> RouteFailure {
+        RouteFailure(404, "not-found", "\(path) does not exist in the local API")
+    }
+
+    package static func wrongMethod(_ method: String, allowed: [String]) -> RouteFailure {
+        RouteFailure(
+            405, "invalid", "method \(method) is not allowed for this path; use \(allowed.joined(separator: ", "))")
+    }
 }
 
 extension Route {
@@ -80,15 +91,12 @@ extension Route {
             ]
         default: throw Self.unknownPath(target)
         }
-        guard let route = candidates[method] else {
-            let allowed = candidates.keys.sorted().joined(separator: ", ")
-            throw RouteFailure(405, "invalid", "method \(method) is not allowed for this path; use \(allowed)")
-        }
+        guard let route = candidates[method] else { throw .wrongMethod(method, allowed: candidates.keys.sorted()) }
         self = try route()
     }
 
     private static func unknownPath(_ target: RequestTarget) -> RouteFailure {
-        RouteFailure(404, "not-found", "/\(target.path.joined(separator: "/")) does not exist in the local API")
+        .unknownPath("/" + target.path.joined(separator: "/"))
     }
 
     private static func changingHistory(

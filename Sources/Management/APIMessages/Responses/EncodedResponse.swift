@@ -11,7 +11,13 @@ package struct EncodedResponse: Sendable, Equatable {
     package var contentType: String
     package var body: [UInt8]
 
-    private init(_ status: Int, json: JSON) {
+    package init(_ body: [UInt8], contentType: String) {
+        status = 200
+        self.contentType = contentType
+        self.body = body
+    }
+
+    package init(_ status: Int, json: JSON) {
         self.status = status
         contentType = "application/json"
         body = Array((json.text + "\n").utf8)

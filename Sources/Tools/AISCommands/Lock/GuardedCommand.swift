@@ -44,7 +44,8 @@ enum GuardedCommand {
         guard case .exited(let status) = termination else {
             tree.killAll()
             throw CommandFailure(
-                LockGuardian.lostStatus, "the guardian process of lock \(options.name) was killed; the command was stopped")
+                LockGuardian.lostStatus,
+                "the guardian process of lock \(options.name) was killed; the command was stopped")
         }
         if wasInterrupted, status == 128 + SIGINT { exitByInterrupt() }
         return status

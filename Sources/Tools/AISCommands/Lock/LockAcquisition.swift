@@ -80,18 +80,18 @@ struct LockAcquisition {
 
     /// Records that the command runs in a period. Returns `false` if another process has done so.
     private func claim(periodAt start: Int64, token: UInt64, _ client: AISClient) throws(AISClientFailure) -> Bool {
-        let get = SectionRequest.get(options.name.bytes, of: RunHistory.checkpoint)
+        let get = SectionRequest(.get(options.name.bytes), RunHistory.checkpoint)
         var section: [UInt8] = []
         do throws(AISClientFailure) {
-            let reply = try call(client, .checkpoints, get.operation, get.body)
-            section = try decode(reply) { reader throws(DecodingFailure) in try reader.readBytes() }
+            section = try decodeBytes(try call(client, .checkpoints, get.operation, get.body))
         } catch { if error != .refused(.notExist) { throw error } }
         guard var history = RunHistory(section) else {
-            throw .malformedReply("section \(options.name) of checkpoint \(RunHistory.checkpoint) is not a list of runs")
+            throw .malformedReply(
+                "section \(options.name) of checkpoint \(RunHistory.checkpoint) is not a list of runs")
         }
         if let claimant = history.token(ofPeriodAt: start) { return ownTokens.contains(claimant) }
         history.claim(periodAt: start, token: token)
-        let put = SectionRequest.put(history.bytes, in: options.name.bytes, of: RunHistory.checkpoint, .always)
+        let put = SectionRequest(.put(options.name.bytes, data: history.bytes, .always), RunHistory.checkpoint)
         _ = try call(client, .checkpoints, put.operation, put.body)
         return true
     }

@@ -35,7 +35,8 @@ package let lockCommand = Command(
         CommandOption("timeout", value: "SECONDS", "Same as -w"),
         CommandOption("conflict-exit-code", "E", value: "N", "Exit status if -n or -w fails (default: 1)"),
         CommandOption("command", "c", value: "COMMAND", "Run a command line with the shell"),
-        CommandOption("close", "o", "Stop background processes when the command exits, and do not pass the lock to them"),
+        CommandOption(
+            "close", "o", "Stop background processes when the command exits, and do not pass the lock to them"),
         CommandOption("grace", value: "SECONDS", "Time between SIGTERM and SIGKILL (default: 3)"),
         CommandOption("once-per", value: "PERIOD", "Do nothing if any node has started the command in this period"),
         CommandOption("verbose", "Report how long it took to get the lock, or why the command was not run"),
@@ -64,7 +65,9 @@ package let lockGuardianCommand = Command("__lock-guardian", "Supervise the comm
 
 private func runLocked(_ options: LockOptions, _ session: Session) throws {
     // Running the command takes over this process's signals and children for good.
-    if session.isShell { throw CommandFailure.usage("lock: a command cannot be run from a \(session.programName) script") }
+    if session.isShell {
+        throw CommandFailure.usage("lock: a command cannot be run from a \(session.programName) script")
+    }
     let (console, start) = (session.console, Instant.now())
     var acquisition = LockAcquisition(options, console: console, now: session.facilities.now()) {
         () throws(AISClientFailure) in try AISClient(path: session.aisSocket, handlesRevocation: true)

@@ -68,7 +68,8 @@ final class LockGuardian {
         guard let loss else { return termination?.shellStatus ?? 128 + SIGKILL }
         let name = getenv(GuardedCommand.nameVariable).map { String(cString: $0) } ?? ""
         throw CommandFailure(
-            Self.lostStatus, "lock \(name) was lost because \(loss); the command was \(command == nil ? "not run" : "stopped")")
+            Self.lostStatus,
+            "lock \(name) was lost because \(loss); the command was \(command == nil ? "not run" : "stopped")")
     }
 
     private func start() throws(CommandFailure) {

@@ -8,7 +8,7 @@ internal import ToolReports
 struct LockOptions: Equatable {
     let name: AISName
     let mode: LockMode
-    /// How long to wait for the lock; `nil` means for ever.
+    /// How long to wait for the lock; `nil` means forever.
     let waitLimit: Duration?
     /// The exit status if the lock was not acquired within `waitLimit`.
     let conflictStatus: Int32
@@ -72,7 +72,8 @@ struct LockOptions: Equatable {
         let digits = text.prefix { $0.isNumber || $0 == "." }
         let units: [Substring: Double] = ["": 1, "ms": 0.001, "s": 1, "m": 60, "min": 60, "h": 3600, "d": 86400]
         guard let number = Double(digits), let unit = units[text.dropFirst(digits.count)], number * unit < 1e9 else {
-            throw .usage("lock: invalid value \"\(text)\" for --\(option), expected a time such as 0.5, 30s, 5m, 2h or 1d")
+            throw .usage(
+                "lock: invalid value \"\(text)\" for --\(option), expected a time such as 0.5, 30s, 5m, 2h or 1d")
         }
         return .seconds(number * unit)
     }

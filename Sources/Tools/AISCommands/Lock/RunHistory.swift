@@ -5,7 +5,7 @@ internal import AISTypes
 /// A period is identified by the clock of the node that asks. Cron starts a job at the same local time on every node,
 /// so all nodes name the same period however much their clocks differ. Recent periods are kept, not just the latest,
 /// so that a node whose clock is far ahead does not block the others.
-struct RunHistory: Equatable {
+struct RunHistory {
     /// The checkpoint that has one section for each lock.
     static let checkpoint = AISName("lockstep-once-per")
     static let lengthLimit = 256
@@ -31,6 +31,4 @@ struct RunHistory: Equatable {
     mutating func claim(periodAt start: Int64, token: UInt64) {
         runs = runs.suffix(Self.lengthLimit - 1) + [(start, token)]
     }
-
-    static func == (left: Self, right: Self) -> Bool { left.bytes == right.bytes }
 }

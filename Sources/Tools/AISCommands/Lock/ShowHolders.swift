@@ -45,8 +45,8 @@ func watchHolders(of name: AISName, asJSON: Bool, _ session: Session) throws {
         do throws(AISClientFailure) {
             try follow(name, with: try AISClient(path: session.aisSocket, handlesRevocation: true), show)
         } catch {
-            guard case .unavailable(let reason) = error else { throw session.commandFailure(error) }
-            show(.object(["name": .string(name.description), "error": .string(reason)]))
+            if previous != nil || error.isUnavailable { show(.unknownHolders(of: name, because: error)) }
+            guard error.isUnavailable else { throw session.commandFailure(error) }
             session.facilities.pause(retryInterval)
         }
     }
