@@ -5,6 +5,7 @@ DESTDIR ?=
 SEEDS ?= 300
 DEVICE_SEEDS ?= 100
 WATCHDOG_SEEDS ?= 40
+AIS_SEEDS ?= 100
 MESSAGING_SEEDS ?= 300
 DECODER_SEEDS ?= 500
 MINUTES ?= 5
@@ -22,7 +23,7 @@ REPORT = .build/integration-report
 # Most Python scripts have no file name extension.
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
-.PHONY: help demo check-compiler programs build test test-long test-recorded test-cluster test-offline test-low-priority lint unit agents \
+.PHONY: help demo check-compiler programs libraries build test test-long test-recorded test-cluster test-offline test-low-priority lint unit agents \
 	simulate fuzz integration chaos compare-scenarios bench install uninstall package clean
 
 help: ## list the targets
@@ -43,8 +44,12 @@ programs: check-compiler ## build the release binaries that a node needs: lockst
 	@$(BUILD) --product lockstepd
 	@$(BUILD) --product lockstep
 
+libraries: ## build the C client libraries in .build/libraries; this needs no Swift
+	@tools/packages build
+	@$(MAKE) --no-print-directory --jobs $(JOBS) -C Libraries
+
 # One build for all products, so that large modules compile in parallel.
-build: check-compiler ## also build the simulator and the CIB generator
+build: check-compiler libraries ## build the programs, the libraries, the simulator and the CIB generator
 	@$(BUILD)
 
 test: ## run lint, unit tests, the simulator, fuzzers and integration tests
@@ -57,7 +62,7 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, chaos
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
-	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 AIS_SEEDS=2000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/reintroduced-bugs/run
 	@Tests/integration/run --group long
@@ -75,9 +80,10 @@ test-low-priority:
 	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
 	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate fuzz
 
-lint: ## check the format of the sources, the shell and Python scripts, and the wording
+lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
 	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@$(MAKE) --no-print-directory -C Libraries lint
 	@flake8 $(PYTHON_FILES)
 	@tools/prose --self-test && tools/prose
 	@Tests/reintroduced-bugs/run --check
@@ -96,6 +102,7 @@ simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(DEVICE_SEEDS) --hard --quorum-device
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --hard --watchdog
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog --quorum-device
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(AIS_SEEDS) --hard --ais
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging --seeds 1..$(MESSAGING_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)
@@ -131,13 +138,13 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@Benchmarks/ais/run
 	@Benchmarks/scheduler/run --short
 
-install: programs ## install under DESTDIR and PREFIX (/usr/local); COMPAT=no omits crm, crm_mon, etc.
-	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install node $(if $(filter no,$(COMPAT)),,names)
+install: programs libraries ## install under DESTDIR and PREFIX (/usr/local); COMPAT=no omits crm, crm_mon, etc.
+	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install node libraries $(if $(filter no,$(COMPAT)),,names)
 
-uninstall: programs ## remove the installed files, but keep the configuration and state
+uninstall: programs libraries ## remove the installed files, but keep the configuration and state
 	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install remove
 
-package: programs ## build the Debian packages lockstep and lockstep-compat in .build/packages
+package: programs libraries ## build the Debian packages in .build/packages
 	@tools/packages package
 	@packaging/build
 

@@ -1,4 +1,4 @@
-# Builds the C client libraries. Targets: all (the default), one library such as ckpt, install, uninstall and clean.
+# Builds the C client libraries. Targets: all (the default), one library such as ckpt, install, lint and clean.
 #
 # Each AIS library is built twice, because a few layouts differ between OpenSAF and OpenAIS:
 #
@@ -9,7 +9,7 @@
 # As in OpenAIS, libSaCkpt.pc adds the openais directory to the include path, so <saCkpt.h> then selects that variant too.
 # Where the layouts differ, an OpenAIS header refers to a symbol that only the matching library has. So a plain -lSaCkpt
 # fails to link instead of corrupting memory at run time.
-BUILD ?= ../.build/libraries
+BUILD = ../.build/libraries
 PREFIX ?= /usr/local
 LIBDIR ?= $(PREFIX)/lib
 DESTDIR ?=
@@ -32,7 +32,7 @@ confdb_LIBS := -lcmap -lcfg
 present = $(foreach library,$1,$(if $(wildcard $(library)/*.c),$(library)))
 AIS := $(call present,clm ckpt evt lck msg amf tmr)
 COROSYNC := $(call present,evs confdb)
-# The libraries that `all`, `install` and `uninstall` handle.
+# The libraries that `all` and `install` handle.
 LIBRARIES ?= $(AIS) $(COROSYNC)
 
 name = lib$(word 1,$($1))
@@ -55,7 +55,7 @@ COMPILE = $(CC) -std=gnu11 -D_GNU_SOURCE -Wall -Wextra -Werror -fPIC -fvisibilit
 LINK = $(CC) -shared -pthread -Wl,-z,defs,-z,nodelete,-z,relro,-z,now $(CFLAGS) $(LDFLAGS)
 comma := ,
 
-.PHONY: all install uninstall clean $(AIS) $(COROSYNC)
+.PHONY: all install lint clean $(AIS) $(COROSYNC)
 .DELETE_ON_ERROR:
 $(V).SILENT:
 
@@ -136,12 +136,11 @@ install: all
 		esac; \
 	done
 
-uninstall:
-	rm -f $(foreach file,$(call all_of,header_files),"$(DESTDIR)$(PREFIX)/include/$(file)")
-	rm -f $(foreach file,$(call all_of,library_files),"$(DESTDIR)$(LIBDIR)/$(file)")
-	for directory in "$(DESTDIR)$(PREFIX)/include/openais" "$(DESTDIR)$(PREFIX)/include/corosync" "$(DESTDIR)$(LIBDIR)/openais"; do \
-		[ ! -d "$$directory" ] || rmdir --ignore-fail-on-non-empty "$$directory"; \
-	done
+# Programs include the headers with their own compiler settings, which can be old.
+lint: all
+	set -e; for compiler in '$(CC) -x c -std=c89' '$(CXX) -x c++'; do for variant in . openais; do \
+		(cd $(BUILD)/include/$$variant && printf '#include "%s"\n' sa*.h | $$compiler -I. -pedantic -Wall -Wextra -Werror -fsyntax-only -); \
+	done; done
 
 clean:
 	rm -rf $(BUILD)/objects $(BUILD)/lib $(BUILD)/include

@@ -126,7 +126,7 @@ struct ais_library {
     struct ais_class class; /* `size` is that of the library's struct that begins with struct ais_session */
     enum ais_service service;
     /* Invokes the application's callback for a message. No lock is held, and the message is freed afterwards. Returns
-     * false if no callback was invoked, for example because the handle has been closed; SA_DISPATCH_ONE then goes on. */
+     * false if no callback was invoked, for example because the handle is closed; SA_DISPATCH_ONE then continues. */
     bool (*dispatch)(struct ais_session *session, struct ais_message *message);
     /* Optional. Called when a message arrives, before it is queued for `dispatch`. It may set the message's rank or
      * change handles, but must not block or call the daemon. Returns false to discard the message. */
@@ -168,7 +168,7 @@ SaAisErrorT ais_dispatch(const struct ais_library *library, uint64_t handle, SaD
 
 /*
  * Sends a request and waits for the reply. Returns the reply's code, or TIMEOUT. `timeout` is in nanoseconds, and
- * SA_TIME_END waits for ever. If `reply` is not NULL, it receives the reply (also a failed one) or NULL.
+ * SA_TIME_END waits forever. If `reply` is not NULL, it receives the reply (also a failed one) or NULL.
  */
 SaAisErrorT ais_call(struct ais_session *session, uint32_t operation, struct ais_writer *body, SaTimeT timeout,
                      struct ais_message **reply);

@@ -80,7 +80,7 @@ static bool match_reply(struct ais_connection *connection, uint64_t id, struct a
     return true;
 }
 
-/* Returns whether the queue is full although reading must go on, because a thread needs what comes later. */
+/* Returns whether the queue is full although reading must continue, because a thread needs what comes later. */
 static bool must_drop(struct ais_connection *connection, bool is_urgent) {
     AIS_LOCK(&connection->lock);
     return ais_queue_is_full(connection) && (is_urgent || !TAILQ_EMPTY(&connection->calls));
@@ -101,7 +101,7 @@ static void deliver(struct ais_connection *connection, struct ais_message *messa
     ais_enqueue(connection, message);
 }
 
-/* Adds bytes to the frame that is being received, and delivers each complete frame. Returns false if it cannot go on. */
+/* Adds bytes to the frame that is being received, and delivers each complete frame. Returns false on failure. */
 static bool parse(struct ais_connection *connection, const uint8_t *bytes, size_t count, bool is_urgent) {
     struct ais_header *header = &connection->header;
     for (;;) {

@@ -1,4 +1,4 @@
-/* Assertions for the C tests. A failed check is reported and counted, and the test goes on. */
+/* Assertions for the C tests. A failed check is reported and counted, and the test continues. */
 #ifndef LOCKSTEP_TESTS_CHECK_H
 #define LOCKSTEP_TESTS_CHECK_H
 

@@ -6,7 +6,7 @@
 if [ -z "${LOCKSTEP_PACKAGES_MOUNTS:-}" ]; then exec env LOCKSTEP_PACKAGES_MOUNTS=own unshare --mount bash "$0"; fi
 . "$(dirname "$0")/library.sh"
 need_root
-need mmdebstrap dh lintian curl python3
+need mmdebstrap dh lintian curl python3 cc pkg-config
 
 # The disks are in memory, because dpkg syncs after every file.
 disks=$scratch/disks
@@ -68,9 +68,18 @@ chroot "$disks/new" sh -c 'cd /root && apt-get install -y --download-only ./lock
     >"$scratch/download.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/download.log")"
 
 # No file may belong to another package, so that lockstep can be installed alongside Pacemaker and Corosync in any order.
-dpkg-deb --fsys-tarfile "$disks/new/packages/node.deb" | tar t | sed -n 's|^\.\(/.*[^/]\)$|\1|p' >"$scratch/files"
-taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^lockstep:') || true
+for package in "$made"/{lockstep_,liblockstep}*.deb; do
+    dpkg-deb --fsys-tarfile "$package" | tar t | sed -n 's|^\.\(/.*[^/]\)$|\1|p'
+done >"$scratch/files"
+taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^\(lib\)\?lockstep') || true
 [ -z "$taken" ] || fail "files of other packages: $taken"
+
+# The two library packages alone are enough to build and run a program.
+for package in "$made"/liblockstep*.deb; do dpkg-deb -x "$package" "$scratch/libraries"; done
+libdir=$(echo "$scratch"/libraries/usr/lib/*)
+read -ra flags <<<"$(PKG_CONFIG_SYSROOT_DIR=$scratch/libraries PKG_CONFIG_LIBDIR=$libdir/pkgconfig pkg-config --cflags --libs libSaTmr)"
+cc -pthread -o "$scratch/timers" "$top/Tests/ais/tmr.c" "${flags[@]}" -Wl,-rpath,"$libdir"
+"$scratch/timers" >/dev/null || fail "the packaged libSaTmr does not work"
 
 # 1. The pair of the README. Each node has a BMC, of which only the power switch is simulated.
 begin boards
