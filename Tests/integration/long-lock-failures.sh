@@ -5,7 +5,17 @@
 . "$(dirname "$0")/library.sh"
 rounds=${ROUNDS:-2} seed=${SEED:-$$}
 RANDOM=$seed
+need cc
 make_namespaces n1 n2 n3
+
+# Tokens would keep growing with the time of day alone, so the daemons' clocks go back a day whenever the whole cluster restarts.
+cc -shared -fPIC -o "$scratch/wall_clock.so" "$top/Tests/chaos/programs/wall_clock.c"
+node_mounts="export LD_PRELOAD=$scratch/wall_clock.so CHAOS_CLOCK=$scratch/clock"
+days=0
+set_clocks_back() {
+    days=$((days + 1))
+    python3 -c "import struct, sys; sys.stdout.buffer.write(struct.pack('q', -86400 * $days))" >"$scratch/clock"
+}
 
 # The delay gives a lock that is granted too early the time to show. flock lets only one node of a pair win the fence race.
 mkdir "$scratch/agents"
@@ -49,15 +59,17 @@ check_activity() {
 verify() { grants=$(check_activity <"$scratch/activity") || fail "$step: $grants"; }
 has_overlap() { check_activity <"$scratch/activity" | grep -q ^overlap; }
 
-# has_new_grant NODE TOKEN
-has_new_grant() { awk -v node="$1" -v token="$2" '$2 == node && $1 > token { found = 1 } END { exit !found }' "$scratch/activity"; }
+# has_new_grant NODE COUNT: succeeds if a holder on the node has started after the first COUNT lines of activity.
+has_new_grant() {
+    awk -v node="$1" -v count="$2" 'NR > count && $0 != last && $2 == node { found = 1 } { last = $0 } END { exit !found }' "$scratch/activity"
+}
 
 # expect_progress NODE...: waits until each of the nodes has been granted the lock again.
 expect_progress() {
-    local node token
+    local node count
     verify
-    token=$(tail -n 1 "$scratch/activity" | cut -d ' ' -f 1)
-    for node; do wait_for 60 "$node to get the lock ($step)" has_new_grant "$node" "${token:-0}"; done
+    count=$(wc -l <"$scratch/activity")
+    for node; do wait_for 60 "$node to get the lock ($step)" has_new_grant "$node" "$count"; done
     verify
 }
 
@@ -127,6 +139,7 @@ test_cluster() {
         ((round % 10 == 0 || round == rounds)) || continue
         step="$step, restart of the whole cluster"
         cut_power "$@"
+        set_clocks_back
         boot "$@"
         expect_progress "$@"
     done
