@@ -66,6 +66,7 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/reintroduced-bugs/run
 	@Tests/integration/run --group long
+	@ROUNDS=50 Tests/integration/run lock-failures
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
 	@echo "make test-long: nothing failed"

@@ -1,6 +1,6 @@
 // swift-tools-version: 6.2
-// The targets form six layers (see docs/modules.md). A layer may import only the layers above it in this file, and
-// Messaging and Management never import each other. A core module imports only value types and other cores, never a
+// The targets form seven layers (see docs/modules.md). A layer may import only the layers above it in this file, and
+// Messaging, Management and AIS never import each other. A core module imports only value types and other cores, never a
 // module that does I/O. Tests/SourceTests enforces both rules.
 import PackageDescription
 
@@ -159,7 +159,7 @@ let package = Package(
                     ]),
                 library("Fencing", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
                 tests("Fencing", ["Agents", "ClusterTypes", "XMLTree"]),
-                library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
+                library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "HTTPMessages", "JSONText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
                 library(
                     "ResourceManager",
@@ -214,20 +214,50 @@ let package = Package(
                 library("ClusterClient", ["Accounts", "APIMessages", "HTTPMessages", "JSONText"]),
                 tests("ClusterClient", ["APIMessages", "CIB", "ClusterTypes", "JSONText", "XMLTree"]),
             ]),
-        // The daemon, which combines Messaging and Management.
+        // The AIS services for applications: locks, checkpoints, events, queues, membership and components.
+        layer(
+            "AIS",
+            [
+                library("AISCheckpoints", ["AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISCheckpoints", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library("AISClient", ["AISTypes", "ClusterTypes", "JSONText", "LocalIPC", "SystemAccess"]),
+                library("AISComponents", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library("AISEvents", ["AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISEvents", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library(
+                    "AISIPC",
+                    ["AISNode", "AISTypes", "CLinux", "ClusterTypes", "EventLoop", "LocalIPC", "SystemAccess"]),
+                library("AISLocks", ["AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISLocks", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library("AISMembership", ["AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISMembership", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library("AISNode", ["AISTypes", "ClusterTypes", "JSONText", "Replication"]),
+                library("AISQueues", ["AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISQueues", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library(
+                    "AISRequests",
+                    ["AISCheckpoints", "AISClient", "AISLocks", "AISTypes", "ClusterTypes", "HTTPMessages", "JSONText"]),
+                library("AISTypes", ["ClusterTypes", "JSONText"]),
+                library("AMFConfiguration", ["AISComponents", "AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISComponents", ["AISTypes", "ClusterTypes", "JSONText"]),
+                tests("AISNode", ["AISLocks", "AISTypes", "ClusterTypes"]),
+                tests("AMFConfiguration", ["AISComponents", "AISTypes", "ClusterTypes"]),
+            ]),
+        // The daemon, which combines Messaging, Management and AIS.
         layer(
             "Node",
             [
                 library(
                     "NodeRuntime",
                     [
-                        "Accounts", "AgentRunner", "Agents", "APIMessages", "BZip2", "CIB", "CLinux",
-                        "ClusterConfiguration", "ClusterStore", "ClusterTypes", "CorosyncClient", "CorosyncIPC",
-                        "CorosyncMessaging", "EventLoop", "Executor", "Fencing", "KronosnetTransport",
-                        "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging", "NetworkAddresses",
-                        "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport", "Replication",
-                        "ResourceManager", "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph",
-                        "XMLTree",
+                        "Accounts", "AgentRunner", "Agents", "AISCheckpoints", "AISComponents", "AISEvents", "AISIPC",
+                        "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISRoutes", "AISTypes", "APIMessages",
+                        "BZip2", "CIB", "ClientRights", "CLinux", "ClusterConfiguration", "ClusterStore",
+                        "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
+                        "Fencing", "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices",
+                        "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution",
+                        "RemoteTransport", "Replication", "ResourceManager", "Scheduler", "SystemAccess", "TLSSessions",
+                        "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",
@@ -236,6 +266,15 @@ let package = Package(
                         "LocalIPC", "Messaging", "ResourceManager", "SystemAccess", "Totem", "TransitionGraph",
                         "XMLTree",
                     ]),
+                library(
+                    "AISRoutes",
+                    [
+                        "AISClient", "AISLocks", "AISRequests", "AISTypes", "APIMessages", "ClientRights", "CLinux",
+                        "ClusterTypes", "EventLoop", "HTTPMessages", "JSONText", "LocalAPI", "LocalIPC", "SystemAccess",
+                    ]),
+                tests(
+                    "AISRoutes",
+                    ["AISClient", "AISLocks", "AISRequests", "AISTypes", "APIMessages", "ClusterTypes", "LocalAPI"]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
         // The command-line tools and the web UI.
@@ -332,9 +371,25 @@ let package = Package(
                 library(
                     "ClusterShell",
                     [
-                        "Accounts", "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterCommands",
-                        "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "LineEditing", "PacemakerTools", "ToolReports", "WebConsole",
+                        "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages", "CIB", "ClusterClient",
+                        "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
+                        "CommandLineSupport", "ConfigurationLanguage", "LineEditing", "PacemakerTools", "ToolReports",
+                        "WebConsole",
+                    ]),
+                library(
+                    "AISCommands",
+                    [
+                        "AISClient", "AISLocks", "AISRequests", "AISTypes", "CLinux", "ClusterConfiguration",
+                        "ClusterSession", "ClusterTypes", "CommandLineSupport", "EventLoop", "HTTPMessages", "JSONText",
+                        "ProcessSupervision", "SystemAccess", "ToolReports",
+                    ]),
+                tests("AISCommands", ["AISLocks", "AISRequests", "ClusterSession", "CommandLineSupport", "JSONText"]),
+                library(
+                    "AMFCommands",
+                    [
+                        "Agents", "AISClient", "AISComponents", "AISTypes", "AMFConfiguration", "APIMessages",
+                        "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "Scheduler", "SystemAccess", "ToolReports", "XMLTree",
                     ]),
                 library("ConfigurationConversion", ["ClusterConfiguration", "SystemAccess", "XMLTree"]),
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),
@@ -361,10 +416,10 @@ let package = Package(
                 library(
                     "Simulation",
                     [
-                        "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient",
-                        "Executor", "Fencing", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography",
-                        "RemoteExecution", "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem",
-                        "TransitionGraph",
+                        "Agents", "AISCheckpoints", "AISLocks", "AISNode", "AISQueues", "AISTypes", "APIMessages",
+                        "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor", "Fencing",
+                        "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
+                        "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
                         "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),

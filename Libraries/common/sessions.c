@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -128,7 +129,18 @@ static SaAisErrorT say_hello(struct ais_session *session) {
     ais_put8(&body, false); /* the libraries do not handle revocations */
     AIS_FREED struct ais_message *reply = NULL;
     SaAisErrorT result = ais_call_session(session, AIS_HELLO, &body, CONNECT_SECONDS * SA_TIME_ONE_SECOND, &reply);
-    if (result == SA_AIS_OK) session->local_node = ais_get32(reply);
+    if (result == SA_AIS_OK) {
+        session->local_node = ais_get32(reply);
+        size_t size;
+        ais_get_bytes(reply, &size); /* the node's name */
+        const uint8_t *marker = ais_get_bytes(reply, &size);
+        /* If the connection breaks, the daemon keeps the session's locks for as long as this address exists. */
+        struct sockaddr_un address = {.sun_family = AF_UNIX};
+        if (size > 0 && size < sizeof address.sun_path) {
+            memcpy(address.sun_path + 1, marker, size);
+            (void)!bind(session->connection->source, (struct sockaddr *)&address, sizeof address);
+        }
+    }
     return result == SA_AIS_ERR_BAD_HANDLE || result == SA_AIS_ERR_TIMEOUT ? SA_AIS_ERR_TRY_AGAIN : result;
 }
 

@@ -5,6 +5,7 @@ import Testing
 @Suite struct SourceRules {
     /// The targets that contain only pure logic. They may not import I/O code or system libraries.
     static let cores: Set<String> = [
+        "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
         "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages",
         "JSONText",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
@@ -15,9 +16,9 @@ import Testing
 
     /// The layers under `Sources/`, each with the lower layers that it may import.
     static let below: [String: Set<String>] = [
-        "Ground": [], "Messaging": ["Ground"], "Management": ["Ground"], "Node": ["Ground", "Messaging", "Management"],
-        "Tools": ["Ground", "Messaging", "Management"],
-        "Laboratory": ["Ground", "Messaging", "Management", "Node", "Tools"],
+        "Ground": [], "Messaging": ["Ground"], "Management": ["Ground"], "AIS": ["Ground"],
+        "Node": ["Ground", "Messaging", "Management", "AIS"], "Tools": ["Ground", "Messaging", "Management", "AIS"],
+        "Laboratory": ["Ground", "Messaging", "Management", "AIS", "Node", "Tools"],
     ]
 
     struct SourceFile: CustomTestStringConvertible {

@@ -39,7 +39,9 @@ for library in "${libraries[@]}"; do
     check_variant openais "$service" "lib$name" "lib$name.so.$openais"
     [ -z "$opensaf" ] || check_variant opensaf "$service" "opensaf-$service" "lib$name.so.$opensaf"
 done
-compile restart restart opensaf-{clm,ckpt,evt,lck,msg}
+# The event test needs version B.03, which only the OpenSAF variant offers. The restart test uses the other variant instead.
+rm "$scratch/openais-evt"
+compile restart restart libSa{Clm,Ckpt,Evt,Lck,Msg}
 
 wait_for 20 "both nodes to be online" both_online n1
 on n1 configure property stonith-enabled=false

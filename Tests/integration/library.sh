@@ -44,7 +44,7 @@ need() {
 # need_cases PATH: skips the test unless PATH exists in $LOCKSTEP_CASES, the directory of recorded cases.
 need_cases() { [ -e "${LOCKSTEP_CASES:-/nonexistent}/$1" ] || skip "$1 was not found; run: make test-recorded CASES=DIRECTORY"; }
 
-clusterctl() { "$top/Tests/harness/clusterctl" "$scratch" "$@"; }
+clusterctl() { LOCKSTEP_BIN=$bin "$top/Tests/harness/clusterctl" "$scratch" "$@"; }
 
 # processes_of DIRECTORY: prints the PIDs of the node that lives in that directory.
 processes_of() { clusterctl pids "${1##*/}"; }

@@ -15,7 +15,11 @@ package enum ServiceKind: UInt8, Sendable, CaseIterable, Comparable {
 /// The operations of `ServiceKind.session`.
 package enum SessionOperation: UInt16, Sendable {
     /// The first request of every session. The body is the client protocol version (2 bytes) and a flag (1 byte) that is
-    /// set if the client handles `ServerFrame.Kind.revocation`. The reply is the local node's ID (4 bytes) and name.
+    /// set if the client handles `ServerFrame.Kind.revocation`. The reply is the local node's ID (4 bytes), its name,
+    /// and the session's marker (a string).
+    ///
+    /// The client binds its socket to the marker as an abstract address. If the connection breaks, the session keeps its
+    /// locks until that address disappears, which shows that the client has noticed or has exited.
     case hello = 1
     /// Releases everything that the session holds. The reply is empty, and no other request may follow.
     case finalize

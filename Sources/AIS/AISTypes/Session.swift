@@ -4,7 +4,7 @@ package import ClusterTypes
 /// session for each call to `saLckInitialize`, `saCkptInitialize` and so on.
 package struct SessionID: Hashable, Comparable, Sendable {
     package let node: NodeID
-    /// The number of the connection on its node, counted from the start of the daemon.
+    /// The number of the connection on its node, counted from a random value at the start of the daemon.
     package let number: UInt64
     /// The process that opened the connection. It is used only for display.
     package let processID: UInt32
@@ -24,6 +24,9 @@ package struct SessionID: Hashable, Comparable, Sendable {
         writer.write(number)
         writer.write(processID)
     }
+
+    /// The abstract socket address that the client has for as long as it relies on the session.
+    package var marker: String { "lockstep-ais-\(number)" }
 
     package static func < (left: SessionID, right: SessionID) -> Bool {
         (left.node, left.number, left.processID) < (right.node, right.number, right.processID)

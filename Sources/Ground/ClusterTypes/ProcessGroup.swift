@@ -14,10 +14,12 @@ package struct GroupName: Hashable, Sendable, CustomStringConvertible {
     package init?(_ name: String) { self.init(Array(name.utf8)) }
 
     /// The group in which the resource managers of a cluster replicate their state.
-    package static let resourceManager: GroupName = {
-        guard let name = GroupName("lockstep.resource-manager") else { preconditionFailure("the name is 25 bytes") }
-        return name
-    }()
+    package static let resourceManager = GroupName(short: "lockstep.resource-manager")
+
+    /// The group in which the daemons replicate the state of the AIS services.
+    package static let ais = GroupName(short: "lockstep.ais")
+
+    private init(short name: String) { bytes = Array(name.utf8) }
 
     /// The process groups of Pacemaker's controller, CIB manager, attribute manager and fencer. Pacemaker includes the
     /// terminating NUL in each name.

@@ -26,19 +26,32 @@ package enum UnixSocketAddress: Sendable, Equatable, CustomStringConvertible {
     /// Creates a non-blocking listening socket. Any user may connect, because access is decided by the peer's
     /// credentials.
     package func listen(backlog: Int32) throws(SystemCallFailure) -> Int32 {
-        guard var address else { throw SystemCallFailure("cannot listen on \(self)", code: ENAMETOOLONG) }
+        guard address != nil else { throw SystemCallFailure("cannot listen on \(self)", code: ENAMETOOLONG) }
         let descriptor = Self.makeSocket()
         if descriptor < 0 { throw .latest("cannot create a socket for \(self)") }
-        let size = socklen_t(MemoryLayout<sockaddr_un>.size)
-        let isBound = withUnsafePointer(to: &address) {
-            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, size) == 0 }
-        }
-        guard isBound, isOpenToAll(), Glibc.listen(descriptor, backlog) == 0 else {
+        guard bind(descriptor), isOpenToAll(), Glibc.listen(descriptor, backlog) == 0 else {
             let failure = SystemCallFailure.latest("cannot listen on \(self)")
             close(descriptor)
             throw failure
         }
         return descriptor
+    }
+
+    /// Gives a socket this address, and returns whether that succeeded.
+    package func bind(_ descriptor: Int32) -> Bool {
+        guard var address else { return false }
+        let size = socklen_t(MemoryLayout<sockaddr_un>.size)
+        return withUnsafePointer(to: &address) {
+            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { Glibc.bind(descriptor, $0, size) == 0 }
+        }
+    }
+
+    /// Whether a socket has this abstract address. It is also `true` if that cannot be checked.
+    package var isInUse: Bool {
+        let descriptor = Self.makeSocket()
+        if descriptor < 0 { return true }
+        defer { close(descriptor) }
+        return !bind(descriptor)
     }
 
     private func isOpenToAll() -> Bool {

@@ -53,4 +53,12 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case trustUsers = "trust-users"
     /// One message is not delivered to one resource manager.
     case deafenManager = "deafen-manager"
+    /// Disks lose the reservation of fencing tokens, and clocks are reset at every start.
+    case forgetTokens = "forget-tokens"
+    /// One node receives a different checkpoint write than the others.
+    case alterWrite = "alter-write"
+    /// Some checkpoint writes and queued messages are acknowledged without being carried out.
+    case dropWrites = "drop-writes"
+    /// Each message is put into the queue twice.
+    case repeatMessages = "repeat-messages"
 }

@@ -31,6 +31,8 @@ package struct SimulationOptions: Sendable {
     /// Whether the cluster uses watchdog fencing instead of a fence device. If it also has a quorum device, the
     /// simulator then makes that device stall and lose contact with its server at times.
     package var hasWatchdogs = false
+    /// Whether applications use locks, checkpoints and queues in the `cluster` scope.
+    package var usesAIS = false
     package var selfTest: CheckerSelfTest?
     /// Whether to simulate attacks by users without write access. They occur only with `--hard`, in half of the runs.
     package var allowsHostileUsers = true
@@ -61,6 +63,8 @@ package struct SimulationOutcome: Sendable {
     package var startCount = 0
     package var scheduleCount = 0
     package var acknowledgedCount = 0
+    /// The number of AIS requests that succeeded.
+    package var aisRequestCount = 0
     /// The time from the formation of the ring until all resources are running and stable.
     package var settlingTime: Duration?
 

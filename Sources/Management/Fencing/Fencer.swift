@@ -195,7 +195,7 @@ package struct Fencer: Sendable {
         if history.count > settings.historyLimit { history.removeFirst(history.count - settings.historyLimit) }
     }
 
-    /// Requests the metadata of agents for which it is not cached.
+    /// Requests any agent metadata that is not cached yet.
     private mutating func fetchMetadata() -> [Effect] {
         var effects: [Effect] = []
         for device in configuration.devices where metadata.isUnknown(device.agent) {

@@ -1,8 +1,10 @@
 package import APIMessages
 internal import EventLoop
 internal import Glibc
+internal import LocalIPC
 package import ResourceManager
 internal import Synchronization
+internal import SystemAccess
 
 /// Serves a node's local API: HTTP/1.1 on a Unix socket, as described in docs/local-api.yaml.
 ///
@@ -22,6 +24,7 @@ package final class LocalServer: Sendable {
         package var connectionLimit = 256
         /// How many events may be queued for an event stream subscriber before it is disconnected. Default: 4096.
         package var eventBacklogLimit = 4096
+        package var extensions: [APIExtension] = []
 
         package init(socketPath: String) { self.socketPath = socketPath }
     }
@@ -58,6 +61,10 @@ package final class LocalServer: Sendable {
     ///
     /// - Throws: `LocalServerFailure` with the socket path and the reason.
     package func start() throws {
+        let path = settings.socketPath
+        guard UnixSocketAddress.file(path).address != nil, !path.utf8.contains(0) else {
+            throw LocalServerFailure(path: path, reason: "a socket path must not be longer than 107 bytes")
+        }
         do {
             let loopWorker = try LoopWorker<Message>()
             let mailbox = loopWorker.mailbox
@@ -69,8 +76,8 @@ package final class LocalServer: Sendable {
             service.withLock { $0?.thread = thread }
         } catch {
             service.withLock { $0 = nil }
-            throw (error as? LocalServerFailure)
-                ?? LocalServerFailure(path: settings.socketPath, reason: String(describing: error))
+            let reason = (error as? SystemCallFailure).map { String(cString: strerror($0.code)) }
+            throw LocalServerFailure(path: path, reason: reason ?? String(describing: error))
         }
     }
 

@@ -1,7 +1,8 @@
 import CIB
-import ClusterTypes
+package import ClusterTypes
 import Fencing
 import Replication
+import XMLTree
 
 // Routes changes of membership and quorum, and the results of fencing. The order of the steps matters.
 extension ResourceManagerNode {
@@ -92,6 +93,27 @@ extension ResourceManagerNode {
     }
 
     // MARK: - Fencing
+
+    /// Which nodes are members and which are known to be down. It is `nil` during a membership change, unless this
+    /// partition has no quorum.
+    package var fencingState: FencingState? {
+        guard let view = quorum.view else { return nil }
+        // The process group does not change with every ring: a node that shuts down leaves the group first.
+        let isCurrent = isSettled && membership.members.allSatisfy { view.members.contains($0.node) }
+        guard isCurrent || !view.isQuorate else { return nil }
+        var state = FencingState(
+            ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: configuration.options.isFencingEnabled,
+            members: [], down: [])
+        for node in settings.nodes.map(\.id) {
+            guard let recorded = document.nodeState(of: node) else { continue }
+            if recorded["in_ccm"] == "true" {
+                if membership.members.contains(where: { $0.node == node }) { state.members.insert(node) }
+            } else if recorded["expected"] == "down" {
+                state.down.insert(node)
+            }
+        }
+        return state
+    }
 
     mutating func tellFencer(_ event: Fencer.Event) {
         perform(fencing.tellFencer(event, at: now, wallTime: wallTime))

@@ -134,7 +134,7 @@ package final class CorosyncMessaging {
     }
 
     private func pollPacemaker() {
-        guard let connection else { return }
+        guard let connection, settings.group == .resourceManager else { return }
         do throws(CorosyncFailure) { try findPacemaker(connection) } catch { return fail(error) }
         loop.schedule(after: Self.pacemakerInterval) { [unowned self] in pollPacemaker() }
     }

@@ -33,6 +33,7 @@ extension Node {
             runtimeOverrides = RuntimeOverrides()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
             manager?.post(.configured(Self.nodes(changed), watchdog: changed.watchdogLimits))
+            ais?.reloaded(changed)
             log.notice("\(changed.cluster.file) was reloaded, and the new configuration is in effect")
         } catch {
             log.error("reload failed, so the previous configuration stays in effect:")

@@ -1,3 +1,5 @@
+internal import AISIPC
+internal import AISNode
 internal import APIMessages
 internal import Agents
 internal import CIB
@@ -32,6 +34,7 @@ internal import TLSSessions
 /// | CIB disk  | the stored CIB                                                            |
 /// | work      | `WorkQueue`s: log output, secrets, configuration files, starting agents   |
 /// | API       | local API connections                                                     |
+/// | AIS       | the AIS services and their clients; idle until a client connects          |
 /// | programs  | connections from Pacemaker clients                                        |
 ///
 /// The threads share no state and communicate through mailboxes. The messaging thread never waits for another thread.
@@ -66,6 +69,7 @@ final class Node {
     let configurationDisk: WorkQueue
     var messaging: MessagingHandle?
     var manager: Mailbox<ManagerDriver.Message>?
+    private(set) var ais: AISThread?
     private var stopAgents: (@Sendable () -> Void)?
     private var server: LocalServer?
     private var programs: Mailbox<PacemakerIPCServer.Message>?
@@ -99,6 +103,7 @@ final class Node {
             throw error
         } catch { throw DaemonFailure(.system, "\(error)") }
         loop.run()
+        unlink(settings.directory.aisSocket)
         server?.stop()
         programs?.post(.ended)
         for thread in threads { thread.handle.stop() }
@@ -110,6 +115,21 @@ final class Node {
 
     private func start() throws {
         let own = loop.makeMailbox { [unowned self] (message: Message) in receive(message) }
+        let aisWorker = try LoopWorker<AISDriver.Message>()
+        let aisMailbox = aisWorker.mailbox
+        let messaging = try startClusterLayers(own, ais: aisMailbox)
+        let ais = AISThread(mailbox: aisMailbox, loop: loop, log: log)
+        let thread = try ais.start(aisWorker, settings: settings, messaging: messaging, manager: manager) {
+            own.post(.nodeRequest(.end(reason: $0)))
+        }
+        threads.append(thread)
+        self.ais = ais
+        beginReporting(to: own)
+    }
+
+    /// Starts the messaging layer and, unless it is disabled, the resource manager.
+    private func startClusterLayers(_ own: Mailbox<Message>, ais: Mailbox<AISDriver.Message>) throws -> MessagingHandle
+    {
         let starter = MessagingThreads(settings, log: log)
         defer { threads.insert(contentsOf: starter.threads, at: 0) }
         guard settings.cluster.lockstep.runsResourceManager else {
@@ -120,38 +140,54 @@ final class Node {
             }
             log.notice("the resource manager is disabled (resource_manager: none)")
             let messaging = try starter.startBuiltIn(
-                transport, own, deliver: { _ in }, ringFormed: { ring, _ in own.post(.ringFormed(ring)) })
+                transport, own, deliver: { Self.deliver($0, ais: ais, manager: nil) },
+                ringFormed: { ring, _ in own.post(.ringFormed(ring)) })
             self.messaging = messaging
             messaging.start()
-            return beginReporting(to: own)
+            return messaging
         }
         let loopWorker = try LoopWorker<ManagerDriver.Message>()
         let manager = loopWorker.mailbox
         let messaging =
             if let transport = settings.transport {
                 try starter.startBuiltIn(
-                    transport, own, deliver: { manager.post(.messaging($0)) },
+                    transport, own, deliver: { Self.deliver($0, ais: ais, manager: manager) },
                     ringFormed: { ring, interruption in
                         manager.post(.ringFormed(ring, interruption: interruption))
                         own.post(.ringFormed(ring))
                     })
             } else {
-                try starter.startOnCorosync(manager, own)
+                try starter.startOnCorosync(manager, ais, own)
             }
         self.messaging = messaging
-        try startManagement(loopWorker, messaging, own)
+        try startManagement(loopWorker, messaging, own, server: makeServer(manager, ais))
         hangDetector = HangDetector(
             loop: loop, timeout: settings.cluster.lockstep.memberTimeout, probe: { manager.post(.probed($0)) },
             hung: { own.post(.managerExited(.failed("the resource manager has not responded for \($0.timeText)"))) })
-        beginReporting(to: own)
+        return messaging
+    }
+
+    /// Passes an event of the built-in messaging layer to the threads that it concerns.
+    private static func deliver(
+        _ event: MessagingEvent, ais: Mailbox<AISDriver.Message>, manager: Mailbox<ManagerDriver.Message>?
+    ) {
+        switch event {
+        case .messageDelivered(let message) where message.group == .ais: ais.post(.event(.messaging(event)))
+        case .groupChanged(let change) where change.group == .ais: ais.post(.event(.messaging(event)))
+        case .quorumChanged:
+            manager?.post(.messaging(event))
+            ais.post(.event(.messaging(event)))
+        case .messageDelivered, .groupChanged, .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged:
+            manager?.post(.messaging(event))
+        }
     }
 
     /// Starts the resource manager, the CIB store and the local API.
     private func startManagement(
-        _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>
+        _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>,
+        server: LocalServer
     ) throws {
         let manager = loopWorker.mailbox
-        let server = makeServer(manager)
         let store = CIBFileStore(directory: settings.directory.cib)
         let loaded = store.load()
         for note in loaded.notes { log.warning(note) }
@@ -199,9 +235,11 @@ final class Node {
         self.server = server
     }
 
-    private func makeServer(_ manager: Mailbox<ManagerDriver.Message>) -> LocalServer {
+    private func makeServer(_ manager: Mailbox<ManagerDriver.Message>, _ ais: Mailbox<AISDriver.Message>) -> LocalServer
+    {
         var serverSettings = LocalServer.Settings(socketPath: settings.directory.socket)
         serverSettings.group = settings.cluster.lockstep.group
+        serverSettings.extensions = [.ais(ais)]
         return LocalServer(settings: serverSettings) { manager.post(.client($0, $1, by: $2)) }
     }
 
@@ -268,10 +306,10 @@ final class Node {
             serviceManager.reportStopping("Stopping or moving resources before leaving the cluster")
             if let manager {
                 log.notice("shutdown requested: stopping or moving resources before leaving the cluster")
-                manager.post(.shutDown)
+                ais?.revokeLocks { manager.post(.shutDown) }
             } else {
                 log.notice("shutdown requested: leaving the cluster")
-                end()
+                ais?.revokeLocks { [unowned self] in endCleanly() }
             }
         }
     }
@@ -286,7 +324,7 @@ final class Node {
         case .messagingFailed(let reason):
             failure = DaemonFailure(.unavailable, reason)
             end()
-        case .managerExited(.shutDown): end()
+        case .managerExited(.shutDown): endCleanly()
         case .managerExited(.fenced(let peer, let resetsMachine)):
             if resetsMachine {
                 log.error("this node was fenced by \(peer) but is still running: resetting it now")
@@ -307,11 +345,17 @@ final class Node {
             end()
         case .messagingStopped:
             // A hung thread cannot be joined.
-            if hangDetector?.hasHung == true { abandon(failure?.description ?? "") } else { loop.stop() }
+            if hangDetector?.hasHung == true || ais?.hasHung == true {
+                abandon(failure?.description ?? "")
+            } else {
+                loop.stop()
+            }
         case .ringFormed(let ring): report(ring: ring)
         case .threadAnswered: serviceManager.awaitedAnswers -= 1
         }
     }
+
+    private func endCleanly() { ais?.leave { [unowned self] in end() } }
 
     private func end() {
         if isEnding { return }

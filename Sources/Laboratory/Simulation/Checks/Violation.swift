@@ -73,6 +73,16 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case noMemberBlocks = "no member blocks"
         /// An acknowledged configuration change is never lost from the CIB.
         case durability
+        /// An exclusive AIS lock, or an open queue, has one holder at a time.
+        case oneHolder = "one holder"
+        /// Each fencing token of a lock is larger than all earlier ones, even after a restart of all nodes.
+        case growingTokens = "growing tokens"
+        /// An acknowledged checkpoint write is not lost as long as one of the daemons that had it keeps running.
+        case writesSurvive = "writes survive"
+        /// The same holds for a queued message, and no message is received twice.
+        case messagesOnce = "messages once"
+        /// After the faults stop, the AIS services work on all nodes and have the same state.
+        case equalAISState = "equal AIS state"
 
         /// The checks that apply only with `--hard`, which adds badly timed failures and administrator actions to the
         /// simulation.

@@ -86,6 +86,7 @@ extension SimulatedCluster {
             deliverToManager(event, on: node)
             return
         }
+        if ais?.deliver(event, to: processID, on: node) == true { return }
         if processID == Self.observer {
             if case .quorumChanged(let view) = event {
                 quorumChecker.changed(view, on: nodes[node].id, at: now)

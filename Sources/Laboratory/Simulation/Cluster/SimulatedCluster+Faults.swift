@@ -41,6 +41,7 @@ extension SimulatedCluster {
     func stopCleanly(_ node: Int, _ duration: Duration) {
         if hasManagers {
             nodes[node].isAskedToStop = true
+            ais?.shutDown(node)
             feedManager(node, .shutdownRequested)
         } else {
             feed(node, .leaveRequested)

@@ -41,6 +41,7 @@ extension SimulatedCluster {
         }
         if hasManagers {
             startManager(node)
+            ais?.daemonStarted(node)
             scheduleFailCountCheck(node)
         } else {
             for _ in 0..<(faultInjection.hasManyClients ? 25 : 1 + generator.below(2)) { connectClient(node) }
@@ -57,6 +58,7 @@ extension SimulatedCluster {
         operateWatchdog(.disarm, on: node)
         nodes[node].pausedUntil = now
         nodes[node].daemonSuspendedUntil = now
+        ais?.poweredOff(node)
         stopDaemon(node)
     }
 
@@ -66,6 +68,7 @@ extension SimulatedCluster {
         trace(node, "its daemon is gone")
         nodes[node].messaging = nil
         nodes[node].manager = nil
+        ais?.daemonStopped(node)
         groundTruth.ended(nodes[node].id, at: now)
         fencingChecker.ended(nodes[node].id, groundTruth, at: now)
         for client in nodes[node].clients {

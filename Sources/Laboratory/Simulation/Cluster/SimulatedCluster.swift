@@ -38,6 +38,7 @@ final class SimulatedCluster {
     var watchdogChecker = WatchdogChecker()
     var failCountChecker = FailCountChecker()
     var cibChecker = CIBChecker()
+    lazy var ais = options.usesAIS ? AISSimulation(self) : nil
     var violations: [Violation] = []
     var outcome: SimulationOutcome
     var isInFaultPhase = true
@@ -176,6 +177,7 @@ final class SimulatedCluster {
             outcome.violations.removeAll { Violation.Promise.onlyInHardRuns.contains($0.promise) }
         }
         if faultInjection.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
+        outcome.aisRequestCount = ais?.checker.successCount ?? 0
         outcome.startCount = activityChecker.startCount
         outcome.acknowledgedCount = cibChecker.acknowledgedCount
         outcome.simulatedTime = now - .origin
@@ -187,7 +189,7 @@ final class SimulatedCluster {
     private var foundSoFar: [Violation] {
         violations + quorumChecker.violations + ringChecker.violations + orderChecker.violations
             + departureChecker.violations + activityChecker.violations + fencingChecker.violations
-            + failCountChecker.violations + watchdogChecker.violations
+            + failCountChecker.violations + watchdogChecker.violations + (ais?.checker.violations ?? [])
     }
 
     private var shouldStopEarly: Bool {
@@ -261,6 +263,9 @@ final class SimulatedCluster {
                 return
             }
             handleManagerEvent(node, incarnation, happening)
+        case .aisDaemon(let node, let incarnation, let step):
+            if isAlive(node, incarnation), !isPaused(node, event) { step() }
+        case .application(let step): step()
         case .operatorActs: actAsOperator()
         case .busyOperatorActs(let number): actAsBusyOperator(number)
         case .hostileUserActs(let users): act(as: users)

@@ -16,6 +16,10 @@ enum SimulationEvent {
     /// An event for a node's resource manager. The case is indirect because its large payload would otherwise make
     /// every queued event that large.
     indirect case manager(node: Int, incarnation: UInt32, ManagerEvent)
+    /// A step of the AIS services on a node. It waits while the daemon is suspended, and is dropped if that has exited.
+    case aisDaemon(node: Int, incarnation: UInt32, () -> Void)
+    /// A step of an application that uses the AIS services.
+    case application(() -> Void)
     case operatorActs
     case busyOperatorActs(number: Int)
     /// A user without write access sends a hostile request. The case is indirect because it carries the users' random

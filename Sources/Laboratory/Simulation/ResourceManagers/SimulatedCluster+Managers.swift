@@ -112,6 +112,7 @@ extension SimulatedCluster {
         let time = nodes[node].localTime(now)
         nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime, into: &effects)
         for effect in effects { perform(effect, forManagerOf: node) }
+        ais?.managerChanged(node)
     }
 
     private func perform(_ effect: ResourceManagerNode.Effect, forManagerOf node: Int) {
@@ -169,6 +170,7 @@ extension SimulatedCluster {
         if reason != .shutDown || !nodes[node].isAskedToStop, !protocolFaults.explains(reason, of: node) {
             violations.append(.init(.noEndByItself, at: now, "the daemon on \(nodes[node].id) exited: \(reason)"))
         }
+        if reason == .shutDown { ais?.leave(node) }
         if faultProfile.isPresent { feed(node, .leaveRequested) }
         if reason == .shutDown { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)

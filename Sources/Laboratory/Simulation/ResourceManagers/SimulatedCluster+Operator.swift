@@ -132,6 +132,7 @@ extension SimulatedCluster {
         guard waitUntilSettled(for: .seconds(1)) != nil else { return }
         let documents = nodes.compactMap { node in node.manager.map { (node: node.id, document: $0.core.document) } }
         violations += cibChecker.violations(documents, at: now)
+        ais?.finish()
     }
 
     /// Powers off a node while the fence device is broken. The cluster must recover fully once the device works again.

@@ -10,6 +10,7 @@ struct SimulationSummary: Sendable {
     var startCount = 0
     var fencingCount = 0
     var acknowledgedCount = 0
+    var aisRequestCount = 0
     var scheduleCount = 0
     var longestSettling: Duration = .zero
     var simulatedTime: Duration = .zero
@@ -24,6 +25,7 @@ struct SimulationSummary: Sendable {
         startCount += outcome.startCount
         fencingCount += outcome.fencingCount
         acknowledgedCount += outcome.acknowledgedCount
+        aisRequestCount += outcome.aisRequestCount
         scheduleCount += outcome.scheduleCount
         longestSettling = max(longestSettling, outcome.settlingTime ?? .zero)
         simulatedTime += outcome.simulatedTime
@@ -39,6 +41,7 @@ struct SimulationSummary: Sendable {
         startCount += other.startCount
         fencingCount += other.fencingCount
         acknowledgedCount += other.acknowledgedCount
+        aisRequestCount += other.aisRequestCount
         scheduleCount += other.scheduleCount
         longestSettling = max(longestSettling, other.longestSettling)
         simulatedTime += other.simulatedTime
@@ -64,6 +67,7 @@ struct SimulationSummary: Sendable {
                 "\(acknowledgedCount) durable changes", "longest settling \(longestSettling.milliseconds) ms",
             ]
         }
+        if aisRequestCount > 0 { counts.append("\(aisRequestCount) AIS requests") }
         counts.append("longest convergence \(longestConvergence.milliseconds) ms")
         return "\(verdict) (\(counts.joined(separator: ", ")))"
     }

@@ -153,7 +153,7 @@ package struct PlacementDiagram {
             ], content: score.map(PlacementTable.short) ?? "–")
     }
 
-    /// The picture as a standalone HTML page.
+    /// The diagram as a standalone HTML page.
     package var html: String {
         let picture = svg.split(separator: "\n").dropFirst().joined(separator: "\n")
         return """

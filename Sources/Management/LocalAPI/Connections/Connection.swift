@@ -6,6 +6,7 @@ internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import HTTPMessages
+internal import LocalIPC
 internal import ResourceManager
 internal import SystemAccess
 
@@ -63,6 +64,8 @@ final class Connection {
     private var restrictedSubscriber: ClientIdentity?
     /// The ID of the request that is waiting for the resource manager's response, or `nil` if there is none.
     private(set) var pendingRequest: RequestID?
+    /// Cancels the work of the extension that is serving the current request, if one is.
+    private var cancelExtension: (() -> Void)?
 
     /// Creates a connection for an accepted client.
     ///
@@ -84,6 +87,7 @@ final class Connection {
     func close() {
         guard state != .closed else { return }
         state = .closed
+        cancelExtension.take()?()
         if let deadline { loop.cancel(deadline) }
         loop.unwatch(descriptor)
         Glibc.close(descriptor)
@@ -229,6 +233,9 @@ extension Connection {
         state = .waiting
         do throws(RouteFailure) {
             let line = request.head.start
+            if let apiExtension = table.settings.extensions.first(where: { $0.serves(line.target) }) {
+                return try delegate(request, to: apiExtension)
+            }
             let method = wantsHeadOnly ? "GET" : line.method
             switch try Route(method: method, target: line.target, body: request.body) {
             case .request(let pendingRequest):
@@ -312,9 +319,48 @@ extension Connection {
     func sendEvent(_ line: [UInt8]) {
         guard state == .streaming else { return }
         guard outgoing.count < table.settings.eventBacklogLimit else { return close() }
+        sendLine(line)
+    }
+
+    private func sendLine(_ line: [UInt8]) {
         let size = String(line.count, radix: 16)
         outgoing.append(isHTTP10 ? line : Array("\(size)\r\n".utf8) + line + Array("\r\n".utf8))
         flush()
         watch()
+    }
+}
+
+// MARK: - Extensions
+
+extension Connection {
+    /// How many bytes of an extension's stream a client may leave unread before it is disconnected.
+    private static let streamBacklogLimit = 1 << 20
+
+    private func delegate(_ request: Request, to apiExtension: APIExtension) throws(RouteFailure) {
+        guard request.head.values("lockstep-user").isEmpty else {
+            throw .invalid("the Lockstep-User header is not supported for \(apiExtension.path)")
+        }
+        let line = request.head.start
+        let given = APIExtension.Request(
+            method: line.method, target: line.target, body: request.body, peer: peer, loop: loop)
+        cancelExtension = try apiExtension.handler(given) { [weak self] in self?.relay($0) }
+    }
+
+    private func relay(_ output: APIExtension.Output) {
+        guard cancelExtension != nil else { return }
+        switch output {
+        case .response(let response):
+            cancelExtension = nil
+            answer(response)
+        case .line(let line):
+            guard outgoing.size < Self.streamBacklogLimit else { return close() }
+            if state == .waiting { outgoing.append(ResponseHead(streamTo: isHTTP10).bytes) }
+            state = .streaming
+            sendLine(line)
+        case .endOfStream:
+            (cancelExtension, keepsAlive, state) = (nil, false, .sending)
+            armDeadline()
+            sendLine([])
+        }
     }
 }

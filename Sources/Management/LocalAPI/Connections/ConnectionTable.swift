@@ -10,7 +10,7 @@ internal import ResourceManager
 final class ConnectionTable {
     let settings: LocalServer.Settings
     private let loop: EventLoop
-    private let listener: Listener
+    private let listener: SocketListener
     private let submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
     private var rights: Rights
     private var quota: ConnectionQuota
@@ -32,7 +32,7 @@ final class ConnectionTable {
         self.submit = submit
         rights = Rights(group: settings.group)
         quota = ConnectionQuota(limit: settings.connectionLimit)
-        listener = try Listener(path: settings.socketPath, loop: loop)
+        listener = try SocketListener(path: settings.socketPath, loop: loop)
         try listener.serve { [unowned self] in welcome($0) }
     }
 

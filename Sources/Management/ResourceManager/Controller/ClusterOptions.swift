@@ -14,6 +14,7 @@ struct ClusterOptions: Equatable, Sendable {
     var shutdownEscalation: Duration
     /// `transition-delay`: how long the controller waits after the last event before it runs the scheduler.
     var transitionDelay: Duration
+    var isFencingEnabled: Bool
     var fencingTimeout: Duration
     /// `fencing-watchdog-timeout`: how long to wait before assuming that a lost node has been reset by its watchdog.
     ///
@@ -59,6 +60,7 @@ struct ClusterOptions: Equatable, Sendable {
         recheckInterval = time("cluster-recheck-interval")
         shutdownEscalation = time("shutdown-escalation")
         transitionDelay = time("transition-delay")
+        isFencingEnabled = Bool(flagText: text("fencing-enabled")) ?? true
         fencingTimeout = time("fencing-timeout")
         let wait = text("fencing-watchdog-timeout")
         watchdogWait = wait.hasPrefix("-") ? .zero : Duration(intervalText: wait).flatMap { $0 > .zero ? $0 : nil }

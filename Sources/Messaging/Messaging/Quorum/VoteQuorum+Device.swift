@@ -85,7 +85,8 @@ extension VoteQuorum {
         device.statusFlags.subtract([.isAlive, .castsVote])
         let report = MessagingReport(
             .warning,
-            "lost contact with the quorum device \(device.name): its votes count only if another node still has them")
+            "lost contact with the quorum device \(device.name); its votes count only while it grants them to another node"
+        )
         return [.report(report), announceDeviceStatus()] + endWaiting()
     }
 

@@ -62,7 +62,7 @@ final class WatchdogDevice {
             let name = String(decoding: identity.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
             log.notice("watchdog \(path) (\(name)) will reset this host if lockstepd hangs or crashes")
         } else {
-            log.warning("watchdog \(path) is not a kernel watchdog device: each ping writes one byte to it")
+            log.warning("\(path) is not a kernel watchdog device; falling back to writing one byte per ping")
         }
         self.timeout = timeout
         setTimeout(timeout)

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import EventLoop
 
-/// Detects that the resource manager's thread has stopped responding. It runs on the main thread.
+/// Detects that the thread of the resource manager or of the AIS services has stopped responding. It runs on the main thread.
 ///
 /// The other nodes exclude a node whose resource manager hangs. However, that node's messaging layer would still
 /// contribute its quorum vote and ping the watchdog. The daemon therefore has to exit, even if systemd does not
@@ -12,7 +12,7 @@ internal import EventLoop
 final class HangDetector {
     /// The number of liveness checks per `member_timeout`.
     private static let probesPerTimeout = 10
-    /// The number of unanswered liveness checks after which the resource manager's thread counts as hung. This equals
+    /// The number of unanswered liveness checks after which the thread counts as hung. This equals
     /// 1.5 times `member_timeout`, so that the other nodes exclude this node first and can report the reason.
     private static let probeLimit = 15
 

@@ -43,6 +43,8 @@ final class ManagerDriver {
         /// The result of changing corosync.conf or the cluster key on this node. `refusal` is the error message, or
         /// `nil` on success.
         case filesChanged(ClusterFileRequest, refusal: String?)
+        /// From now on, calls the closure whenever the fencing state has changed.
+        case followFencing(@Sendable (FencingState) -> Void)
         case shutDown
         /// Stops immediately, without stopping resources.
         case stop
@@ -94,6 +96,7 @@ final class ManagerDriver {
     /// than the event itself.
     private var unpublishedEvents: [ClusterEvent] = []
     private var unprivileged = RequestQueue<ResourceManagerNode.Event>()
+    private var fencingFollower: (report: (FencingState) -> Void, last: FencingState?, isScheduled: Bool)?
     private var hasEnded = false
     /// The reason why the resource manager exited. It is reported only after the running alert agents have finished.
     private var pendingExit: ExitReason?
@@ -133,6 +136,9 @@ final class ManagerDriver {
         case .livenessCheck(let answer): outlets.agents.post(.livenessCheck(answer))
         case .probed(let answer): answer()
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
+        case .followFencing(let report):
+            fencingFollower = (report, nil, false)
+            reportFencingSoon()
         case .shutDown: process(.shutdownRequested)
         case .stop: stop()
         }
@@ -189,8 +195,20 @@ final class ManagerDriver {
         var effects: [ResourceManagerNode.Effect] = []
         manager.receive(event, at: .now(), wallTime: wallTime, into: &effects)
         for effect in effects where !hasEnded { perform(effect) }
+        reportFencingSoon()
         // A loop iteration with many results can take a long time, especially under load.
         if !unsent.isEmpty, .now() >= sendTime + SendBatching.pause { sendAll() }
+    }
+
+    private func reportFencingSoon() {
+        guard fencingFollower?.isScheduled == false else { return }
+        fencingFollower?.isScheduled = true
+        loop.schedule(after: .zero) { [unowned self] in
+            fencingFollower?.isScheduled = false
+            guard let state = manager.fencingState, state != fencingFollower?.last else { return }
+            fencingFollower?.last = state
+            fencingFollower?.report(state)
+        }
     }
 
     private func perform(_ effect: ResourceManagerNode.Effect) {

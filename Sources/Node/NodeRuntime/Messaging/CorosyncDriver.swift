@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import CorosyncIPC
 internal import CorosyncMessaging
 internal import EventLoop
 
@@ -8,6 +9,8 @@ final class CorosyncDriver {
     enum Message: Sendable {
         case start
         case requests([MessagingRequest])
+        case aisRequests([MessagingRequest])
+        case checkAccess(user: UInt32, group: UInt32, @Sendable (Bool) -> Void)
         /// A liveness check: the driver calls this closure to show that its thread is responsive.
         case livenessCheck(@Sendable () -> Void)
         case stop
@@ -16,6 +19,8 @@ final class CorosyncDriver {
     struct Callbacks: Sendable {
         /// Delivers membership changes and messages to the resource manager, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
+        /// The same for the AIS services.
+        var deliverAIS: @Sendable (MessagingEvent) -> Void
         /// Called with the reason when Corosync is unreachable or has exited.
         var failed: @Sendable (String) -> Void
         /// Called when Corosync has reloaded its configuration.
@@ -25,6 +30,9 @@ final class CorosyncDriver {
     }
 
     private let messaging: CorosyncMessaging
+    /// The AIS services have their own connection, because a libcpg handle can join only one group.
+    private let aisMessaging: CorosyncMessaging
+    private let access: AccessList
     private let reloads: CorosyncReloadMonitor
     private let loop: EventLoop
     private let outlets: Callbacks
@@ -48,17 +56,27 @@ final class CorosyncDriver {
                 },
                 failed: { outlets.failed("messaging by corosync: \($0)") },
                 connected: { log.notice("using corosync for messaging; the local node ID is \($0)") }))
+        aisMessaging = CorosyncMessaging(
+            .init(localNode: settings.local.id, group: .ais, votes: table), loop: loop,
+            outlets: .init(
+                deliver: outlets.deliverAIS, failed: { outlets.failed("messaging by corosync: \($0)") },
+                connected: { _ in }))
+        access = AccessList(users: cluster.lockstep.allowedUsers, groups: cluster.lockstep.allowedGroups)
     }
 
     func receive(_ message: Message) {
         switch message {
         case .start:
             messaging.start()
+            aisMessaging.start()
             reloads.start()
         case .requests(let requests): for request in requests { messaging.request(request) }
+        case .aisRequests(let requests): for request in requests { aisMessaging.request(request) }
+        case .checkAccess(let user, let group, let answer): answer(access.contains(user: user, group: group))
         case .livenessCheck(let answer): answer()
         case .stop:
             messaging.stop()
+            aisMessaging.stop()
             reloads.stop()
             outlets.stopped()
             loop.stop()

@@ -19,8 +19,9 @@ final class MessagingDriver {
     enum Message: Sendable {
         /// Opens the links and starts the protocol.
         case start(TransportSettings)
-        /// A batch of requests from the resource manager.
+        /// A batch of requests from the resource manager or the AIS services.
         case requests([MessagingRequest])
+        case checkAccess(user: UInt32, group: UInt32, @Sendable (Bool) -> Void)
         case quorumChange(QuorumChange)
         case quorumRulesChanged(QuorumRules)
         case ringSequenceStored(UInt64)
@@ -52,7 +53,7 @@ final class MessagingDriver {
 
     /// Callbacks to other threads.
     struct Callbacks: Sendable {
-        /// Delivers membership changes and messages to the resource manager, in the agreed order.
+        /// Delivers membership changes and messages to the resource manager and the AIS services, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
         /// Called for each new Totem ring. The string lists the ring's members and explains why any nodes left. The
         /// duration is how long there was no working ring.
@@ -110,9 +111,8 @@ final class MessagingDriver {
     /// Describes which clients the messaging layer serves on this node: the daemon's own resource manager, and Corosync
     /// clients that connect through sockets.
     struct Roles {
-        /// The daemon's process ID, which identifies the resource manager in process groups.
+        /// The daemon's process ID, which identifies it in process groups.
         var processID: UInt32
-        var hasResourceManager: Bool
         /// The locations of the sockets that Corosync clients connect to.
         var socketLocations: [ServiceSocketLocation]
         /// The user ID of `hacluster`, or `nil` if there is no such user. It is looked up before the messaging thread
@@ -150,6 +150,8 @@ final class MessagingDriver {
         switch message {
         case .start(let settings): start(settings)
         case .requests(let requests): process(.inProcessClientRequested(requests, processID: roles.processID))
+        case .checkAccess(let user, let group, let answer):
+            answer(daemon.configurationMap.permits(user: user, group: group))
         case .quorumChange(let change): process(.quorumChangeRequested(change))
         case .quorumRulesChanged(let rules): process(.quorumRulesChanged(rules))
         case .ringSequenceStored(let sequence): process(.ringSequenceStored(sequence))
@@ -174,7 +176,7 @@ final class MessagingDriver {
             addressWatch.watch(settings)
             // Memory is locked only now, after the transport has released what it does not need.
             if !Scheduling.lockMemory() { log.info("cannot lock the daemon's memory: mlockall is not permitted") }
-            if roles.hasResourceManager { process(.clientConnected(processID: roles.processID)) }
+            process(.clientConnected(processID: roles.processID))
             if !roles.socketLocations.isEmpty { openClientSockets() }
             // Two clusters on one host would manage the same services. This does not apply to a node started with
             // `--root`.

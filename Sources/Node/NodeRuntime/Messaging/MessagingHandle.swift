@@ -6,6 +6,10 @@ struct MessagingHandle: Sendable {
     var start: @Sendable () -> Void
     /// Sends a batch of the resource manager's requests to the messaging layer, in order.
     var send: @Sendable ([MessagingRequest]) -> Void
+    /// The same for the requests of the AIS services.
+    var sendAIS: @Sendable ([MessagingRequest]) -> Void
+    /// Calls the closure with whether `uidgid` in corosync.conf or the configuration map admits a user or group.
+    var checkAccess: @Sendable (_ user: UInt32, _ group: UInt32, @escaping @Sendable (Bool) -> Void) -> Void
     /// Passes on the result of a reload, with the ID of the client that requested it.
     var reloaded: @Sendable (Result<MessagingDriver.Reloaded, DaemonFailure>, UInt64) -> Void
     /// Passes on the result of changing settings at run time through the configuration map (cmap): the new settings, or

@@ -1,3 +1,5 @@
+internal import AISIPC
+internal import AISNode
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CorosyncIPC
@@ -63,13 +65,15 @@ final class MessagingThreads {
                 watchdog: try startWatchdog(messaging), stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },
+            sendAIS: { messaging.post(.requests($0)) },
+            checkAccess: { messaging.post(.checkAccess(user: $0, group: $1, $2)) },
             reloaded: { messaging.post(.reloaded($0, requester: $1)) }, tuned: { messaging.post(.tuned($0)) },
             call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop(keepsWatchdog: $0)) })
     }
 
     /// Starts a thread that uses the local Corosync daemon for messaging.
     func startOnCorosync(
-        _ manager: Mailbox<ManagerDriver.Message>, _ own: Mailbox<Node.Message>
+        _ manager: Mailbox<ManagerDriver.Message>, _ ais: Mailbox<AISDriver.Message>, _ own: Mailbox<Node.Message>
     ) throws -> MessagingHandle {
         let loopWorker = try LoopWorker<CorosyncDriver.Message>()
         let mailbox = loopWorker.mailbox
@@ -79,12 +83,14 @@ final class MessagingThreads {
                 deliver: { event in
                     manager.post(.messaging(event))
                     if case .quorumChanged(let view) = event { own.post(.ringFormed("corosync's ring \(view.ring)")) }
-                }, failed: { own.post(.messagingFailed($0)) },
+                }, deliverAIS: { ais.post(.event(.messaging($0))) }, failed: { own.post(.messagingFailed($0)) },
                 reloaded: { own.post(.nodeRequest(.reload(requester: 0))) }, stopped: { own.post(.messagingStopped) }))
         loopWorker.setReceiver { driver.receive($0) }
         threads.append(try LoopWorker.start(loopWorker, name: "messaging"))
         return MessagingHandle(
-            start: { mailbox.post(.start) }, send: { mailbox.post(.requests($0)) }, reloaded: { _, _ in },
+            start: { mailbox.post(.start) }, send: { mailbox.post(.requests($0)) },
+            sendAIS: { mailbox.post(.aisRequests($0)) },
+            checkAccess: { mailbox.post(.checkAccess(user: $0, group: $1, $2)) }, reloaded: { _, _ in },
             tuned: { _ in }, call: { mailbox.post(.livenessCheck($0)) }, stop: { _ in mailbox.post(.stop) })
     }
 
@@ -97,7 +103,7 @@ final class MessagingThreads {
         let driver = MessagingDriver(
             settings.cluster, map: Node.map(settings, isInitial: true), localNode: settings.local.id, stored: stored,
             roles: MessagingDriver.Roles(
-                processID: UInt32(getpid()), hasResourceManager: settings.cluster.lockstep.runsResourceManager,
+                processID: UInt32(getpid()),
                 socketLocations: settings.socketLocations), loop: loopWorker.loop, log: log, outlets: outlets)
         loopWorker.setReceiver { driver.receive($0) }
         let thread = try LoopWorker.start(loopWorker, name: "messaging") {

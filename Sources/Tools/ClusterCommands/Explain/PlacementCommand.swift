@@ -78,7 +78,7 @@ private func drawTransition(_ session: Session, _ arguments: Arguments) throws {
     try writeFile(path, Array(picture.svg.utf8), mode: 0o644)
 }
 
-/// Returns the name of the input for the picture's title, or `nil` for the live CIB.
+/// Returns the scheduler input's name, for use in the diagram's title, or `nil` for the live CIB.
 private func schedulerInputName(_ arguments: Arguments) -> String? {
     if let number = arguments.value("transition") { return "transition \(number)" }
     return arguments.value("xml-file")?.split(separator: "/").last.map(String.init)

@@ -127,7 +127,7 @@ extension SimulatedCIB {
 }
 
 extension XMLElement {
-    /// Sets a cluster option where it is already defined, or else in `cib-bootstrap-options`, which is created if
+    /// Sets a cluster option. If it is not defined yet, it is added to `cib-bootstrap-options`, which is created if
     /// necessary.
     fileprivate mutating func setOption(_ name: String, _ value: String) {
         for set in children.indices {

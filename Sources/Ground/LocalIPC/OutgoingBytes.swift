@@ -2,26 +2,31 @@ internal import CLinux
 internal import Glibc
 
 /// A queue of output for a client, which may read it at its own pace.
-struct OutgoingBytes {
+package struct OutgoingBytes {
     private var pieces: [[UInt8]] = []
     /// The number of queued buffers that have been sent completely. `sentBytes` counts the bytes sent from the next
     /// one.
     private var sentPieces = 0
     private var sentBytes = 0
 
-    var isEmpty: Bool { sentPieces == pieces.count }
+    package init() {}
+
+    package var isEmpty: Bool { sentPieces == pieces.count }
     /// The number of queued buffers that have not been sent completely.
-    var count: Int { pieces.count - sentPieces }
+    package var count: Int { pieces.count - sentPieces }
 
     /// The total size in bytes of the queued buffers that have not been sent completely.
-    var size: Int { pieces[sentPieces...].reduce(0) { $0 + $1.count } }
+    package private(set) var size = 0
 
-    mutating func append(_ piece: [UInt8]) { if !piece.isEmpty { pieces.append(piece) } }
+    package mutating func append(_ piece: [UInt8]) {
+        if !piece.isEmpty { pieces.append(piece) }
+        size += piece.count
+    }
 
     /// Sends as much as the socket accepts without blocking.
     ///
     /// - Returns: `false` if the connection is broken.
-    mutating func flush(to descriptor: Int32) -> Bool {
+    package mutating func flush(to descriptor: Int32) -> Bool {
         defer { forgetSentPieces() }
         while !isEmpty {
             let piece = pieces[sentPieces]
@@ -35,7 +40,9 @@ struct OutgoingBytes {
                 return errno == EAGAIN
             }
             sentBytes += count
-            if sentBytes == piece.count { (sentPieces, sentBytes) = (sentPieces + 1, 0) }
+            if sentBytes < piece.count { continue }
+            pieces[sentPieces] = []
+            (sentPieces, sentBytes, size) = (sentPieces + 1, 0, size - piece.count)
         }
         return true
     }

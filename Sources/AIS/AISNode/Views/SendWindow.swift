@@ -1,0 +1,24 @@
+/// Limits how much of this node's AIS traffic is queued in the messaging layer. The resource manager shares that queue,
+/// and a large state transfer must not delay its recovery.
+struct SendWindow: Sendable {
+    /// The most bytes that may have been multicast without being delivered back.
+    private static let size = 1 << 20
+
+    private var waiting: ArraySlice<[UInt8]> = []
+    private var bytesInFlight = 0
+
+    mutating func append(_ payload: [UInt8]) { waiting.append(payload) }
+
+    mutating func delivered(_ payload: [UInt8]) { bytesInFlight = max(0, bytesInFlight - payload.count) }
+
+    /// Drops the waiting payloads, because their view has ended.
+    mutating func dropWaiting() { waiting = [] }
+
+    /// Returns the next payload if it may be multicast now.
+    mutating func next() -> [UInt8]? {
+        guard bytesInFlight < Self.size, let payload = waiting.popFirst() else { return nil }
+        if waiting.isEmpty { waiting = [] }
+        bytesInFlight += payload.count
+        return payload
+    }
+}

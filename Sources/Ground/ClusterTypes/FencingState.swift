@@ -1,0 +1,22 @@
+/// What this node's resource manager knows about the nodes of the cluster.
+package struct FencingState: Sendable, Equatable {
+    /// The Totem ring that this state describes.
+    package var ring: RingID
+    /// Whether the resource manager acts as part of a quorate partition.
+    package var isQuorate: Bool
+    /// The value of `stonith-enabled`.
+    package var isFencingEnabled: Bool
+    /// The members that the CIB records as such. Only these may use the AIS services, because any other node could be lost
+    /// while the CIB still says that it is down.
+    package var members: Set<NodeID>
+    /// The nodes that have been fenced or have shut down cleanly.
+    package var down: Set<NodeID>
+
+    package init(ring: RingID, isQuorate: Bool, isFencingEnabled: Bool, members: Set<NodeID>, down: Set<NodeID>) {
+        self.ring = ring
+        self.isQuorate = isQuorate
+        self.isFencingEnabled = isFencingEnabled
+        self.members = members
+        self.down = down
+    }
+}

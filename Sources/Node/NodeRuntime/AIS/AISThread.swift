@@ -1,0 +1,132 @@
+internal import AISCheckpoints
+internal import AISComponents
+internal import AISEvents
+internal import AISIPC
+internal import AISLocks
+internal import AISMembership
+internal import AISNode
+internal import AISQueues
+internal import AISTypes
+internal import Accounts
+internal import ClusterConfiguration
+internal import ClusterTypes
+internal import EventLoop
+internal import Glibc
+internal import LocalIPC
+internal import Replication
+
+/// The main thread's handle on the thread that runs the AIS services.
+final class AISThread {
+    /// How long a shutdown waits for the commands that run under a lock to stop.
+    private static let revocationTimeout = Duration.seconds(30)
+    /// How long a shutdown waits for the other nodes to release what this node's clients held.
+    private static let leaveTimeout = Duration.seconds(1)
+
+    private let mailbox: Mailbox<AISDriver.Message>
+    private let loop: EventLoop
+    private let log: Log
+    private var hangDetector: HangDetector?
+
+    /// Creates the handle. `loop` is the main thread's.
+    init(mailbox: Mailbox<AISDriver.Message>, loop: EventLoop, log: Log) {
+        self.mailbox = mailbox
+        self.loop = loop
+        self.log = log
+    }
+
+    var hasHung: Bool { hangDetector?.hasHung == true }
+
+    /// Creates the socket and starts the thread. The messaging layer must have been started.
+    func start(
+        _ loopWorker: sending LoopWorker<AISDriver.Message>, settings: NodeSettings, messaging: MessagingHandle,
+        manager: Mailbox<ManagerDriver.Message>?, exit: @escaping @Sendable (String) -> Void
+    ) throws -> EventLoopThread {
+        let file = StoredNumber(
+            path: settings.directory.state + "/fencing-token", meaning: "the highest fencing token in use",
+            remedy: "delete the file to continue from the other nodes' tokens")
+        let reservations = TokenStore(file: file, loop: loop, log: log) { [mailbox] in
+            mailbox.post(.event(.reservationStored($0)))
+        }
+        let requests = loop.makeMailbox { reservations.store($0) }
+        let activation = loop.makeMailbox {
+            [unowned self, timeout = settings.cluster.lockstep.memberTimeout] (_: Void) in
+            hangDetector = HangDetector(
+                loop: loop, timeout: timeout, probe: { [mailbox] in mailbox.post(.probed($0)) },
+                hung: { exit("the AIS thread has not responded for \($0.timeText)") })
+        }
+        var callbacks = AISDriver.Callbacks()
+        callbacks.send = messaging.sendAIS
+        callbacks.authorize = { [mailbox, clusterUser = Account.clusterUser] user, group in
+            messaging.checkAccess(user, group) { isAllowed in
+                let rank: ConnectionQuota.Rank = user == clusterUser ? .cluster : .member
+                mailbox.post(.authorized(isAllowed || group == 0 ? rank : .unauthorized))
+            }
+        }
+        callbacks.activated = { [mailbox] in
+            manager?.post(.followFencing { mailbox.post(.event(.fencingChanged($0))) })
+            activation.post(())
+        }
+        callbacks.storeReservation = { requests.post($0) }
+        callbacks.log = { [log] in log.write($0, $1) }
+        callbacks.exit = exit
+        let driver = try AISDriver(
+            Self.nodeSettings(settings, storedReservation: file.load()), path: settings.directory.aisSocket,
+            loop: loopWorker.loop, callbacks: callbacks)
+        driver.receive(Self.configuration(settings))
+        loopWorker.setReceiver { driver.receive($0) }
+        messaging.sendAIS([.join(.ais)])
+        return try LoopWorker.start(loopWorker, name: "AIS")
+    }
+
+    func reloaded(_ settings: NodeSettings) { mailbox.post(Self.configuration(settings)) }
+
+    /// Stops the commands that run under a lock, and then calls `completion` on the main thread.
+    func revokeLocks(completion: @escaping () -> Void) {
+        ask(AISDriver.Message.shutDown, timeout: Self.revocationTimeout) { [log] hasAnswered in
+            if !hasAnswered {
+                log.warning(
+                    "AIS: a command under \"lockstep lock\" has not stopped within \(Self.revocationTimeout.timeText); "
+                        + "continuing the shutdown")
+            }
+            completion()
+        }
+    }
+
+    /// Disconnects all clients and tells the other nodes, and then calls `completion` on the main thread.
+    func leave(completion: @escaping () -> Void) {
+        ask(AISDriver.Message.leave, timeout: Self.leaveTimeout) { _ in completion() }
+    }
+
+    /// Sends a message, and calls `completion` once: with `true` on the answer, or with `false` after the timeout.
+    private func ask(
+        _ message: (@escaping @Sendable () -> Void) -> AISDriver.Message, timeout: Duration,
+        completion: @escaping (Bool) -> Void
+    ) {
+        var pending: ((Bool) -> Void)? = completion
+        let answers = loop.makeMailbox { (hasAnswered: Bool) in pending.take()?(hasAnswered) }
+        loop.schedule(after: timeout) { answers.post(false) }
+        mailbox.post(message { answers.post(true) })
+    }
+
+    private static func nodeSettings(_ settings: NodeSettings, storedReservation: UInt64) -> AISNode.Settings {
+        var result = AISNode.Settings(
+            member: GroupMember(node: settings.local.id, processID: UInt32(getpid())),
+            incarnation: .random(in: .min ... .max),
+            services: [
+                MembershipService.self, CheckpointService.self, EventService.self, LockService.self, QueueService.self,
+                ComponentService.self, ProtectionGroupService.self,
+            ])
+        result.hasResourceManager = settings.cluster.lockstep.runsResourceManager
+        result.storedReservation = storedReservation
+        result.replication.release = Daemon.version
+        result.replication.memberTimeout = settings.cluster.lockstep.memberTimeout
+        return result
+    }
+
+    private static func configuration(_ settings: NodeSettings) -> AISDriver.Message {
+        let nodes = settings.cluster.nodes.sorted { $0.id < $1.id }.map {
+            NodeList.Node(id: $0.id, name: $0.name, address: $0.addresses.first?.address ?? "")
+        }
+        return .event(.nodesConfigured(clusterName: settings.cluster.totem.clusterName ?? "", nodes))
+    }
+}
