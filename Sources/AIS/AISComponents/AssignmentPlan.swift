@@ -46,7 +46,9 @@ struct AssignmentPlan {
         }
         held.sort { ($1.value.position, $1.key.component) < ($0.value.position, $0.key.component) }
         let toQuiesce = held.first { $0.value.state == .active && wanted[$0.key] != .active }
-        guard let (key, value) = toQuiesce ?? held.first(where: { wanted[$0.key] == nil }) else { return additions.first }
+        guard let (key, value) = toQuiesce ?? held.first(where: { wanted[$0.key] == nil }) else {
+            return additions.first
+        }
         let csi = Workload.CSI(name: key.csi, component: key.component)
         return Step(csi: csi, state: toQuiesce == nil ? nil : .quiesced, rank: value.rank, position: value.position)
     }

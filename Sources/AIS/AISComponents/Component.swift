@@ -35,7 +35,7 @@ struct Component: Sendable {
 
     private struct Waiter {
         let caller: ClientKey
-        let seen: ComponentStatus
+        let phase: ComponentPhase
         let deadline: Instant
     }
 
@@ -72,7 +72,9 @@ struct Component: Sendable {
     }
 
     /// Returns whether this run has sent a callback with this number. The callback may have been cancelled since.
-    func issued(_ invocation: UInt64) -> Bool { invocation >> 40 == lastInvocation >> 40 && invocation <= lastInvocation }
+    func issued(_ invocation: UInt64) -> Bool {
+        invocation >> 40 == lastInvocation >> 40 && invocation <= lastInvocation
+    }
 
     func isUsed(by sessions: Set<SessionID>) -> Bool {
         let users = checks.values.map(\.session) + waiters.map(\.caller.session) + [registrant].compactMap { $0 }
@@ -101,13 +103,12 @@ struct Component: Sendable {
         invoke(.terminate, .terminate, on: registrant, within: definition.terminateTimeout, in: &context) { _ in }
     }
 
-    /// Records a failure. While the component is terminating, a failure only ends the wait for its response.
+    /// Records a failure. While the component is terminating, a failure needs no recovery.
     mutating func fail(_ reason: String, recovery: Recovery = .noRecommendation) {
-        if status.phase == .terminating { enter(.terminated) }
-        guard isAlive else { return }
+        guard isAlive || status.phase == .terminating else { return }
+        if isAlive { pendingRecovery = max(recovery, definition.recovery, .componentRestart) }
         enter(.failed)
         status.reason = reason
-        pendingRecovery = max(recovery, definition.recovery, .componentRestart)
     }
 
     mutating func takePendingRecovery() -> Recovery? {
@@ -115,11 +116,13 @@ struct Component: Sendable {
         return pendingRecovery
     }
 
-    mutating func recordFailover(of workloads: [String]) { status.failedWorkloads = workloads }
-
     mutating func sessionsEnded(_ sessions: Set<SessionID>) {
         waiters.removeAll { sessions.contains($0.caller.session) }
-        if let registrant, sessions.contains(registrant) { fail("its process exited or closed its AMF handle") }
+        if let registrant, sessions.contains(registrant) {
+            fail(
+                "its process exited or closed its AMF handle",
+                recovery: monitored[registrant.processID] ?? .noRecommendation)
+        }
         checks = checks.filter { !sessions.contains($0.value.session) }
         invocations = invocations.filter { !sessions.contains($0.value.session) }
     }
@@ -175,7 +178,9 @@ struct Component: Sendable {
     /// Returns the HA state for a CSI. A component that asks from within its callback gets the state being assigned.
     func state(of csi: AISName) -> HAState? {
         for invocation in invocations.values {
-            if case .assignment(let step) = invocation.purpose, step.csi.name == csi, let state = step.state { return state }
+            if case .assignment(let step) = invocation.purpose, step.csi.name == csi, let state = step.state {
+                return state
+            }
         }
         return assigned[csi]?.state
     }
@@ -195,7 +200,7 @@ struct Component: Sendable {
 
     private mutating func fail(_ invocation: Invocation, _ problem: String) {
         switch invocation.purpose {
-        case .terminate: enter(.terminated)
+        case .terminate: fail("it \(problem) the terminate callback")
         case .healthCheck(let key):
             fail("it \(problem) health check \(key)", recovery: checks[key]?.recovery ?? .noRecommendation)
         case .assignment(let step):
@@ -271,17 +276,16 @@ struct Component: Sendable {
         }
     }
 
-    mutating func addWaiter(_ caller: ClientKey, while phase: ComponentPhase, until deadline: Instant) throws(AISError) {
+    mutating func addWaiter(_ caller: ClientKey, while phase: ComponentPhase, until deadline: Instant) throws(AISError)
+    {
         guard waiters.count < ComponentLimits.perComponent else { throw .noResources }
-        var seen = status
-        seen.phase = phase
-        waiters.append(Waiter(caller: caller, seen: seen, deadline: deadline))
+        waiters.append(Waiter(caller: caller, phase: phase, deadline: deadline))
     }
 
-    /// Answers the waiting requests that have timed out or have something new to learn.
+    /// Answers the waiting requests that have timed out or whose phase has ended.
     mutating func answerWaiters(in context: inout ServiceContext) {
         let (status, now) = (status, context.now)
-        let isDue = { (waiter: Waiter) in waiter.seen != status || waiter.deadline <= now }
+        let isDue = { (waiter: Waiter) in waiter.phase != status.phase || waiter.deadline <= now }
         for waiter in waiters where isDue(waiter) { context.reply(to: waiter.caller, status.write) }
         waiters.removeAll(where: isDue)
     }

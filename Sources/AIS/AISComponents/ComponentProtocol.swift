@@ -2,7 +2,7 @@ internal import AISTypes
 package import ClusterTypes
 
 /// The requests to ``ComponentService``. Each body starts with the name of a component, unless noted otherwise. The
-/// reply is empty, unless noted otherwise. Libraries/amf/amf.c is the C counterpart.
+/// reply is empty, unless noted otherwise. Libraries/amf/amf.h is the C counterpart.
 package enum ComponentOperation: UInt16, Sendable {
     /// Makes the session the receiver of the component's callbacks.
     case register = 1
@@ -31,7 +31,7 @@ package enum ComponentOperation: UInt16, Sendable {
     /// The whole body is a ``ComponentDefinition``. The component must now register.
     case instantiate = 32
     /// A ``ComponentPhase`` and a timeout in nanoseconds (8 bytes). The reply is a ``ComponentStatus``. It is sent as soon
-    /// as the component is in another phase or its monitored processes change, or else after the timeout.
+    /// as the component is in another phase, or else after the timeout.
     case wait
     /// Sends the terminate callback.
     case terminate
@@ -42,7 +42,7 @@ package enum ComponentOperation: UInt16, Sendable {
     /// The whole body is a ``Workload`` and an ``HAState`` (active or standby), or 0 to remove the workload. The reply is
     /// sent when every component of the service unit has either responded to its callbacks or failed.
     case assign
-    /// The whole body is the workload's resource ID. The reply is its ``HAState``, and whether it must fail over (a flag).
+    /// The whole body is the workload's resource ID. The reply is its ``HAState``, and why it must fail over, or an empty string.
     case getWorkload
 }
 

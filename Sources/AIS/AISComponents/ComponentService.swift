@@ -12,8 +12,8 @@ package struct ComponentService: LocalService {
     private struct Assignment {
         let workload: Workload
         let state: HAState
-        /// Whether a component failure requires the workload to fail over.
-        var hasFailed = false
+        /// The component failure that requires the workload to fail over.
+        var failure: String?
     }
 
     package static let kind = ServiceKind.components
@@ -23,8 +23,7 @@ package struct ComponentService: LocalService {
     private var assignments: [String: Assignment] = [:]
     /// The `assign` requests that wait for the callbacks of a service unit.
     private var assigners: [(caller: ClientKey, unit: AISName)] = []
-    /// The number of component restarts in each service unit's current probation period.
-    private var restarts: [AISName: (count: UInt32, end: Instant)] = [:]
+    private var escalation = Escalation()
     private var deadlines = Deadlines<AISName>()
     private var runs: UInt32 = 0
 
@@ -47,7 +46,7 @@ package struct ComponentService: LocalService {
             guard let assignment = assignments[try reader.readText()] else { throw AISError.notExist }
             context.reply(to: request.caller) { writer in
                 writer.write(assignment.state.rawValue)
-                writer.write(assignment.hasFailed)
+                writer.write(assignment.failure ?? "")
             }
         case .respond: try respond(to: reader.read(), succeeded: reader.readFlag(), for: request.caller, in: &context)
         case .forget:
@@ -140,7 +139,9 @@ package struct ComponentService: LocalService {
         guard max(others.count, assigners.count) < ComponentLimits.components else { throw AISError.noResources }
         // A CSI that appears twice could be wanted in two states, and its callbacks would never end.
         var names = Set<AISName>()
-        for other in others where other.workload.unit == workload.unit { names.formUnion(other.workload.csis.map(\.name)) }
+        for other in others where other.workload.unit == workload.unit {
+            names.formUnion(other.workload.csis.map(\.name))
+        }
         let isUnique = workload.csis.allSatisfy { names.insert($0.name).inserted }
         guard state == nil || isUnique, state != .quiesced else { throw AISError.invalidParameter }
         let previous = assignments[workload.resource]?.workload.unit
@@ -177,31 +178,24 @@ package struct ComponentService: LocalService {
     }
 
     /// Marks everything that has to be recovered together with a failed component.
-    private mutating func recover(_ failed: ComponentDefinition, by recovery: Recovery, in context: inout ServiceContext) {
-        context.log(.warning, "AMF component \(failed.name) failed: \(components[failed.name]?.status.reason ?? "")")
-        guard recovery == .componentRestart else {
-            let moving = assignments.filter {
-                $0.value.state == .active && (recovery > .componentFailover || $0.value.workload.unit == failed.unit)
-            }
-            for resource in moving.keys { assignments[resource]?.hasFailed = true }
-            components[failed.name]?.recordFailover(of: moving.keys.sorted())
-            return
+    private mutating func recover(
+        _ failed: ComponentDefinition, by recovery: Recovery, in context: inout ServiceContext
+    ) {
+        let failure = "component \(failed.name) failed: \(components[failed.name]?.status.reason ?? "")"
+        let active = assignments.filter { $0.value.state == .active }
+        let isActive = active.values.contains { $0.workload.unit == failed.unit }
+        let scope = escalation.scope(of: recovery, for: failed, isActive: isActive, now: context.now)
+        context.log(.warning, "AMF \(failure); recovery: \(scope.rawValue)")
+        for (resource, assignment) in active {
+            let isOwn = assignment.workload.unit == failed.unit
+            if scope == .nodeFailover || isOwn && scope.isFailover { assignments[resource]?.failure = failure }
         }
-        guard countRestart(of: failed, now: context.now) else { return }
+        guard scope.restartsUnit else { return }
         for name in members(of: failed.unit) where name != failed.name {
-            components[name]?.fail("its service unit is being restarted because \(failed.name) failed too often")
+            components[name]?.fail("its service unit is being restarted because \(failed.name) failed")
             _ = components[name]?.takePendingRecovery()
             publish(name, in: &context)
         }
-    }
-
-    /// Counts a component restart, and returns whether it escalates to a restart of the service unit.
-    private mutating func countRestart(of failed: ComponentDefinition, now: Instant) -> Bool {
-        restarts = restarts.filter { $0.value.end > now }
-        let (count, end) = restarts.removeValue(forKey: failed.unit) ?? (0, now + failed.restartProbation)
-        guard count < failed.restartLimit else { return true }
-        if restarts.count < ComponentLimits.components { restarts[failed.unit] = (count + 1, end) }
-        return false
     }
 
     // MARK: Assignments
@@ -220,7 +214,7 @@ package struct ComponentService: LocalService {
         let role: HAState = workloads.contains { $0.state == .active } ? .active : .standby
         var plan = AssignmentPlan(components: names.compactMap { components[$0] })
         for entry in workloads where entry.state == role {
-            plan.want(entry.workload, in: role, isFrozen: entry.hasFailed)
+            plan.want(entry.workload, in: role, isFrozen: entry.failure != nil)
         }
         guard let step = plan.nextStep else {
             for assigner in assigners where assigner.unit == unit { context.reply(to: assigner.caller) }

@@ -27,10 +27,12 @@ package struct ComponentDefinition: Sendable, Equatable {
     package var terminateTimeout = Duration.seconds(10)
     package var setTimeout = Duration.seconds(10)
     package var removeTimeout = Duration.seconds(10)
-    /// How many component restarts the service unit may have within `restartProbation`. The next failure restarts all of
-    /// its components.
-    package var restartLimit = UInt32.max
-    package var restartProbation = Duration.zero
+    /// The limit on component restarts in the service unit. The next failure restarts all of its components.
+    package var componentRestarts = EscalationLimit()
+    /// The limit on restarts of the service unit. The next failure makes the unit fail over.
+    package var unitRestarts = EscalationLimit()
+    /// The limit on failovers from this node. The next failure makes all service units on the node fail over.
+    package var unitFailovers = EscalationLimit()
     package var healthChecks: [HealthCheck] = []
 
     package init(name: AISName, unit: AISName) {
@@ -46,10 +48,12 @@ package struct ComponentDefinition: Sendable, Equatable {
         terminateTimeout = try reader.readTimeout()
         setTimeout = try reader.readTimeout()
         removeTimeout = try reader.readTimeout()
-        restartProbation = try reader.readTimeout()
-        restartLimit = try reader.read()
+        componentRestarts = try EscalationLimit(count: reader.read(), probation: reader.readTimeout())
+        unitRestarts = try EscalationLimit(count: reader.read(), probation: reader.readTimeout())
+        unitFailovers = try EscalationLimit(count: reader.read(), probation: reader.readTimeout())
         healthChecks = try reader.readList(limit: ComponentLimits.perComponent) {
-            HealthCheck(key: try AISName(from: &$0), period: try $0.readTimeout(), maximumDuration: try $0.readTimeout())
+            HealthCheck(
+                key: try AISName(from: &$0), period: try $0.readTimeout(), maximumDuration: try $0.readTimeout())
         }
         guard healthChecks.allSatisfy({ $0.period >= .milliseconds(1) }) else { throw AISError.invalidParameter }
     }
@@ -59,10 +63,11 @@ package struct ComponentDefinition: Sendable, Equatable {
         unit.write(to: &writer)
         writer.write(recovery.rawValue)
         writer.write(acceptsStandby)
-        for time in [instantiateTimeout, terminateTimeout, setTimeout, removeTimeout, restartProbation] {
-            writer.write(time)
+        for time in [instantiateTimeout, terminateTimeout, setTimeout, removeTimeout] { writer.write(time) }
+        for limit in [componentRestarts, unitRestarts, unitFailovers] {
+            writer.write(limit.count)
+            writer.write(limit.probation)
         }
-        writer.write(restartLimit)
         writer.writeList(healthChecks) { writer, check in
             check.key.write(to: &writer)
             writer.write(check.period)
@@ -153,8 +158,6 @@ package struct ComponentStatus: Sendable, Equatable {
     package var processID: UInt32 = 0
     /// The processes whose exit is a failure of the component.
     package var monitoredProcesses: [UInt32] = []
-    /// The resource IDs of the workloads that must fail over because the component failed.
-    package var failedWorkloads: [String] = []
 
     init() {}
 
@@ -163,7 +166,6 @@ package struct ComponentStatus: Sendable, Equatable {
         reason = try reader.readText()
         processID = try reader.read()
         monitoredProcesses = try reader.readList(limit: ComponentLimits.perComponent) { try $0.read() }
-        failedWorkloads = try reader.readList(limit: ComponentLimits.components) { try $0.readText() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -171,6 +173,5 @@ package struct ComponentStatus: Sendable, Equatable {
         writer.write(reason)
         writer.write(processID)
         writer.writeList(monitoredProcesses) { $0.write($1) }
-        writer.writeList(failedWorkloads) { $0.write($1) }
     }
 }

@@ -65,7 +65,9 @@ package struct ProtectionGroupService: ReplicatedService {
         var callback: [UInt8]?
         switch ProtectionGroupOperation(rawValue: request.operation) {
         case .setMember:
-            let (name, state, rank) = (try AISName(from: &reader), try reader.readAssignment(), try reader.read(UInt32.self))
+            let (name, state, rank) = (
+                try AISName(from: &reader), try reader.readAssignment(), try reader.read(UInt32.self)
+            )
             group.members[name] = state.map { Member(session: request.session, state: $0, rank: rank) }
         case .track:
             let (flags, wantsReply) = (try reader.read(UInt8.self), try reader.readFlag())
@@ -119,7 +121,8 @@ package struct ProtectionGroupService: ReplicatedService {
         groups[csi] = group.size == 0 ? nil : group
     }
 
-    private static func notify(_ session: SessionID, of csi: AISName, _ list: [UInt8], in context: inout ServiceContext) {
+    private static func notify(_ session: SessionID, of csi: AISName, _ list: [UInt8], in context: inout ServiceContext)
+    {
         context.notify(session, code: ComponentCallback.protectionGroup.rawValue) { writer in
             csi.write(to: &writer)
             writer.append(list)
