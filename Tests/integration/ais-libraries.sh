@@ -11,7 +11,7 @@ printf 'uidgid {\n    uid: %s\n}\n' $permitted >>"$scratch/n1/etc/corosync.conf"
 for node in n1 n2; do start_node $node; done
 
 # Service, library, and the soname's number in OpenAIS and in OpenSAF.
-libraries=("clm SaClm 3 0" "ckpt SaCkpt 3 1" "evt SaEvt 3 1" "lck SaLck 3 0" "msg SaMsg 4 1" "tmr SaTmr 3")
+libraries=("clm SaClm 3 0" "ckpt SaCkpt 3 1" "evt SaEvt 3 1" "lck SaLck 3 0" "msg SaMsg 4 1" "amf SaAmf 3 0" "tmr SaTmr 3")
 lib=$scratch/usr/lib
 make -s -j2 -C "$top/Libraries" install PREFIX="$scratch/usr" LIBRARIES="${libraries[*]%% *}"
 export PKG_CONFIG_LIBDIR=$lib/pkgconfig LD_LIBRARY_PATH=$lib LOCKSTEP_ROOT=$scratch/n1 LOCKSTEP_PEER_ROOT=$scratch/n2
@@ -78,4 +78,20 @@ kill -KILL "$(daemon_of n1)"
 wait_for 40 "the client to notice" grep -q down "$scratch/restart.txt"
 start_node n1
 wait $client || fail "the client did not survive the restart"
+
+# The holder is suspended, so it does not notice that its daemon is restarted. It must keep its lock until it exits.
+ip netns exec "$(namespace_of n2)" "$bin/lockstep" --root "$scratch/n2" lock -w 20 held -c "echo \$PPID >$scratch/guardian; exec sleep 60" 2>/dev/null &
+holder=$!
+wait_for 20 "the holder" test -s "$scratch/guardian"
+kill -STOP "$(cat "$scratch/guardian")"
+trap 'kill -CONT "$(cat "$scratch/guardian")" 2>/dev/null || true; clean_up' EXIT
+kill -KILL "$(daemon_of n2)"
+wait_for 20 "n2 to stop" is_stopped n2
+start_node n2
+wait_for 20 "the AIS services on n2" on n2 lock -n ready -- true
+! on n1 lock -w 0.5 held -- true || fail "the lock was granted although its holder is still running"
+kill -CONT "$(cat "$scratch/guardian")"
+wait $holder || true
+on n1 lock -w 20 held -- true || fail "the lock was not released when its holder exited"
+
 awk '/checks/ { total += $1; count++ } END { print total " checks in " count " programs" }' "$scratch/summaries" "$scratch/restart.txt"

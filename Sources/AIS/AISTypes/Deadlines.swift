@@ -7,9 +7,10 @@ package struct Deadlines<Key: Hashable & Comparable & Sendable>: Sendable {
     /// The timeouts, earliest first. Most new timeouts are the latest, so inserting them is cheap.
     private var sorted: ArraySlice<(time: Instant, key: Key)> = []
 
-    package init() {}
+    /// The time at which the first timeout ends. It is stored because it is read several times for every request.
+    package private(set) var earliest: Instant?
 
-    package var earliest: Instant? { sorted.first?.time }
+    package init() {}
 
     /// The time at which a key's timeout ends. Assigning `nil` cancels the timeout.
     package subscript(key: Key) -> Instant? {
@@ -18,14 +19,16 @@ package struct Deadlines<Key: Hashable & Comparable & Sendable>: Sendable {
             if let old = times[key] { sorted.remove(at: position(of: old, key)) }
             times[key] = newValue
             if let newValue { sorted.insert((newValue, key), at: position(of: newValue, key)) }
+            earliest = sorted.first?.time
         }
     }
 
     /// Removes and returns the key of the earliest timeout, if that has ended by `now`.
     package mutating func takeDue(at now: Instant) -> Key? {
-        guard let first = sorted.first, first.time <= now else { return nil }
+        guard let earliest, earliest <= now, let first = sorted.first else { return nil }
         sorted.removeFirst()
         times[first.key] = nil
+        self.earliest = sorted.first?.time
         return first.key
     }
 

@@ -12,7 +12,7 @@ extension Listing {
     var command: Command {
         Command(rawValue, summary, usage: ["[--output-as json]"], options: [formatOption]) { session, arguments in
             try arguments.expectWords(atMost: 0)
-            let (status, report) = try session.withAISClient { client in
+            let (status, report) = try AISConnector(session).withClient { client in
                 (try client.currentStatus(), self == .status ? nil : try client.report(service))
             }
             if report != nil, status["available"]?.bool == false {

@@ -24,10 +24,10 @@ private let sectionsCommand = Command(
     try arguments.expectWords(atMost: 1)
     let checkpoint = try arguments.name(of: "checkpoint")
     var sections: [SectionPage.Section] = []
-    try session.withAISClient { client in
+    try AISConnector(session).withClient { client in
         while true {
             let request = SectionRequest(.list(after: sections.last?.id), checkpoint)
-            let page = try decode(try session.perform(request, with: client), SectionPage.init(from:))
+            let page = try decode(try AISConnector(session).perform(request, with: client), SectionPage.init(from:))
             sections += page.sections
             if !page.hasMore { return }
         }
@@ -46,7 +46,7 @@ private let getCommand = Command(
         + idHelp
 ) { session, arguments in
     let (checkpoint, id) = try arguments.section(wordLimit: 2)
-    let data = try decodeBytes(try session.perform(.get(id), checkpoint))
+    let data = try decodeBytes(try AISConnector(session).perform(.get(id), checkpoint))
     try writeFile("-", data, mode: nil)
     if session.console.isTerminal, data.last != UInt8(ascii: "\n") { session.console.print() }
 }
@@ -74,14 +74,14 @@ private let putCommand = Command(
         condition = .ifEqual(Array(expected.utf8))
     }
     let data = try arguments.word(2).map { Array($0.utf8) } ?? readFile("-")
-    try session.perform(.put(id, data: data, condition), checkpoint)
+    try AISConnector(session).perform(.put(id, data: data, condition), checkpoint)
 }
 
 private let deleteCommand = Command(
     "delete", "Delete a checkpoint section", usage: ["CHECKPOINT SECTION"], details: idHelp
 ) { session, arguments in
     let (checkpoint, id) = try arguments.section(wordLimit: 2)
-    try session.perform(.delete(id), checkpoint)
+    try AISConnector(session).perform(.delete(id), checkpoint)
 }
 
 private let unlinkCommand = Command(
@@ -90,7 +90,7 @@ private let unlinkCommand = Command(
 ) { session, arguments in
     try arguments.expectWords(atMost: 1)
     let checkpoint = try arguments.name(of: "checkpoint")
-    try session.perform(.unlink, checkpoint)
+    try AISConnector(session).perform(.unlink, checkpoint)
 }
 
 extension Arguments {
@@ -106,10 +106,10 @@ extension Arguments {
     }
 }
 
-extension Session {
+extension AISConnector {
     @discardableResult
     fileprivate func perform(_ action: SectionRequest.Action, _ checkpoint: AISName) throws -> [UInt8] {
-        try withAISClient { try perform(SectionRequest(action, checkpoint), with: $0) }
+        try withClient { try perform(SectionRequest(action, checkpoint), with: $0) }
     }
 
     fileprivate func perform(_ request: SectionRequest, with client: AISClient) throws -> [UInt8] {

@@ -70,10 +70,10 @@ private func runLocked(_ options: LockOptions, _ session: Session) throws {
     }
     let (console, start) = (session.console, Instant.now())
     var acquisition = LockAcquisition(options, console: console, now: session.facilities.now()) {
-        () throws(AISClientFailure) in try AISClient(path: session.aisSocket, handlesRevocation: true)
+        () throws(AISClientFailure) in try AISClient(path: AISConnector(session).socket, handlesRevocation: true)
     }
     let outcome: LockAcquisition.Outcome
-    do { outcome = try acquisition.run() } catch { throw session.commandFailure(error) }
+    do { outcome = try acquisition.run() } catch { throw AISConnector(session).commandFailure(error) }
     func explain(_ text: String) { if options.isVerbose { console.note(text) } }
     switch outcome {
     case .conflict:

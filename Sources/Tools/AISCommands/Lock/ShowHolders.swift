@@ -9,7 +9,7 @@ internal import JSONText
 
 /// `lock --show NAME`: prints the holders and waiters, and fails if there is no holder.
 func showHolders(of name: AISName, asJSON: Bool, _ session: Session) throws {
-    let lock = try session.withAISClient { client in
+    let lock = try AISConnector(session).withClient { client in
         let reply = try client.call(
             .locks, LockOperation.query.rawValue, ByteWriter.bytes(name.write), timeout: requestTimeout)
         return try decode(reply, LockSummary.init(from:)).json(members: client.nodeNames)
@@ -43,10 +43,10 @@ func watchHolders(of name: AISName, asJSON: Bool, _ session: Session) throws {
     }
     while true {
         do throws(AISClientFailure) {
-            try follow(name, with: try AISClient(path: session.aisSocket, handlesRevocation: true), show)
+            try follow(name, with: try AISClient(path: AISConnector(session).socket, handlesRevocation: true), show)
         } catch {
             if previous != nil || error.isUnavailable { show(.unknownHolders(of: name, because: error)) }
-            guard error.isUnavailable else { throw session.commandFailure(error) }
+            guard error.isUnavailable else { throw AISConnector(session).commandFailure(error) }
             session.facilities.pause(retryInterval)
         }
     }

@@ -1,9 +1,9 @@
-package import AISClient
+internal import AISClient
 internal import AISTypes
 internal import ClusterConfiguration
-package import ClusterSession
+internal import ClusterSession
 internal import ClusterTypes
-package import CommandLineSupport
+internal import CommandLineSupport
 internal import Glibc
 internal import SystemAccess
 internal import ToolReports
@@ -13,17 +13,23 @@ let requestTimeout = Duration.seconds(30)
 /// The pause between attempts while the services are unavailable.
 let retryInterval = Duration.milliseconds(200)
 
-extension Session {
-    var aisSocket: String { NodeDirectory(root: root).aisSocket }
+/// Connects a command to the AIS services of its node, and explains failures.
+struct AISConnector {
+    private let root: String?
+    let programName: String
+
+    init(_ session: Session) { (root, programName) = (session.root, session.programName) }
+
+    var socket: String { NodeDirectory(root: root).aisSocket }
 
     /// Runs `body` with a new AIS session, and converts an `AISClientFailure` into a `CommandFailure`.
-    package func withAISClient<Value>(_ body: (AISClient) throws -> Value) throws -> Value {
-        do { return try body(try AISClient(path: aisSocket)) } catch let failure as AISClientFailure {
+    func withClient<Value>(_ body: (AISClient) throws -> Value) throws -> Value {
+        do { return try body(try AISClient(path: socket)) } catch let failure as AISClientFailure {
             throw commandFailure(failure)
         }
     }
 
-    package func commandFailure(_ failure: AISClientFailure) -> CommandFailure {
+    func commandFailure(_ failure: AISClientFailure) -> CommandFailure {
         switch failure {
         case .cannotConnect(let cause) where cause.code == ENOENT || cause.code == ECONNREFUSED:
             CommandFailure(
