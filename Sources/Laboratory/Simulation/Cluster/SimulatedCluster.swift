@@ -165,6 +165,8 @@ final class SimulatedCluster {
         orderChecker.finish(at: now, present: present)
         ringChecker.finish(at: now, calmSince: now + .seconds(-2), isStill: !hasManagers)
         outcome.violations = foundSoFar + viewChecker.violations(at: now) + retransmissionChecker.violations(at: now)
+        // A run that was cut short fails the checks at its end, which would hide the check that stopped it.
+        if shouldStopEarly { outcome.violations.removeAll { $0.promise != options.stopAtCheck } }
         if qnetd?.hasTimedOutLiveNode == true {
             // One partition may then have the device's vote before another has noticed losing it.
             outcome.violations.removeAll { $0.promise == .oneQuorum }
