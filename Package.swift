@@ -226,7 +226,11 @@ let package = Package(
                 tests("AISEvents", ["AISTypes", "ClusterTypes", "JSONText"]),
                 library(
                     "AISIPC",
-                    ["AISNode", "AISTypes", "CLinux", "ClusterTypes", "EventLoop", "LocalIPC", "SystemAccess"]),
+                    [
+                        "AISComponents", "AISNode", "AISTypes", "CLinux", "ClusterTypes", "EventLoop", "LocalIPC",
+                        "SystemAccess",
+                    ]),
+                tests("AISIPC", ["AISComponents", "AISTypes", "CLinux", "ClusterTypes", "LocalIPC"]),
                 library("AISLocks", ["AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISLocks", ["AISTypes", "ClusterTypes", "JSONText"]),
                 library("AISMembership", ["AISTypes", "ClusterTypes", "JSONText"]),

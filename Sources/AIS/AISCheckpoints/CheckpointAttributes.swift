@@ -17,6 +17,8 @@ enum CheckpointLimits {
     static let replyData = ClientFrame.bodyLimit - 4 * (vectorLength + 1)
     /// The number of descriptors in one reply to `CheckpointOperation.list`.
     static let listLength = 1000
+    /// The size of all callbacks about sections that expire at the same time. Further callbacks list no sections.
+    static let expiryCallbacks = 32 << 20
 
     static let checkpointOverhead = 512
     static let sectionOverhead = 160

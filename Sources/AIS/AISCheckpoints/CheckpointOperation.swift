@@ -99,6 +99,7 @@ package enum PutCondition: UInt8, Sendable {
 package enum CheckpointCallback: UInt16, Sendable {
     /// Sections of a tracked checkpoint were created, written or deleted.
     ///
-    /// Body: handle, and a list whose elements are ID, offset (8 bytes) and the number of bytes written (8).
+    /// Body: handle, and a list whose elements are ID, offset (8 bytes) and the number of bytes written (8). The list is
+    /// empty if more sections have expired than `CheckpointLimits.expiryCallbacks` allows to be listed.
     case changed = 1
 }

@@ -8,13 +8,6 @@ package import JSONText
 package struct CheckpointService: ReplicatedService {
     package static let kind = ServiceKind.checkpoints
 
-    /// A range of a section that was changed. It is empty if the section was deleted.
-    private struct Change {
-        let id: Bytes
-        var offset: UInt64 = 0
-        var data: Bytes = []
-    }
-
     private var store = CheckpointStore()
     private var handles = HandleTable()
     /// The sessions that receive `CheckpointCallback.changed`.
@@ -72,10 +65,18 @@ package struct CheckpointService: ReplicatedService {
     package mutating func clusterChanged(unreachable: Set<NodeID>, in context: inout ServiceContext) {}
 
     package mutating func expire(in context: inout ServiceContext) {
+        var budget = CheckpointLimits.expiryCallbacks
         while let (number, sections) = store.expireNext(at: context.now) {
+            guard !sections.isEmpty else { continue }
+            let recipients = recipients(in: number)
+            budget -= recipients.count * sections.reduce(0) { $0 + $1.count + Change.overhead }
+            guard budget >= 0 else {
+                Change.announce([], to: recipients, in: &context)
+                continue
+            }
             for start in stride(from: 0, to: sections.count, by: CheckpointLimits.vectorLength) {
                 let batch = sections[start...].prefix(CheckpointLimits.vectorLength)
-                announce(batch.map { Change(id: $0[...]) }, in: number, &context)
+                Change.announce(batch.map { Change(id: $0[...]) }, to: recipients, in: &context)
             }
         }
     }
@@ -320,23 +321,20 @@ package struct CheckpointService: ReplicatedService {
         context.reply(to: call.caller)
     }
 
-    /// Notifies each tracking session that has the checkpoint open, once, with the lowest of its handles.
-    private func announce(
-        _ changes: @autoclosure () -> [Change], in number: CheckpointStore.Number, _ context: inout ServiceContext
-    ) {
-        guard !trackers.isEmpty, let users = try? store.checkpoint(number).users else { return }
+    private func announce(_ changes: [Change], in number: CheckpointStore.Number, _ context: inout ServiceContext) {
+        Change.announce(changes, to: recipients(in: number), in: &context)
+    }
+
+    /// Returns the lowest handle of each tracking session that has the checkpoint open.
+    private func recipients(in number: CheckpointStore.Number) -> [ClientKey] {
+        guard !trackers.isEmpty, let users = try? store.checkpoint(number).users else { return [] }
+        var recipients: [ClientKey] = []
         var previous: SessionID?
-        for user in users where user.session != previous && trackers.contains(user.session) {
+        for user in users where user.session != previous {
             previous = user.session
-            context.notify(user.session, code: CheckpointCallback.changed.rawValue) { writer in
-                writer.write(user.id)
-                writer.writeList(changes()) { writer, change in
-                    writer.writeBytes(Array(change.id))
-                    writer.write(change.offset)
-                    writer.write(UInt64(change.data.count))
-                }
-            }
+            if trackers.contains(user.session) { recipients.append(user) }
         }
+        return recipients
     }
 
     // MARK: Access by name

@@ -76,6 +76,14 @@ struct Component: Sendable {
         invocation >> 40 == lastInvocation >> 40 && invocation <= lastInvocation
     }
 
+    /// Returns whether a session may respond to a callback. Only the process that received it may do so, because a forged
+    /// response could let another node become active while this component still is.
+    func acceptsResponse(to number: UInt64, from session: SessionID) -> Bool {
+        guard let invocation = invocations[number], invocation.session != session else { return true }
+        if case .healthCheck = invocation.purpose { return true }
+        return session.processID != 0 && session.processID == invocation.session.processID
+    }
+
     func isUsed(by sessions: Set<SessionID>) -> Bool {
         let users = checks.values.map(\.session) + waiters.map(\.caller.session) + [registrant].compactMap { $0 }
         return users.contains(where: sessions.contains)

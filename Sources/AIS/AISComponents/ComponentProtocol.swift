@@ -44,6 +44,9 @@ package enum ComponentOperation: UInt16, Sendable {
     case assign
     /// The whole body is the workload's resource ID. The reply is its ``HAState``, and why it must fail over, or an empty string.
     case getWorkload
+
+    /// Whether only the resource agents may send this request.
+    package var isForAgents: Bool { rawValue >= Self.instantiate.rawValue }
 }
 
 /// The callbacks to a component. Each body starts with an invocation (8 bytes) and the name of the component.

@@ -154,9 +154,9 @@ package struct ComponentService: LocalService {
     private mutating func respond(
         to invocation: UInt64, succeeded: Bool, for caller: ClientKey, in context: inout ServiceContext
     ) throws {
-        guard let name = components.first(where: { $0.value.issued(invocation) })?.key else {
-            throw AISError.invalidParameter
-        }
+        guard let name = components.first(where: { $0.value.issued(invocation) })?.key,
+            components[name]?.acceptsResponse(to: invocation, from: caller.session) == true
+        else { throw AISError.invalidParameter }
         let reply = components[name]?.respond(to: invocation, succeeded: succeeded, now: context.now) ?? []
         context.reply(to: caller) { $0.append(reply) }
         settle(name, in: &context)

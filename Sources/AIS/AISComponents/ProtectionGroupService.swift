@@ -30,6 +30,11 @@ package struct ProtectionGroupService: ReplicatedService {
         var trackers: [SessionID: Bool] = [:]
 
         var size: Int { members.count + trackers.count }
+
+        func isUsed(by sessions: Set<SessionID>) -> Bool {
+            members.values.contains { sessions.contains($0.session) }
+                || trackers.keys.contains(where: sessions.contains)
+        }
     }
 
     private enum Change: UInt8 {
@@ -85,28 +90,30 @@ package struct ProtectionGroupService: ReplicatedService {
             else { throw AISError.noResources }
         }
         context.reply(to: request.caller) { $0.append(reply) }
-        if let callback { Self.notify(request.session, of: csi, callback, in: &context) }
+        if let callback { Self.notify(request.session, Self.callback(for: csi, callback), in: &context) }
         update(csi, to: group, in: &context)
     }
 
     package mutating func sessionsEnded(_ sessions: Set<SessionID>, in context: inout ServiceContext) {
         guard sessions.contains(where: { usage[$0] != nil }) else { return }
-        for (csi, old) in groups.sorted(by: { $0.key < $1.key }) {
+        // Sorting all groups would be slow, and many sessions can end at once.
+        for (csi, old) in groups.lazy.filter({ $0.value.isUsed(by: sessions) }).sorted(by: { $0.key < $1.key }) {
             let group = Group(
                 members: old.members.filter { !sessions.contains($0.value.session) },
                 trackers: old.trackers.filter { !sessions.contains($0.key) })
-            if group.size != old.size { update(csi, to: group, in: &context) }
+            update(csi, to: group, in: &context)
         }
     }
 
     private mutating func update(_ csi: AISName, to group: Group, in context: inout ServiceContext) {
         let old = groups[csi] ?? Group()
         store(csi, group)
-        guard old.members != group.members else { return }
-        let all = Self.list(from: old, to: group, changesOnly: false)
-        let changed = Self.list(from: old, to: group, changesOnly: true)
+        guard !group.trackers.isEmpty, old.members != group.members else { return }
+        // The callbacks share two buffers. With a copy for each tracker, one request could allocate 2 GiB.
+        let all = Self.callback(for: csi, Self.list(from: old, to: group, changesOnly: false))
+        let changed = Self.callback(for: csi, Self.list(from: old, to: group, changesOnly: true))
         for (session, changesOnly) in group.trackers.sorted(by: { $0.key < $1.key }) {
-            Self.notify(session, of: csi, changesOnly ? changed : all, in: &context)
+            Self.notify(session, changesOnly ? changed : all, in: &context)
         }
     }
 
@@ -121,12 +128,15 @@ package struct ProtectionGroupService: ReplicatedService {
         groups[csi] = group.size == 0 ? nil : group
     }
 
-    private static func notify(_ session: SessionID, of csi: AISName, _ list: [UInt8], in context: inout ServiceContext)
-    {
-        context.notify(session, code: ComponentCallback.protectionGroup.rawValue) { writer in
-            csi.write(to: &writer)
-            writer.append(list)
-        }
+    private static func notify(_ session: SessionID, _ body: ByteWriter, in context: inout ServiceContext) {
+        context.notify(session, code: ComponentCallback.protectionGroup.rawValue) { $0 = body }
+    }
+
+    private static func callback(for csi: AISName, _ list: [UInt8]) -> ByteWriter {
+        var writer = ByteWriter()
+        csi.write(to: &writer)
+        writer.append(list)
+        return writer
     }
 
     private static func list(from old: Group, to new: Group, changesOnly: Bool) -> [UInt8] {

@@ -9,6 +9,9 @@ internal import LocalIPC
 final class ClientConnection {
     /// How many bytes of output may be unsent before droppable callbacks are discarded.
     private static let dropThreshold = 4 << 20
+    /// How many bytes are read beyond the current frame. All frames of one read are handled at once, so this limits how
+    /// long a client that sends many small requests can keep the thread busy.
+    private static let readAhead = 2 << 10
 
     let descriptor: Int32
     let session: SessionID
@@ -41,7 +44,9 @@ final class ClientConnection {
     ///
     /// - Throws: `DecodingFailure` if the client has sent something other than a frame.
     func receive(using buffer: inout [UInt8]) throws(DecodingFailure) -> [ClientFrame]? {
-        let count = buffer.withUnsafeMutableBytes { recv(descriptor, $0.baseAddress, $0.count, Int32(MSG_DONTWAIT)) }
+        let missing = (ClientFrame.size(ofFirstIn: input[...]) ?? input.count) - input.count
+        let limit = min(missing + Self.readAhead, buffer.count)
+        let count = buffer.withUnsafeMutableBytes { recv(descriptor, $0.baseAddress, limit, Int32(MSG_DONTWAIT)) }
         if count < 0, errno == EAGAIN || errno == EINTR { return [] }
         guard count > 0 else { return nil }
         input += buffer[..<count]

@@ -117,7 +117,8 @@ final class ClientServer {
             Glibc.close(descriptor)
             return
         }
-        lastSession &+= 1
+        // Any user who could predict a session's marker could bind it, and so keep the session's locks for ever.
+        lastSession &+= .random(in: 1...1 << 36)
         let session = SessionID(node: node, number: lastSession, processID: process)
         let connection = ClientConnection(descriptor, session: session, place: place, refusal: refusal)
         connections[session] = connection
@@ -200,9 +201,18 @@ final class ClientServer {
                 send(ServerFrame(.reply, id: hello.id, code: refusal.rawValue), to: connection.session)
                 return disconnect(connection.session)
             }
-            for frame in frames { callbacks.report(.requested(frame, by: connection.session)) }
+            for frame in frames { pass(frame, from: connection) }
             enforceBufferLimit()
         } catch { drop(connection, "it sent an invalid request") }
+    }
+
+    private func pass(_ frame: ClientFrame, from connection: ClientConnection) {
+        guard !ComponentAccess.permits(frame, from: connection.session.processID, at: connection.place) else {
+            return callbacks.report(.requested(frame, by: connection.session))
+        }
+        guard frame.id != 0 else { return }
+        measuring(connection) { connection.send(ServerFrame(.reply, id: frame.id, code: AISError.access.rawValue)) }
+        flush(connection)
     }
 
     private func measuring<Result>(_ connection: ClientConnection, _ work: () throws -> Result) rethrows -> Result {

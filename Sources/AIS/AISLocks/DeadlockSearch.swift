@@ -19,7 +19,7 @@ struct DeadlockSearch {
             // The order decides where the budget runs out, so it must be the same on all nodes.
             for (id, name) in waiting.entries(of: session).sorted(by: { $0.key < $1.key }) {
                 guard let next = resources[name] else { continue }
-                budget -= next.lockCount
+                budget -= next.lockCount + name.bytes.count / LockLimits.nameBytesPerLock
                 guard budget >= 0 else { return false }
                 let key = ClientKey(session, id)
                 guard let waiter = next.waiters.first(where: { $0.key == key }) else { continue }

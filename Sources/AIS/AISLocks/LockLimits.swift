@@ -14,4 +14,6 @@ package enum LockLimits {
     package static let watches = 10_000
     /// The number of locks that one search for a deadlock may examine. If that is not enough, the request waits.
     package static let deadlockSearch = 20_000
+    /// Looking up a long name takes time too, so the search counts this many bytes of a name as one lock.
+    static let nameBytesPerLock = 32
 }

@@ -26,7 +26,8 @@ struct LockResource: Sendable {
     /// Returns the reason why a request that is blocked must not wait, if there is one. It does not look for deadlocks.
     func refusal(of request: Lock) -> LockStatus? {
         func isDuplicate(_ lock: Lock) -> Bool {
-            lock.mode == .exclusive && !lock.isOrphan && lock.session == request.session && lock.handle == request.handle
+            lock.mode == .exclusive && !lock.isOrphan && lock.session == request.session
+                && lock.handle == request.handle
         }
         if request.mode == .exclusive, holders.contains(where: isDuplicate) || waiters.contains(where: isDuplicate) {
             return .duplicateExclusive
@@ -117,14 +118,16 @@ struct LockResource: Sendable {
 
     // MARK: Descriptions
 
-    var summary: LockSummary { LockSummary(name: name, holders: holders.map(\.summary), waiters: waiters.map(\.summary)) }
+    var summary: LockSummary {
+        LockSummary(name: name, holders: holders.map(\.summary), waiters: waiters.map(\.summary))
+    }
 
     func notifyWatchers(in context: inout ServiceContext) {
         guard !watchers.isEmpty else { return }
-        let body = ByteWriter.bytes(summary.write)
-        for watcher in watchers.sorted() {
-            context.notify(watcher, code: LockCallback.changed.rawValue) { $0.append(body) }
-        }
+        // All callbacks share one buffer. With a copy for each watcher, one request could allocate 700 MiB.
+        var body = ByteWriter()
+        summary.write(to: &body)
+        for watcher in watchers.sorted() { context.notify(watcher, code: LockCallback.changed.rawValue) { $0 = body } }
     }
 
     func report(nodeName: (NodeID) -> String) -> JSON {

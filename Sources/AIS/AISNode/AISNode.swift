@@ -10,6 +10,8 @@ internal import Replication
 package struct AISNode: Sendable {
     /// How long requests are held during a membership change before they fail with `AISError.tryAgain`.
     private static let holdTime = Duration.seconds(3)
+    /// How many bytes of reports may be sent between two calls of `flush`. A small request can have a large report.
+    private static let reportLimit = 32 << 20
 
     private let member: GroupMember
     private var channel: GroupChannel<AISMessage>
@@ -26,6 +28,7 @@ package struct AISNode: Sendable {
     private var lastExplanation: String?
     /// The reports of the replicated services since the last `flush`, so that a flood of requests costs only one each.
     private var reports: [ServiceKind: [UInt8]] = [:]
+    private var reportBytes = 0
     private var now = Instant.origin
     private var wallTime: Int64 = 0
     private var effects: [Effect] = []
@@ -121,7 +124,7 @@ package struct AISNode: Sendable {
     /// The caller must perform them in order.
     package mutating func flush(at now: Instant, wallTime: WallTime) -> [Effect] {
         setTime(now, wallTime)
-        reports = [:]
+        (reports, reportBytes) = ([:], 0)
         if heartbeatTime.map({ $0 <= now }) == true {
             heartbeatTime = nil
             perform(channel.heartbeatDue())
@@ -193,10 +196,14 @@ package struct AISNode: Sendable {
             runLocalServices { $0.end([session], in: &$1) }
             effects += clients.finalize(frame, from: session, isAvailable: isAvailable)
         case .report:
+            guard reportBytes < Self.reportLimit else {
+                return effects += frame.refusal(.tryAgain, "too many reports have been requested at once", to: session)
+            }
             guard let kind = frame.body.first.flatMap(ServiceKind.init),
                 let body = reports[kind] ?? report(of: kind).map({ json in ByteWriter.bytes { $0.write(json.text) } })
             else { return effects += frame.refusal(.invalidParameter, to: session) }
             if replica.log.state.services.contains(kind) { reports[kind] = body }
+            reportBytes += body.count
             let fits = body.count <= ClientFrame.bodyLimit
             effects += fits ? frame.answer(body: body, to: session) : frame.refusal(.tooBig, to: session)
         case .hello, nil: effects += frame.refusal(.badOperation, to: session)

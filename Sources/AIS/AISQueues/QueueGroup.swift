@@ -114,19 +114,25 @@ struct QueueGroup: Sendable {
     private var currentEntries: [Entry] { members.map { ($0.name, .unchanged) } }
 
     private func notifyTrackers(of entries: [Entry], in context: inout ServiceContext) {
-        let changes = entries.filter { $0.change != .unchanged }
+        guard !trackers.isEmpty else { return }
+        // The callbacks share two buffers. With a copy for each tracker, one request could allocate 2 GiB.
+        let (all, changes) = (callback(with: entries), callback(with: entries.filter { $0.change != .unchanged }))
         for tracker in trackers {
-            notify(tracker.session, .groupChanged, tracker.changesOnly ? changes : entries, in: &context)
+            context.notify(tracker.session, code: QueueCallback.groupChanged.rawValue) {
+                $0 = tracker.changesOnly ? changes : all
+            }
         }
     }
 
     private func notify(
-        _ session: SessionID, _ callback: QueueCallback, _ entries: [Entry], in context: inout ServiceContext
-    ) {
-        context.notify(session, code: callback.rawValue) {
-            name.write(to: &$0)
-            write(entries, to: &$0)
-        }
+        _ session: SessionID, _ code: QueueCallback, _ entries: [Entry], in context: inout ServiceContext
+    ) { context.notify(session, code: code.rawValue) { $0 = callback(with: entries) } }
+
+    private func callback(with entries: [Entry]) -> ByteWriter {
+        var writer = ByteWriter()
+        name.write(to: &writer)
+        write(entries, to: &writer)
+        return writer
     }
 
     private func write(_ entries: [Entry], to writer: inout ByteWriter) {

@@ -154,4 +154,18 @@ struct CheckpointServiceTests {
         #expect(report.last?["size"]?.integer == 3)
         #expect(report.last?["users"]?.text == #"[{"node":"node1","pid":10}]"#)
     }
+
+    @Test func theCallbacksForExpiredSectionsAreLimited() {
+        let harness = Harness()
+        let sessions = (1...64).map { SessionID(node: NodeID(1), number: $0, processID: 10) }
+        for session in sessions { #expect(harness.open("c", as: 1, .standard, from: session) == nil) }
+        for number in 0..<1100 {
+            let id = "\(number)" + String(repeating: "x", count: 1000)
+            #expect(harness.create(id, expiring: harness.wallTime + second) == nil)
+        }
+        for session in sessions { #expect(harness.call(.track, .flag(true), from: session) == nil) }
+        harness.advance(by: second)
+        #expect(harness.callbacks.map(\.session) == sessions)
+        #expect(harness.callbacks.reduce(0) { $0 + $1.frame.body.count } == 64 * 12)
+    }
 }

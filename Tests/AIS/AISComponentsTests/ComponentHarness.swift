@@ -13,6 +13,8 @@ final class ComponentHarness {
     private(set) var replies: [UInt64: ServerFrame] = [:]
     /// The callbacks that have not been answered.
     private(set) var pending: [(invocation: UInt64, text: String)] = []
+    /// The session that received each callback.
+    private var recipients: [UInt64: SessionID] = [:]
     private var lastID: UInt64 = 0
     private var sessions: [String: SessionID] = [:]
 
@@ -67,7 +69,7 @@ final class ComponentHarness {
         while !pending.isEmpty, seen.count < 1000 {
             let callback = pending.removeFirst()
             seen.append(callback.text)
-            send(ComponentOperation.respond.rawValue) { writer in
+            send(ComponentOperation.respond.rawValue, from: recipients[callback.invocation] ?? Self.agent) { writer in
                 writer.write(callback.invocation)
                 writer.write(succeeded)
             }
@@ -100,18 +102,20 @@ final class ComponentHarness {
     private func run(_ action: (inout ComponentService, inout ServiceContext) -> Void) {
         var context = ServiceContext(localNode: nil, now: now)
         action(&service, &context)
-        for frame in context.outputs.map(\.frame) {
+        for output in context.outputs {
+            let frame = output.frame
             guard frame.kind == .callback else {
                 #expect(replies.updateValue(frame, forKey: frame.id) == nil, "a request was answered twice")
                 continue
             }
-            #expect(throws: Never.self) { try record(frame) }
+            #expect(throws: Never.self) { try record(frame, to: output.session) }
         }
     }
 
-    private func record(_ callback: ServerFrame) throws {
+    private func record(_ callback: ServerFrame, to session: SessionID) throws {
         var reader = ByteReader(callback.body[...])
         let (invocation, component) = (try reader.read(UInt64.self), try reader.readText())
+        recipients[invocation] = session
         switch ComponentCallback(rawValue: callback.code) {
         case .setCSI: pending.append((invocation, "\(try reader.readText()) \(try reader.readCase() as HAState)"))
         case .removeCSI: pending.append((invocation, "\(try reader.readText()) removed"))

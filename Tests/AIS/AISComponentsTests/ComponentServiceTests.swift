@@ -161,4 +161,22 @@ struct ComponentServiceTests {
         test.respond()
         #expect(requests.allSatisfy { test.replies[$0] != nil })
     }
+
+    @Test func anotherProcessCannotConfirmThatAComponentHasGivenUpItsWork() throws {
+        let harness = ComponentHarness()
+        harness.start("a1")
+        harness.assign("w", .active, to: ["a1"])
+        harness.respond()
+        let demotion = harness.assign("w", .standby, to: ["a1"])
+        let invocation = try #require(harness.pending.first).invocation
+        let stranger = SessionID(node: NodeID(1), number: 999, processID: 8)
+        let forged = harness.send(ComponentOperation.respond.rawValue, from: stranger) { writer in
+            writer.write(invocation)
+            writer.write(true)
+        }
+        #expect(harness.replies[forged]?.error == .invalidParameter)
+        #expect(harness.pending.count == 1)
+        harness.respond()
+        #expect(harness.replies[demotion] != nil)
+    }
 }

@@ -55,4 +55,13 @@ struct ProtectionGroupTests {
         for session in sessions { _ = send(0, [], from: session, to: &original) }
         #expect(ByteWriter.bytes(original.write) == ByteWriter.bytes(ProtectionGroupService().write))
     }
+
+    @Test func trackersShareOneCopyOfAMemberList() {
+        var service = ProtectionGroupService()
+        for session in sessions { _ = send(2, [2, 0], from: session, to: &service) }
+        let outputs = send(1, member("a", state: 1), from: sessions[0], to: &service)
+        let bodies = outputs.filter { $0.frame.kind == .callback }.map(\.frame.body)
+        #expect(bodies.count == 3)
+        #expect(Set(bodies.map { $0.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }).count == 1)
+    }
 }

@@ -225,4 +225,25 @@ import Testing
         }
         #expect(errors.compactMap { $0 } == [.noResources])
     }
+
+    @Test func watchersShareOneCopyOfASummary() throws {
+        var locks = LockFixture()
+        for session in [SessionID.first, .second] { _ = try locks.summary(by: .watch, from: session) }
+        locks.acquire(.third, 1, .shared)
+        let bodies = locks.outputs.filter { $0.frame.kind == .callback }.map(\.frame.body)
+        #expect(bodies.count == 2)
+        #expect(Set(bodies.map { $0.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }).count == 1)
+    }
+
+    @Test(arguments: [1, 2000]) func longNamesShortenTheSearchForADeadlock(length: Int) {
+        var locks = LockFixture()
+        locks.acquire(.first, 1, .exclusive)
+        locks.acquire(.second, 1, .exclusive, name: "b")
+        for id in UInt64(2)..<400 {
+            let name = "\(id)" + String(repeating: "x", count: length)
+            for session in [SessionID.third, .second] { locks.acquire(session, id, .exclusive, name: name) }
+        }
+        locks.acquire(.second, 400, .exclusive)
+        #expect(locks.acquire(.first, 2, .exclusive, name: "b") == (length == 1 ? .status(.deadlock) : .waiting))
+    }
 }

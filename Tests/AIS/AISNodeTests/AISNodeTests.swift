@@ -106,4 +106,46 @@ import Testing
         for _ in 0..<3 { #expect(activation.receive(.messaging(.quorumChanged(view))) == nil) }
         #expect(activation.receive(.connected(SessionID(node: NodeID(1), number: 1)))?.count == 2)
     }
+
+    @Test(arguments: 1...6) func aNodeThatReturnsAtOnceLosesNoWaitingRequest(rounds: Int) {
+        var cluster = cluster(of: 3)
+        let (holder, waiter) = (cluster.lock("a", on: 0), cluster.lock("a", on: 2))
+        cluster.split([[0, 1], [2]], rounds: rounds)
+        cluster.split([[0, 1, 2]])
+        cluster.close(holder)
+        #expect(cluster.holds(waiter) || cluster.effects.contains(.disconnect(waiter)))
+    }
+
+    @Test func clientsThatComeAndGoCannotQueueRequestsWithoutLimit() {
+        var cluster = cluster(of: 2)
+        cluster.split([[0], [1]])
+        let body = [UInt8](repeating: 0, count: 4096)
+        let frame = ClientFrame(id: 3, service: .locks, operation: 0, waitsForService: true, body: body)
+        var isRefused = false
+        for _ in 0..<40 where !isRefused {
+            let session = cluster.lock("a", on: 0)
+            for _ in 0..<1000 { cluster.post(.requested(frame, by: session), to: 0) }
+            cluster.close(session)
+            isRefused = cluster.frames(to: session).contains { $0.id == 3 && $0.error == .tryAgain }
+        }
+        #expect(isRefused)
+        // A client that has nothing pending is still served.
+        let session = cluster.lock("a", on: 0)
+        cluster.post(.requested(frame, by: session), to: 0)
+        cluster.settle()
+        #expect(cluster.frames(to: session).last?.id == 2)
+    }
+
+    @Test func theReportsOfOneBatchAreLimited() {
+        var cluster = cluster(of: 1)
+        let session = (0..<50).map { cluster.lock(String(repeating: "a", count: 2000) + "\($0)", on: 0) }[0]
+        let operation = SessionOperation.report.rawValue
+        let frame = ClientFrame(id: 3, service: .session, operation: operation, body: [ServiceKind.locks.rawValue])
+        for _ in 0..<1000 { cluster.post(.requested(frame, by: session), to: 0) }
+        cluster.settle()
+        #expect(cluster.frames(to: session).reduce(0) { $0 + $1.body.count } < 40 << 20)
+        cluster.post(.requested(frame, by: session), to: 0)
+        cluster.settle()
+        #expect(cluster.frames(to: session).last?.error == nil)
+    }
 }

@@ -26,7 +26,7 @@ struct TestCluster {
     private static func member(_ node: Int) -> GroupMember { GroupMember(node: NodeID(UInt32(node + 1)), processID: 1) }
 
     /// Forms new rings. Each is quorate if it has at least half of the nodes, as with `two_node`.
-    mutating func split(_ partitions: [[Int]], down: [Int] = []) {
+    mutating func split(_ partitions: [[Int]], down: [Int] = [], rounds: Int = .max) {
         self.partitions = partitions
         ring += 4
         for partition in partitions {
@@ -46,18 +46,19 @@ struct TestCluster {
                 post(.fencingChanged(fencing), to: node)
             }
         }
-        settle()
+        settle(rounds: rounds)
     }
 
     mutating func post(_ event: AISNode.Event, to node: Int) {
         nodes[node].receive(event, at: now, wallTime: WallTime(seconds: 1))
     }
 
-    /// Runs the nodes until they have nothing more to do.
-    mutating func settle(after delay: Duration = .zero) {
+    /// Runs the nodes until they have nothing more to do, or until each has been flushed `rounds` times.
+    mutating func settle(after delay: Duration = .zero, rounds: Int = .max) {
         now = now + delay
         var isActive = true
-        while isActive {
+        for _ in 0..<rounds {
+            guard isActive else { return }
             isActive = false
             for partition in partitions {
                 for node in partition {

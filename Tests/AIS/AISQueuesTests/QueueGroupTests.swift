@@ -91,4 +91,15 @@ struct QueueGroupTests {
         #expect(test.callbacks(.groupDeleted).count == 1)
         #expect(test.callbacks(.groupDeleted, to: beta).isEmpty)
     }
+
+    @Test func trackersShareOneCopyOfAMemberList() {
+        let harness = QueueHarness()
+        harness.open()
+        harness.createGroup(.roundRobin)
+        for session in [QueueHarness.alpha, QueueHarness.beta] { harness.track(flags: 2, from: session) }
+        harness.call(.insertMember, "g", "q")
+        let bodies = harness.outputs.filter { $0.frame.kind == .callback }.map(\.frame.body)
+        #expect(bodies.count == 2)
+        #expect(Set(bodies.map { $0.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }).count == 1)
+    }
 }

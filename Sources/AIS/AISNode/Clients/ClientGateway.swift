@@ -5,9 +5,10 @@ import ClusterTypes
 struct ClientGateway: Sendable {
     typealias Effect = AISNode.Effect
 
-    /// The most bytes that all clients together may have pending. Requests of up to `smallRequest` bytes are always
-    /// accepted, so that clients that send large ones cannot lock out the others.
-    private static let pendingLimit = 64 << 20
+    /// The most bytes that all clients together may have pending. Beyond the first limit, only requests of up to
+    /// `smallRequest` bytes are accepted, and beyond the second only one from each session, so that greedy clients do not
+    /// lock out the others. The last limit is needed because the requests of a closed connection stay pending.
+    private static let pendingLimit = (large: 64 << 20, pipelined: 96 << 20, all: 128 << 20)
     private static let smallRequest = 4 << 10
 
     private let node: NodeID
@@ -85,9 +86,14 @@ struct ClientGateway: Sendable {
     /// - Parameter refusal: Why the services are unavailable; `nil` if they are available or soon will be.
     mutating func submit(_ frame: ClientFrame, from id: SessionID, refusal: String?) -> [Effect] {
         if let refusal, !frame.waitsForService { return frame.refusal(.tryAgain, refusal, to: id) }
-        if submissions.bytes > Self.pendingLimit, frame.body.count > Self.smallRequest {
-            let reason = "this node's clients have more than \(Self.pendingLimit >> 20) MiB of requests pending"
-            return frame.id == 0 ? [.disconnect(id)] : frame.refusal(.tryAgain, reason, to: id)
+        var limit = sessions[id]?.pendingRequests == 0 ? Self.pendingLimit.all : Self.pendingLimit.pipelined
+        if frame.body.count > Self.smallRequest { limit = Self.pendingLimit.large }
+        guard submissions.memory <= limit else {
+            let reason = "this node's clients have more than \(limit >> 20) MiB of requests pending"
+            guard frame.id == 0 else { return frame.refusal(.tryAgain, reason, to: id) }
+            // The client cannot be told that this request was lost, so its later ones must not take effect either.
+            sessions[id]?.phase = .abandoned
+            return [.disconnect(id)]
         }
         submissions.append(.request(id, frame))
         return sessions.count(frame, of: id, step: 1)
@@ -117,9 +123,16 @@ struct ClientGateway: Sendable {
     /// Passes the results of an entry on to the clients.
     mutating func applied(_ entry: LogEntry, _ context: ServiceContext) -> [Effect] {
         var effects = deliver(context)
+        // A node that returns quickly catches up without a snapshot, and so applies a configuration that it is not part
+        // of. The services have then dropped its waiting requests.
+        if let members = entry.configuration?.members, !members.contains(where: { $0.node == node }) {
+            effects += abandon(sessions.all { $0.hasAppliedRequest && $0.phase != .abandoned })
+        }
         guard submissions.applied(entry) else { return effects }
         switch entry.content {
-        case .request(let id, let frame): effects += sessions.count(frame, of: id, step: -1)
+        case .request(let id, let frame):
+            sessions[id]?.hasAppliedRequest = true
+            effects += sessions.count(frame, of: id, step: -1)
         case .sessionsEnded(let ended):
             for id in ended {
                 guard case .finalizing(let request) = sessions[id]?.phase, request != 0 else { continue }
@@ -153,6 +166,10 @@ struct ClientGateway: Sendable {
         submissions.forgetSent()
         _ = submissions.removeWaiting { id, _ in sessions[id]?.isInLog != false }
         if isLeaving { submissions.append(.leave(node)) }
+        return abandon(affected)
+    }
+
+    private mutating func abandon(_ affected: [SessionID]) -> [Effect] {
         var effects = sessions.revoke(affected, reason: "the other nodes continued while this node was unreachable")
         for id in affected {
             sessions[id]?.phase = .abandoned

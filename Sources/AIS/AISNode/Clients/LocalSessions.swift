@@ -20,6 +20,8 @@ struct LocalSessions: Sendable {
         var isRevoked = false
         /// Whether one of the session's requests has been sent to the other nodes.
         var isInLog = false
+        /// Whether one of the session's requests has been applied, so that the services may know the session.
+        var hasAppliedRequest = false
         var pendingRequests = 0
         var pendingBytes = 0
 

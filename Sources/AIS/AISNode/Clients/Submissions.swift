@@ -5,19 +5,23 @@ import ClusterTypes
 struct Submissions: Sendable {
     /// The most entries, and bytes of request bodies, that may have been sent without being applied.
     private static let window = (entries: 256, bytes: 8 << 20)
+    private static let entryOverhead = 256
 
     private var waiting: ArraySlice<LogEntry.Content> = []
     private var sent: [LogEntry] = []
     private var sentBytes = 0
     private var lastID: UInt64
     /// The total size of the request bodies that have not been applied, in bytes.
-    private(set) var bytes = 0
+    private var bytes = 0
     private(set) var hasTick = false
 
     /// Entry IDs count up from `incarnation`, which is random, so that they differ from those of all other nodes.
     init(incarnation: UInt64) { lastID = incarnation }
 
     var isWaiting: Bool { !waiting.isEmpty }
+
+    /// The approximate memory in bytes that the entries take. Even a request with an empty body takes some.
+    var memory: Int { bytes + waiting.count * Self.entryOverhead }
 
     mutating func append(_ content: LogEntry.Content) {
         if case .tick = content { hasTick = true }
@@ -27,9 +31,12 @@ struct Submissions: Sendable {
 
     /// Returns the next entry if it may be sent now.
     mutating func next(time: Instant, wallTime: Int64) -> LogEntry? {
-        guard sent.count < Self.window.entries, sentBytes < Self.window.bytes, let content = waiting.popFirst() else {
+        guard sent.count < Self.window.entries, sentBytes < Self.window.bytes, let content = waiting.first else {
             return nil
         }
+        // A slice keeps removed elements alive until its storage is replaced, so the body is released first.
+        waiting[waiting.startIndex] = .tick
+        waiting.removeFirst()
         if waiting.isEmpty { waiting = [] }
         lastID &+= 1
         let entry = LogEntry(id: lastID, time: time, wallTime: wallTime, content: content)
