@@ -31,6 +31,10 @@ struct AISConnector {
 
     func commandFailure(_ failure: AISClientFailure) -> CommandFailure {
         switch failure {
+        case .cannotConnect(let cause) where cause.code == ENOENT && fileExists(NodeDirectory(root: root).socket):
+            CommandFailure(
+                .disconnected, "lockstepd does not provide the AIS services (\(cause))",
+                advice: "If you have upgraded Lockstep on this node, restart the daemon.")
         case .cannotConnect(let cause) where cause.code == ENOENT || cause.code == ECONNREFUSED:
             CommandFailure(
                 .disconnected, "lockstepd is not running (\(cause))",

@@ -69,7 +69,7 @@ extension Listing {
                     ["USERS": "handles", "SUBSCRIPTIONS": "subscriptions", "RETAINED": "retained_events"],
                     first: "CHANNEL")
             ]
-        case .components: [Self.table(ofComponents: report.elements("components"))]
+        case .components: report.elements("components").map(Self.table(ofComponent:))
         case .members:
             [Table(report.elements("nodes"), ["ID": "id", "MEMBER": "member", "ADDRESS": "address"], first: "NODE")]
         }
@@ -81,14 +81,14 @@ extension Listing {
             title: lock.title, heading: lockHeading, rows: rows.isEmpty ? [["free", "-", "-", "-", "-", "-"]] : rows)
     }
 
-    private static func table(ofComponents components: [JSON]) -> Table {
-        let rows = components.map { component in
-            let assignments = component.elements("assignments").map { "\($0.cell("state")) for \($0.cell("csi"))" }
-            let details =
-                component["failure"]?.string ?? (assignments.isEmpty ? "-" : assignments.joined(separator: "; "))
-            return [component.title, component.cell("state"), component.cell("pid"), details]
-        }
-        return Table(heading: ["COMPONENT", "STATE", "PID", "DETAILS"], rows: rows)
+    /// The name is the title, because distinguished names are too long for a column.
+    private static func table(ofComponent component: JSON) -> Table {
+        let assignments = component.elements("assignments").map { "\($0.cell("state")) for \($0.cell("csi"))" }
+        let details = component["failure"]?.string.map { [$0] } ?? assignments
+        let first = [component.cell("state"), component.cell("pid"), details.first ?? "-"]
+        return Table(
+            title: component.title, heading: ["STATE", "PID", "DETAILS"],
+            rows: [first] + details.dropFirst().map { ["", "", $0] })
     }
 }
 

@@ -18,6 +18,17 @@ import Testing
         #expect(try lines(.locks, report, width: 47) == expected)
     }
 
+    @Test func eachAssignmentOfAComponentHasItsOwnLine() throws {
+        let report = """
+            {"components":[{"name":"c","state":"registered","pid":5,
+             "assignments":[{"state":"active","csi":"a"},{"state":"standby","csi":"b"}]}]}
+            """
+        let expected = [
+            "c:", "  STATE       PID  DETAILS", "  registered  5    active for a", "                   standby for b",
+        ]
+        #expect(try lines(.components, report) == expected)
+    }
+
     @Test func queuesAndGroupsAreListed() throws {
         let report = """
             {"queues":[{"name":"q","unlinked":true,"messages":2,"persistent":false,"owner":{"node":"n1","pid":5}}],

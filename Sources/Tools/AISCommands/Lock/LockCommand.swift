@@ -13,7 +13,8 @@ package let lockCommand = Command(
     details: """
         Works like flock(1), across all nodes. Requests are served in the order in which they arrive.
         The lock is held until the command and its background processes have exited.
-        The command gets the lock's name in LOCKSTEP_LOCK_NAME, and a fencing token that only grows in LOCKSTEP_LOCK_TOKEN.
+        LOCKSTEP_LOCK_NAME is set to the lock's name, and LOCKSTEP_LOCK_TOKEN to a fencing token:
+        a number that is larger for each new exclusive holder.
 
         If this node loses quorum or shuts down, the command and its descendants get SIGTERM, and SIGKILL after the grace period.
         If lockstepd dies, they get SIGKILL at once.
@@ -38,7 +39,7 @@ package let lockCommand = Command(
         CommandOption(
             "close", "o", "Stop background processes when the command exits, and do not pass the lock to them"),
         CommandOption("grace", value: "SECONDS", "Time between SIGTERM and SIGKILL (default: 3)"),
-        CommandOption("once-per", value: "PERIOD", "Do nothing if any node has started the command in this period"),
+        CommandOption("once-per", value: "PERIOD", "Run at most once per period (such as 1m) in the cluster"),
         CommandOption("verbose", "Report how long it took to get the lock, or why the command was not run"),
         CommandOption("show", "Show the holders and waiters; the exit status is 1 if the lock is free"),
         CommandOption("watch", "Print a line whenever the holders change"),
@@ -69,8 +70,11 @@ private func runLocked(_ options: LockOptions, _ session: Session) throws {
         throw CommandFailure.usage("lock: a command cannot be run from a \(session.programName) script")
     }
     let (console, start) = (session.console, Instant.now())
+    // A daemon that hangs still accepts connections, so -n and -w must also limit the wait for its first answer.
+    let timeout = options.waitLimit.map { max($0, .seconds(5)) }
     var acquisition = LockAcquisition(options, console: console, now: session.facilities.now()) {
-        () throws(AISClientFailure) in try AISClient(path: AISConnector(session).socket, handlesRevocation: true)
+        () throws(AISClientFailure) in
+        try AISClient(path: AISConnector(session).socket, handlesRevocation: true, timeout: timeout)
     }
     let outcome: LockAcquisition.Outcome
     do { outcome = try acquisition.run() } catch { throw AISConnector(session).commandFailure(error) }
