@@ -22,7 +22,19 @@ package struct AISName: Hashable, Comparable, Sendable, CustomStringConvertible 
     /// The name as text. Invalid UTF-8 is replaced.
     package var description: String { String(decoding: bytes, as: UTF8.self) }
 
-    package static func < (left: AISName, right: AISName) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
+    // Names can be long and have a long common prefix, so they are hashed and compared in blocks instead of by the byte.
+
+    package func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+
+    package static func < (left: AISName, right: AISName) -> Bool {
+        let (one, other) = (left.bytes.span.bytes, right.bytes.span.bytes)
+        var offset = 0
+        while offset + 8 <= min(one.byteCount, other.byteCount),
+            one.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self)
+                == other.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self)
+        { offset += 8 }
+        return left.bytes[offset...].lexicographicallyPrecedes(right.bytes[offset...])
+    }
 }
 
 extension ByteReader {

@@ -4,7 +4,7 @@ package import ClusterTypes
 /// session for each call to `saLckInitialize`, `saCkptInitialize` and so on.
 package struct SessionID: Hashable, Comparable, Sendable {
     package let node: NodeID
-    /// The number of the connection on its node, counted from a random value at the start of the daemon.
+    /// Identifies the connection on its node. It is random, so that it differs from those of earlier runs of the daemon.
     package let number: UInt64
     /// The process that opened the connection. It is used only for display.
     package let processID: UInt32

@@ -11,6 +11,8 @@ package struct FencingState: Sendable, Equatable {
     package var members: Set<NodeID>
     /// The nodes that have been fenced or have shut down cleanly.
     package var down: Set<NodeID>
+    /// All nodes that the CIB has a state for. A node that was removed from corosync.conf may still have to be fenced.
+    package var recorded: Set<NodeID> = []
 
     package init(ring: RingID, isQuorate: Bool, isFencingEnabled: Bool, members: Set<NodeID>, down: Set<NodeID>) {
         self.ring = ring

@@ -104,8 +104,10 @@ extension ResourceManagerNode {
         var state = FencingState(
             ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: configuration.options.isFencingEnabled,
             members: [], down: [])
-        for node in settings.nodes.map(\.id) {
-            guard let recorded = document.nodeState(of: node) else { continue }
+        for recorded in document.status.children
+        where recorded.name == "node_state" && recorded["remote_node"] != "true" {
+            guard let node = recorded.id.flatMap({ UInt32($0) }).map({ NodeID($0) }) else { continue }
+            state.recorded.insert(node)
             if recorded["in_ccm"] == "true" {
                 if membership.members.contains(where: { $0.node == node }) { state.members.insert(node) }
             } else if recorded["expected"] == "down" {

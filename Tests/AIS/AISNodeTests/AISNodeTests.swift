@@ -35,6 +35,17 @@ import Testing
         #expect(cluster.holds(waiter))
     }
 
+    @Test func aNodeThatIsRemovedFromTheConfigurationKeepsItsLocksUntilItIsFenced() {
+        var cluster = cluster(of: 3)
+        let (_, waiter) = (cluster.lock("a", on: 2), cluster.lock("a", on: 0))
+        let remaining = [1, 2].map { NodeList.Node(id: NodeID($0), name: "n\($0)") }
+        for node in 0...1 { cluster.post(.nodesConfigured(clusterName: "test", remaining), to: node) }
+        cluster.split([[0, 1], [2]])
+        #expect(!cluster.holds(waiter))
+        cluster.split([[0, 1]], down: [2])
+        #expect(cluster.holds(waiter))
+    }
+
     @Test func aNodeThatReturnsKeepsItsLocksUntilItsClientsHaveNoticed() {
         var cluster = cluster(of: 3)
         let (holder, waiter) = (cluster.lock("a", on: 2), cluster.lock("a", on: 0))

@@ -36,10 +36,11 @@ struct TestCluster {
                 ring: RingID(representative: members[0].node, sequence: ring),
                 members: members.map(\.node), votes: partition.count, expectedVotes: nodes.count, quorum: 1)
             let group = GroupConfiguration(group: .ais, ring: view.ring, members: members, joined: [], left: [])
-            let fencing = FencingState(
+            var fencing = FencingState(
                 ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: isFencingEnabled,
                 members: Set(view.members),
                 down: Set(down.map { Self.member($0).node }))
+            fencing.recorded = Set(nodes.indices.map { Self.member($0).node })
             for node in partition {
                 post(.messaging(.quorumChanged(view)), to: node)
                 post(.messaging(.groupChanged(group)), to: node)

@@ -37,8 +37,9 @@ struct ReplicatedLog: Sendable {
     /// Applies the first unapplied entry if its index is at most `limit`.
     mutating func applyNext(upTo limit: UInt64, localNode: NodeID) -> (entry: LogEntry, context: ServiceContext)? {
         guard let next = tail.first, next.position.index <= limit else { return nil }
+        // A slice keeps removed elements alive until its storage is replaced, so the body is released first.
+        tail[tail.startIndex].entry.content = .tick
         tail.removeFirst()
-        // A slice keeps removed elements alive until its storage is replaced.
         if tail.isEmpty { tail = [] }
         return (next.entry, state.apply(next.entry, localNode: localNode))
     }

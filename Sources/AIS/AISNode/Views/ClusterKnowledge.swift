@@ -29,7 +29,8 @@ struct ClusterKnowledge: Sendable {
         // release, or has only just started.
         let involved = configurations.flatMap { $0.members.map(\.node) + $0.unreachable } + group.map(\.node)
         let uninvolved = Set(quorum.members).subtracting(involved)
-        let unreachable = nodes.configured.map(\.id).filter {
+        // Removing a node from corosync.conf does not stop it, so it counts for as long as the CIB has it.
+        let unreachable = fencing.recorded.intersection(involved).union(nodes.configured.map(\.id)).sorted().filter {
             !present.contains($0) && !fencing.down.contains($0) && !uninvolved.contains($0)
         }
         return AISMessage.Standing(
@@ -42,8 +43,8 @@ struct ClusterKnowledge: Sendable {
         case .available where configuration.mayGrant: nil
         case .available where configuration.unreachable.isEmpty: "commands that lost their locks are still stopping"
         case .available:
-            "no locks are granted, because fencing is disabled and \(subject(configuration.unreachable)) may still be "
-                + "running" + advice(configuration.unreachable)
+            "no locks are granted, because \(hasResourceManager ? "fencing" : "the resource manager") is disabled and "
+                + "\(subject(configuration.unreachable)) may still be running" + advice(configuration.unreachable)
         case .changing: "the cluster membership is changing"
         case .noQuorum: "this partition has no quorum"
         case .awaitingFencing(let absent): "waiting for \(subject(absent)) to be fenced" + advice(absent)
@@ -55,8 +56,15 @@ struct ClusterKnowledge: Sendable {
     }
 
     private func advice(_ absent: [NodeID]) -> String {
-        guard hasResourceManager else { return "" }
-        return ". If you have confirmed that \(absent.count == 1 ? "it is" : "they are") powered off, run: "
-            + absent.map { "crm node clearstate \(nodes.name(of: $0))" }.joined(separator: "; ")
+        let online = absent.filter { nodes.quorum?.members.contains($0) == true }
+        guard online.isEmpty else {
+            return ". The AIS services are not running on \(subject(online)), perhaps because of a downgrade: "
+                + "upgrade or stop Lockstep there"
+        }
+        let condition = ". If you have confirmed that \(absent.count == 1 ? "it is" : "they are") powered off, "
+        guard hasResourceManager else {
+            return condition + "remove \(subject(absent)) from corosync.conf and reload it"
+        }
+        return condition + "run: " + absent.map { "crm node clearstate \(nodes.name(of: $0))" }.joined(separator: "; ")
     }
 }

@@ -19,8 +19,9 @@ struct Replica: Sendable {
         case configured
     }
 
-    /// How many bytes of replies one call of `advance` may produce. A small request can have a large reply.
-    private static let outputLimit = 8 << 20
+    /// How many entries one call of `advance` may apply, and how many bytes of replies it may produce. A small request can
+    /// take long or have a large reply.
+    private static let batchLimit: (entries: UInt64, bytes: Int) = (32, 8 << 20)
 
     private let member: GroupMember
     private let incarnation: UInt64
@@ -98,9 +99,11 @@ struct Replica: Sendable {
         if index >= configuredIndex, confirmations.record(index, from: member), members.count > 1 {
             effects.append(.send(.confirmation(index)))
         }
-        let limit = confirmations.common
+        let limit = min(confirmations.common, log.state.position.index &+ Self.batchLimit.entries)
         var outputSize = 0
-        while outputSize < Self.outputLimit, let (entry, context) = log.applyNext(upTo: limit, localNode: member.node) {
+        while outputSize < Self.batchLimit.bytes,
+            let (entry, context) = log.applyNext(upTo: limit, localNode: member.node)
+        {
             for output in context.outputs { outputSize += output.frame.body.count }
             effects.append(.applied(entry, context))
         }

@@ -16,7 +16,10 @@ struct SendWindow: Sendable {
 
     /// Returns the next payload if it may be multicast now.
     mutating func next() -> [UInt8]? {
-        guard bytesInFlight < Self.size, let payload = waiting.popFirst() else { return nil }
+        guard bytesInFlight < Self.size, let payload = waiting.first else { return nil }
+        // A slice keeps removed elements alive until its storage is replaced.
+        waiting[waiting.startIndex] = []
+        waiting.removeFirst()
         if waiting.isEmpty { waiting = [] }
         bytesInFlight += payload.count
         return payload
