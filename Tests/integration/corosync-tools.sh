@@ -30,6 +30,9 @@ ask() {
     cat "$scratch/err" "$scratch/out"
 }
 
+# Removes the process group that lockstepd itself joins. Without it there is no group at all, which "-n" shows as an empty line.
+without_ais_group() { awk '/lockstep\.ais/ { skips = 1; next } !/^\t/ { skips = 0 } !skips && NF'; }
+
 # Asks the node everything and keeps the answers; statistics, times and ring numbers are left out.
 interview() {
     {
@@ -90,7 +93,7 @@ LINES
         { timeout 1 ip netns exec "$(namespace_of n1)" stdbuf -oL corosync-quorumtool -m || true; } 2>&1
         for options in "" -n "-d ," "-n -d :" -e -Z -d; do
             # shellcheck disable=SC2086
-            ask cpgtool $options
+            ask cpgtool $options | without_ais_group
         done
         for options in "-s 5" "-s 5000" "-s x" -Z -k "-k $scratch/no/such/folder" "-k $scratch/key -s 1024 -l" "-r /no/thing"; do
             # shellcheck disable=SC2086

@@ -112,7 +112,11 @@ static void use_groups(void) {
         printf("iteration of kind %d = %d:", kind, error);
         if (error == CS_OK) {
             int steps = 0, own = 0;
-            while (cpg_iteration_next(iteration, &step) == CS_OK) steps++, own += step.pid == (uint32_t)getpid();
+            while (cpg_iteration_next(iteration, &step) == CS_OK) {
+                // lockstepd itself is a member of this group.
+                if (step.group.length == 12 && !memcmp(step.group.value, "lockstep.ais", 12)) continue;
+                steps++, own += step.pid == (uint32_t)getpid();
+            }
             printf(" %d steps, %d own", steps, own);
             error = cpg_iteration_finalize(iteration);
             printf(", end = %d", error);
