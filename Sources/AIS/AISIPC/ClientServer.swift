@@ -117,7 +117,7 @@ final class ClientServer {
             Glibc.close(descriptor)
             return
         }
-        // Any user who could predict a session's marker could bind it, and so keep the session's locks for ever.
+        // Any user who could predict a session's marker could bind it, and so keep the session's locks forever.
         lastSession &+= .random(in: 1...1 << 36)
         let session = SessionID(node: node, number: lastSession, processID: process)
         let connection = ClientConnection(descriptor, session: session, place: place, refusal: refusal)

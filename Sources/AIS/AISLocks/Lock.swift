@@ -41,7 +41,8 @@ struct Lock: Sendable {
 
     var summary: LockSummary.Entry {
         LockSummary.Entry(
-            node: session.node, processID: session.processID, mode: mode, token: token, label: label, isOrphan: isOrphan)
+            node: session.node, processID: session.processID, mode: mode, token: token, label: label, isOrphan: isOrphan
+        )
     }
 
     func report(nodeName: (NodeID) -> String) -> JSON {

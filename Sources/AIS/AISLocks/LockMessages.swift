@@ -11,7 +11,7 @@ package struct NamedLockRequest: Sendable, Equatable {
     package var mode: LockMode
     /// Whether the request gets `LockStatus.notQueued` instead of waiting.
     package var noWait: Bool
-    /// How long the request may wait, in nanoseconds. `Int64.max` means "for ever".
+    /// How long the request may wait, in nanoseconds. `Int64.max` means "forever".
     package var timeout: Int64
     /// Tells administrators what the lock is for, for example with a command line.
     package var label: String

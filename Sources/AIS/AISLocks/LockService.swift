@@ -67,7 +67,8 @@ package struct LockService: ReplicatedService {
     private mutating func open(_ name: AISName, as handle: ClientKey, creating: Bool) throws(AISError) {
         guard handles[handle] == nil else { throw .badHandle }
         guard creating || resources[name]?.exists == true else { throw .notExist }
-        guard handles.count(of: handle.session) < LockLimits.handlesPerSession, handles.count < LockLimits.handles else {
+        guard handles.count(of: handle.session) < LockLimits.handlesPerSession, handles.count < LockLimits.handles
+        else {
             throw .noResources
         }
         let name = try findOrCreate(name)
@@ -248,7 +249,8 @@ package struct LockService: ReplicatedService {
 
     /// Releases the matching locks, and returns whether there were any.
     @discardableResult
-    private mutating func releaseHolders(of name: AISName, leavingOrphans: Bool, where matches: (Lock) -> Bool) -> Bool {
+    private mutating func releaseHolders(of name: AISName, leavingOrphans: Bool, where matches: (Lock) -> Bool) -> Bool
+    {
         lockCount -= resources[name]?.lockCount ?? 0
         let released = resources[name]?.releaseHolders(leavingOrphans: leavingOrphans, where: matches) ?? []
         lockCount += resources[name]?.lockCount ?? 0

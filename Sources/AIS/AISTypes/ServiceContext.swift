@@ -36,9 +36,12 @@ package struct ServiceContext: Sendable {
     }
 
     /// Answers a request, with an error or else with `SA_AIS_OK`.
-    package mutating func reply(to caller: ClientKey, error: AISError? = nil, _ body: (inout ByteWriter) -> Void = { _ in }) {
+    package mutating func reply(
+        to caller: ClientKey, error: AISError? = nil, _ body: (inout ByteWriter) -> Void = { _ in }
+    ) {
         guard caller.id != 0 else { return }
-        send(ServerFrame(.reply, id: caller.id, code: error?.rawValue ?? AISError.successCode), to: caller.session, body)
+        send(
+            ServerFrame(.reply, id: caller.id, code: error?.rawValue ?? AISError.successCode), to: caller.session, body)
     }
 
     /// Sends a callback. If the client is not reading, a droppable callback is discarded and the client later gets an
