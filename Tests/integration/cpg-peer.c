@@ -52,19 +52,22 @@ int main(int argc, char **argv) {
     memcpy(group.value, argv[1], group.length);
     if (cpg_join(handle, &group) != CS_OK) return 70;
     double end = now() + atof(argv[2]), send = now() + 1;
-    int next = 3;
+    int next = 3, rounds = 0;
+    cs_error_t result = CS_OK;
     while (now() < end) {
+        rounds++;
         cpg_dispatch(handle, CS_DISPATCH_ALL);
         if (next < argc && now() >= send) {
             size_t size = strtoul(argv[next], NULL, 10);
             unsigned char *bytes = malloc(size + 1);
             for (size_t index = 0; index < size; index++) bytes[index] = (unsigned char)(index * 7 + size);
             struct iovec piece = {bytes, size};
-            if (cpg_mcast_joined(handle, CPG_TYPE_AGREED, &piece, 1) == CS_OK) next++;
+            if ((result = cpg_mcast_joined(handle, CPG_TYPE_AGREED, &piece, 1)) == CS_OK) next++;
             free(bytes);
         }
         usleep(1000);
     }
+    if (next < argc) printf("sent only %d of %d messages in %d rounds; last result %d\n", next - 3, argc - 3, rounds, result);
     printf("delivered %d digest %u\n", count, order);
     return 0;
 }
