@@ -68,6 +68,7 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@Tests/integration/run --group long
 	@ROUNDS=50 Tests/integration/run lock-failures
 	@$(MAKE) --no-print-directory chaos MINUTES=15
+	@for nodes in 2 3 5; do Tests/chaos/run --scenario overload --nodes $$nodes --times 10 || exit; done
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
 	@echo "make test-long: nothing failed"
 
@@ -133,6 +134,7 @@ compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and s
 bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker and Corosync
 	@tools/packages bench || true
 	@Benchmarks/run
+	@Benchmarks/outages/run
 	@Benchmarks/resources/run
 	@Benchmarks/tools/run
 	@Benchmarks/messaging/run

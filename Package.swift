@@ -82,6 +82,7 @@ let package = Package(
                 .target(name: "CLateLibraries", dependencies: ["CBZip2", "CLibXML2", "CMessageDigest"]),
                 .target(name: "CGnuTLS", dependencies: ["CLateLibraries"]),
                 .target(name: "CPAM", dependencies: ["CLateLibraries"]),
+                .target(name: "CSystemd", dependencies: ["CLateLibraries"]),
                 .target(name: "CReadline", dependencies: ["CLateLibraries"]),
                 .systemLibrary(name: "CLibXML2", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
                 .systemLibrary(name: "CMessageDigest", pkgConfig: "libmd", providers: [.apt(["libmd-dev"])]),
@@ -177,6 +178,10 @@ let package = Package(
                 library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
+                library(
+                    "ResourceWatching",
+                    ["Agents", "CLinux", "ClusterTypes", "CSystemd", "EventLoop", "NetworkAddresses", "SystemAccess"]),
+                tests("ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 library("ClientRights", ["Accounts", "APIMessages", "CIB", "ResourceManager"]),
@@ -260,8 +265,8 @@ let package = Package(
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
                         "Fencing", "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices",
                         "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution",
-                        "RemoteTransport", "Replication", "ResourceManager", "Scheduler", "SystemAccess", "TLSSessions",
-                        "Totem", "TransitionGraph", "XMLTree",
+                        "RemoteTransport", "Replication", "ResourceManager", "ResourceWatching", "Scheduler",
+                        "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",

@@ -66,6 +66,10 @@ class Pair(Cluster):
         verb, value = ("standby", "on") if is_on else ("online", "off")
         self._command(node, f"node {verb} {node}", f"crm_attribute -N {node} -n standby -v {value} -l forever")
 
+    def daemons(self, node):
+        """Returns the PIDs of the node's cluster daemons."""
+        return [pid for pid in self.nodes[node].pids() if re.match("lockstep|corosync|pacemaker", read_file(f"/proc/{pid}/comm"))]
+
     def memory(self, node):
         """Returns the proportional set size of the node's processes in MB, without those of the harness."""
         pids = [pid for pid in self.nodes[node].pids()
@@ -110,4 +114,4 @@ def show(title, metrics, rounds):
     print(f"{title:20}" + "".join(f"{name:>{18 if place else 10}}" for place, name in enumerate(table)))
     for metric in metrics:
         first, *others = (side[metric] for side in table.values())
-        print(f"  {metric:18}{first:10.3f}" + "".join(f"{value:10.3f}{value / first:6.1f} x" for value in others), flush=True)
+        print(f"  {metric:18}{first:10.3f}" + "".join(f"{value:10.3f}" + (f"{value / first:6.1f} x" if first else " " * 8) for value in others), flush=True)

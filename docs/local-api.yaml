@@ -562,6 +562,29 @@ components:
           additionalProperties: { type: string }
           description: For each reachable node that was excluded from the cluster, the reason and the remedy
         protocol: { type: integer, description: The protocol version that the members use; absent while they negotiate }
+        token_ms: { type: integer, description: The effective token timeout. It is absent if Corosync is the messaging layer. }
+        pauses:
+          type: array
+          description: For each node, its longest stall and its longest silence in the last 24 hours, from 200 ms upward
+          items:
+            type: object
+            required: [node, kind, duration_ms, seconds_ago]
+            properties:
+              node: { type: string }
+              kind: { enum: [stall, silence], description: "`stall`: its daemon was not scheduled; `silence`: it did not answer" }
+              duration_ms: { type: integer }
+              seconds_ago: { type: integer }
+        delayed_restarts:
+          type: array
+          description: The resources that may not start on a node yet, because they keep failing there
+          items:
+            type: object
+            required: [resource, node, failures, next_attempt_in_ms]
+            properties:
+              resource: { type: string }
+              node: { type: string }
+              failures: { type: integer, description: How many times in a row it has failed soon after starting }
+              next_attempt_in_ms: { type: integer }
         clocks:
           type: object
           additionalProperties: { type: integer }

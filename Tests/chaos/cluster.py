@@ -45,7 +45,7 @@ class Cluster:
 
     def token_timeout(self):
         """Returns the effective token timeout in seconds; see token and token_coefficient in corosync.conf(5)."""
-        return 1 + 0.65 * max(0, len(self.names) - 2)
+        return 3 + 0.65 * max(0, len(self.names) - 2)
 
     def write_configuration(self):
         """Writes the same corosync.conf for all nodes, with their current addresses."""

@@ -18,7 +18,7 @@ elif ! unshare --user --map-root-user --mount --uts true 2>/dev/null; then
 fi
 "${command[@]}" >"$scratch/demo.log" 2>&1 || { cat "$scratch/demo.log"; fail "the demonstration failed"; }
 grep -q "corosync and lockstepd" "$scratch/demo.log" || fail "corosync did not take part: $(cat "$scratch/demo.log")"
-outage=$(sed -n 's/.*total outage \([0-9.]*\) s.*/\1/p' "$scratch/demo.log")
+outage=$(sed -n 's/^ *power loss  \([0-9.]*\) s.*/\1/p' "$scratch/demo.log")
 [ -n "$outage" ] || { cat "$scratch/demo.log"; fail "the demonstration printed no outage"; }
 directory=$(sed -n 's|.*all files are in \(/[^ ]*\) .*|\1|p' "$scratch/demo.log")
 [ -n "$directory" ] || fail "the demonstration does not say where it is"

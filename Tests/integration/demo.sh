@@ -9,8 +9,9 @@ if [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null && setpriv --reuid=65534 
 fi
 before=$(find /tmp -maxdepth 1 -name 'lockstep-demo.*' | wc -l)
 "${command[@]}" >"$scratch/demo.log" 2>&1 || { cat "$scratch/demo.log"; fail "lockstep demo ended with exit status $?"; }
-outage=$(sed -n 's/.*total outage \([0-9.]*\) s.*/\1/p' "$scratch/demo.log")
+outage=$(sed -n 's/^ *power loss  \([0-9.]*\) s.*/\1/p' "$scratch/demo.log")
 [ -n "$outage" ] || { cat "$scratch/demo.log"; fail "the demonstration printed no outage"; }
+grep -q "reported that its power was off" "$scratch/demo.log" || flaky "the power loss was detected without the fence device"
 after=$(find /tmp -maxdepth 1 -name 'lockstep-demo.*' | wc -l)
 [ "$before" = "$after" ] || fail "the demonstration left a directory in /tmp"
-echo "outage $outage s"
+echo "power loss: outage $outage s"

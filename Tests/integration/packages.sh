@@ -210,13 +210,22 @@ inside crm configure property stonith-enabled=false
 # A resource that systemd also starts causes a warning. Once the cluster manages the unit, a shutdown leaves stopping it to the cluster.
 printf '[Service]\nExecStart=/bin/sleep 2000000\n[Install]\nWantedBy=multi-user.target\n' | inside tee /etc/systemd/system/nap.service >/dev/null
 inside systemctl enable --quiet nap
-inside crm configure primitive nap systemd:nap 2>"$scratch/said"
+inside crm configure primitive nap systemd:nap op monitor interval=1h 2>"$scratch/said"
 grep -q 'systemctl disable nap' "$scratch/said" || fail "no word of a service that systemd starts, too: $(cat "$scratch/said")"
 inside systemctl disable --quiet nap
 wait_for 20 "the unit to start" inside systemctl is-active nap
 for unit in nap.service resource-agents-deps.target; do
     inside systemctl show -P After lockstepd | grep -qw $unit || fail "at a shutdown $unit does not wait for lockstepd"
 done
+# systemd's signal triggers the monitor, long before its interval.
+nap() { pgrep --ns "$(init gamma)" --nslist pid -f '^/bin/sleep 2000000'; }
+inside crm_resource --wait
+crashed=$(nap) crashed_at=$EPOCHREALTIME
+kill -9 "$crashed"
+is_replaced() { pid=$(nap) && [ "$pid" != "$crashed" ]; }
+wait_for 30 "the failed unit to be restarted" is_replaced
+noticed_at=$(inside journalctl -u lockstepd -o short-unix | sed -n '/running the monitor of nap/{s/ .*//p;q}')
+unit_delay=$(((${noticed_at/./} - ${crashed_at/./}) / 1000))
 inside crm --wait resource stop nap
 inside crm configure delete nap
 inside rm /etc/systemd/system/nap.service
@@ -294,4 +303,4 @@ inside systemctl kill --kill-whom=main --signal=KILL lockstepd
 wait_for 30 "sbd to reset the machine" is_off gamma
 
 wait $judging || fail "lintian: $(cat "$scratch/lintian.log")"
-echo "a protected web server by $count commands in $took s; installed, upgraded beneath a running service, purged; watched by sbd"
+echo "a protected web server by $count commands in $took s; installed, upgraded beneath a running service, purged; watched by sbd; a failed unit noticed in $unit_delay ms"

@@ -64,7 +64,7 @@ wait_for 30 "n1 to rejoin with protocol version $current" speaks n1 "$current"
 on n1 --wait maintenance off >/dev/null 2>&1
 stop_node n2
 bin=$scratch/incompatible start_node n2
-refusal="n2 cannot join the cluster: .* supports protocol version $next, but the other nodes need version $current"
+refusal="n2 cannot join the cluster: .* supports protocol version $next, but the other nodes need version.* $current"
 wait_for 30 "n1 to turn n2 away" status_says n1 "$refusal"
 wait_for 30 "n2's daemon to exit" is_stopped n2
 grep -q "$refusal" "$scratch/n2/daemon.log" || fail "n2's log gives no reason"

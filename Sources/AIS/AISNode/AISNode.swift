@@ -161,7 +161,7 @@ package struct AISNode: Sendable {
         case .messageDelivered(let message):
             if message.sender == member { window.delivered(message.payload) }
             perform(channel.receive(message.payload, from: message.sender, at: now))
-        case .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged: break
+        case .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged, .failureDetection: break
         }
     }
 

@@ -19,6 +19,8 @@ package enum MessagingEvent: Sendable, Equatable {
     /// If a new membership includes such a node, this event arrives before the `quorumChanged` event for that
     /// membership.
     case pacemakerNodesChanged([NodeID])
+    /// Only the built-in messaging layer reports this; Corosync does not.
+    case failureDetection(FailureDetectionEvent)
 }
 
 /// A request from the resource manager to the messaging layer.
@@ -28,6 +30,8 @@ package enum MessagingRequest: Sendable, Equatable {
     /// Sends a message of at most `MessageLimits.payload` bytes to all members of a process group, including the
     /// sender. All members receive it in the same order.
     case multicast(GroupName, [UInt8])
+    /// Reports that a suspected node is down. This has no effect if the suspicion has ended in the meantime.
+    case reportFailure(Suspicion, FailureEvidence)
 }
 
 package enum MessageLimits {

@@ -19,23 +19,36 @@ package struct InterfaceAddress: Sendable, Equatable {
     /// - Parameter reachableOnly: whether to return only addresses that other hosts can reach. That excludes loopback
     ///   and link-local addresses, and interfaces that are down.
     package static func ofLocalHost(reachableOnly: Bool = false) -> [InterfaceAddress] {
-        var list: UnsafeMutablePointer<ifaddrs>?
-        guard getifaddrs(&list) == 0 else { return [] }
-        defer { freeifaddrs(list) }
         var result: [InterfaceAddress] = []
-        var next = list
-        while let entry = next?.pointee {
-            next = entry.ifa_next
-            guard let address = entry.ifa_addr, let text = text(of: address) else { continue }
+        forEachEntry { entry in
+            guard let address = entry.ifa_addr, let text = text(of: address) else { return }
             let flags = UInt32(entry.ifa_flags)
             let (isUp, isLoopback) = (flags & 1 != 0, flags & 8 != 0)
-            if reachableOnly, !isUp || isLoopback || entry.ifa_netmask == nil || text.hasPrefix("fe80:") { continue }
+            if reachableOnly, !isUp || isLoopback || entry.ifa_netmask == nil || text.hasPrefix("fe80:") { return }
             result.append(
                 InterfaceAddress(
                     interface: String(cString: entry.ifa_name), address: text,
                     prefixLength: entry.ifa_netmask.map { prefixLength(of: $0) } ?? 0))
         }
         return result
+    }
+
+    /// Returns, for each network interface of this host, whether it is up and has a carrier.
+    package static func carrierStates() -> [String: Bool] {
+        var states: [String: Bool] = [:]
+        forEachEntry { states[String(cString: $0.ifa_name)] = $0.ifa_flags & 0x40 != 0 }  // IFF_RUNNING
+        return states
+    }
+
+    private static func forEachEntry(_ body: (ifaddrs) -> Void) {
+        var list: UnsafeMutablePointer<ifaddrs>?
+        guard getifaddrs(&list) == 0 else { return }
+        defer { freeifaddrs(list) }
+        var next = list
+        while let entry = next?.pointee {
+            body(entry)
+            next = entry.ifa_next
+        }
     }
 
     /// Returns an IP address in numeric form, or `nil` for any other kind of address.

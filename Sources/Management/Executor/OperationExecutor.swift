@@ -23,6 +23,8 @@ package struct OperationExecutor: Sendable {
         /// The operation requested by a `delegate` effect has finished.
         case delegatedOperationFinished(AgentRunID, DelegatedOutcome)
         case timerFired(Timer)
+        /// Something has happened to a resource, so its most frequent monitor must run now.
+        case monitorTriggered(resource: String)
         /// A resource was cleaned up. Its recurring operations are cancelled until a later transition schedules them
         /// again.
         case historyForgotten(resource: String)
@@ -100,6 +102,9 @@ package struct OperationExecutor: Sendable {
             return finish(
                 run, AgentOutcome(.exited(outcome.code.rawValue), output: outcome.output), moment, known: verdict)
         case .timerFired(let timer): return elapse(timer.operation, moment)
+        case .monitorTriggered(let resource):
+            let effects = resources[resource]?.triggerMonitor(at: now) ?? []
+            return effects + dispatch(resource, moment)
         case .historyForgotten(let resource): return resources[resource]?.cancelRecurring() ?? []
         case .stopped: return stop()
         }
@@ -219,7 +224,8 @@ package struct OperationExecutor: Sendable {
         var effects: [Effect] = []
         if isNews, !metadata.hold(result) { effects.append(.finished(complete(result))) }
         if operation.request.interval > .zero {
-            effects.append(.arm(Timer(operation.request.key), after: operation.request.interval))
+            effects.append(
+                .arm(Timer(operation.request.key), after: operation.isTriggered ? .zero : operation.request.interval))
         }
         return effects
     }
@@ -287,6 +293,25 @@ extension OperationExecutor {
 
     /// Returns an agent's metadata, which is available only after one of its operations has run on this node.
     package func metadata(of agent: AgentReference) -> AgentMetadata? { metadata[agent] }
+
+    /// Returns what to watch for a resource, or `nil` if it has no monitor that an event could trigger, or does not run
+    /// on this node's operating system.
+    package func watch(of resource: String) -> ResourceWatch? {
+        guard let queue = resources[resource],
+            let request = queue.triggerableMonitor.map({ queue.operations[$0].request }),
+            request.agent.standard != .stonith, !isDelegated(request)
+        else { return nil }
+        var watch = ResourceWatch(resource: resource, agentType: request.agent.type)
+        watch.unit = OperationInvocation(settings: settings).unit(of: request.agent)
+        for parameter in metadata[request.agent]?.parameters ?? [] {
+            watch.parameters[parameter.name] = parameter.defaultValue
+        }
+        for attribute in request.attributes
+        where !attribute.name.hasPrefix("CRM_meta_") && attribute.name != "crm_feature_set" {
+            watch.parameters[attribute.name] = attribute.value
+        }
+        return watch
+    }
 
     /// Traps if the internal state is inconsistent.
     package func checkInvariants() {

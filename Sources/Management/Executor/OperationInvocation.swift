@@ -27,6 +27,9 @@ struct OperationInvocation {
         return settings.directories.serviceStandard == .lsb ? .lsb : .systemd
     }
 
+    /// Returns the full name of an agent's systemd unit, or `nil` if the agent is not a unit.
+    func unit(of agent: AgentReference) -> String? { resolved(agent.standard) == .systemd ? unitName(agent.type) : nil }
+
     /// Returns the invocation that prints an OCF agent's metadata, or `nil` for other classes and for invalid agent
     /// names.
     func metadata(of agent: AgentReference) -> AgentInvocation? {

@@ -37,6 +37,8 @@ struct Operation: Sendable {
     /// Whether the operation was handed to the fencer or to a remote node's connection, instead of running as a local
     /// agent process.
     var isHandedOff = false
+    /// Whether an event occurred during this run. The run may have missed its effect, and is repeated at once.
+    var isTriggered = false
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {
         self.request = request
@@ -127,6 +129,28 @@ struct ResourceOperations: Sendable {
         }
     }
 
+    /// The index of the monitor that events trigger: the most frequent one that expects the resource to be running.
+    var triggerableMonitor: Int? {
+        operations.indices.filter { index in
+            let (operation, request) = (operations[index], operations[index].request)
+            return request.operation == "monitor" && operation.isRecurring && !operation.isCancelled
+                && request.expectedCode != .notRunning
+        }.min { operations[$0].request.interval < operations[$1].request.interval }
+    }
+
+    /// Makes the resource's monitor run without waiting for its interval. A start delay is still observed.
+    mutating func triggerMonitor(at now: Instant) -> [Effect] {
+        guard let index = triggerableMonitor else { return [] }
+        switch operations[index].phase {
+        case .betweenRuns:
+            operations[index].phase = .waiting(since: now)
+            return [.cancel(Timer(operations[index].key))]
+        case .running: operations[index].isTriggered = true
+        case .delayed, .waiting: break
+        }
+        return []
+    }
+
     // MARK: - Running
 
     /// Returns the index of the operation that has been queued longest, or `nil` if none is queued or one is still
@@ -145,6 +169,7 @@ struct ResourceOperations: Sendable {
 
     mutating func begin(_ index: Int, _ run: AgentRunID, _ moment: Moment, isHandedOff: Bool = false) {
         operations[index].isHandedOff = isHandedOff
+        operations[index].isTriggered = false
         let waited = operations[index].waitingSince.map { moment.now - $0 } ?? .zero
         operations[index].phase = .running(
             run, Operation.Times(began: moment.now, wallTime: moment.wallTime, waited: waited))

@@ -19,7 +19,9 @@ struct DeviceRunner: Sendable {
     private(set) var startedDevices: Set<String> = []
 
     /// Whether a fencing action is running or waiting to run.
-    var isFencing: Bool { tasks.contains { if case .fence = $0.kind { true } else { false } } }
+    var isFencing: Bool { tasks.contains(where: \.isFencing) }
+    /// The devices on which an action is running or waiting to run.
+    var busyDevices: [String] { tasks.map(\.device) }
 
     init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings

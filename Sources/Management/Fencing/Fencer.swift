@@ -44,6 +44,10 @@ package struct Fencer: Sendable {
         case timerFired(Timer)
         /// A fence device has started working, or nodes or devices have changed, so failed fencing may now succeed.
         case retryMaySucceed
+        /// The name of the member that this node watches for failures, or `nil` if there is none.
+        case successorChanged(String?)
+        /// That member is now suspected or, if the value is `nil`, no longer suspected.
+        case suspicionChanged(Suspicion?)
     }
 
     package enum Effect: Sendable, Equatable {
@@ -62,6 +66,9 @@ package struct Fencer: Sendable {
         case deviceOperationFinished(AgentRunID, AgentOutcome)
         /// Multicasts the result of a device check. `complaint` describes the problem, or is `nil` if the device works.
         case reportCheck(DeviceCheck, complaint: String?)
+        /// Fence devices have confirmed that a suspected node is down. The node must still be fenced.
+        case failureProved(Suspicion, FailureEvidence)
+        case log(LogLevel, String)
     }
 
     package enum Timer: Hashable, Sendable {
@@ -71,6 +78,8 @@ package struct Fencer: Sendable {
         case reset(FencingStep.ID)
         /// The delay before a task's first or next attempt has ended.
         case delay(task: UInt64)
+        /// A query about the member that this node watches is due.
+        case evidence
     }
 
     private let settings: FencerSettings
@@ -81,6 +90,7 @@ package struct Fencer: Sendable {
     private var pacemakerNodes: [String] = []
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
+    private var evidence: EvidenceCollector
     private var resets = WatchdogWaits()
     private var runIDs = RunIDSource()
     /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
@@ -95,11 +105,20 @@ package struct Fencer: Sendable {
         self.settings = settings
         coordinator = FencingCoordinator(nodeName: settings.nodeName)
         runner = DeviceRunner(settings: settings, generator: generator)
+        evidence = EvidenceCollector(settings: settings, generator: generator)
     }
 
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
     /// sending a message.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
+        let effects = handle(event, now, wallTime)
+        let activity = EvidenceCollector.Activity(
+            isFencing: !targets.isEmpty || runner.isFencing, busyDevices: runner.busyDevices)
+        // A query that is in the way must be killed before another agent starts.
+        return evidence.advance(activity, context(now, wallTime), &runIDs) + effects
+    }
+
+    private mutating func handle(_ event: Event, _ now: Instant, _ wallTime: WallTime) -> [Effect] {
         let context = context(now, wallTime)
         switch event {
         case .configurationChanged(let new): return configure(new, now, wallTime)
@@ -137,6 +156,11 @@ package struct Fencer: Sendable {
         case .timerFired(.reset(let id)): return resets.timerFired(id, context)
         case .timerFired(.delay(let task)):
             return runner.delayOver(DeviceTask.ID(rawValue: task), context, &runIDs)
+        case .timerFired(.evidence):
+            evidence.timerFired()
+            return []
+        case .successorChanged(let name): return evidence.watch(name, at: now)
+        case .suspicionChanged(let suspicion): return evidence.suspect(suspicion, at: now)
         case .retryMaySucceed:
             backoff.reset()
             return []
@@ -149,10 +173,14 @@ package struct Fencer: Sendable {
         _ new: FencingConfiguration, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
         if new == configuration { return [] }
-        if new.devices != configuration.devices || new.levels != configuration.levels { backoff.reset() }
+        var effects: [Effect] = []
+        if new.devices != configuration.devices || new.levels != configuration.levels {
+            backoff.reset()
+            effects = evidence.devicesChanged(at: now)
+        }
         configuration = new
         runner.configurationChanged(context(now, wallTime))
-        return fetchMetadata()
+        return effects + fetchMetadata()
     }
 
     private mutating func change(
@@ -178,6 +206,7 @@ package struct Fencer: Sendable {
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
+        if let effects = evidence.agentFinished(run, outcome, at: now) { return effects }
         guard let agent = metadata.store(outcome, of: run) else {
             return runner.agentFinished(run, outcome, context(now, wallTime), &runIDs)
         }

@@ -11,6 +11,8 @@ package struct FencingConfiguration: Sendable, Equatable {
     /// How long to wait until a lost node has certainly been reset by its watchdog, or `nil` if watchdog fencing is not
     /// available.
     package var watchdogResetWait: Duration?
+    /// Whether fence devices are asked about suspected nodes (`fencing-evidence`).
+    package var seeksEvidence = true
 
     /// The pseudo device name that stands for watchdog self-fencing wherever fence devices are listed, as in a topology
     /// level.

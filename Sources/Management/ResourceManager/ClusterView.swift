@@ -1,5 +1,6 @@
 import CIB
 import ClusterTypes
+import Replication
 import Scheduler
 import XMLTree
 
@@ -26,6 +27,8 @@ struct ClusterView {
     /// nodes, and this is `false` during that wait.
     let isControllerActive: Bool
     let isQuorate: Bool
+    /// The protocol version that all members support (docs/protocol.md). It is 1 while they are negotiating.
+    let protocolVersion: ProtocolVersion
     let now: Instant
     let wallTime: WallTime
 
@@ -64,6 +67,8 @@ struct ClusterView {
     }
 
     func name(of place: OperationTarget) -> String { place.remote ?? name(of: place.member) }
+
+    func name(of node: NodeStateID) -> String { document.nodeState(of: node)?["uname"] ?? node.stateID }
 
     func named(_ node: NodeID) -> NamedNode { NamedNode(id: node, name: name(of: node)) }
 

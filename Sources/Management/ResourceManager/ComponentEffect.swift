@@ -23,6 +23,7 @@ enum ComponentEffect {
     case controller(Controller.Event)
     case fencer(Fencer.Event)
     case fencingConcluded(FencingOutcome)
+    case failureProved(Suspicion, FailureEvidence)
     /// An event for the executor of a remote node, or for this node's executor if `remote` is `nil`.
     case executor(OperationExecutor.Event, remote: String? = nil)
     case connection(RemoteConnection.Event, remote: String)

@@ -93,6 +93,7 @@ extension ResourceManagerNode {
     mutating func loadConfiguration() {
         perform(configuration.load(document))
         evaluateRules()
+        perform(operations.configurationChanged(in: cluster))
         perform(configuration.newWarnings(in: document))
     }
 

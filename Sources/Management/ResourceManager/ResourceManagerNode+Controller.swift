@@ -27,6 +27,7 @@ extension ResourceManagerNode {
             var snapshot = configuration.running.snapshot(of: document)
             quorum.annotate(&snapshot)
             pacemaker.restrain(&snapshot)
+            if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
         case .execute(let order): perform(transitions.sendAction(order, from: settings.node))
         case .fence(let request): send(fencing.message(requesting: request, in: cluster))

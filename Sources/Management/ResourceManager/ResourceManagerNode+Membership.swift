@@ -13,6 +13,7 @@ extension ResourceManagerNode {
         if var hello = membership.viewChanged(view, settings: settings) {
             attributes.addState(of: settings.node, to: &hello)
             fencing.addState(to: &hello, in: cluster)
+            detection.addState(to: &hello)
             if membership.needsHistories(in: cluster) { operations.addHistory(to: &hello, in: cluster) }
             send(.hello(hello))
         }
@@ -24,6 +25,7 @@ extension ResourceManagerNode {
         perform(configuration.learnName(hello.name, of: sender.node))
         health.setProcessors(Int(hello.processors), of: cluster.name(of: sender.node))
         attributes.merge(hello, from: sender.node)
+        detection.merge(hello)
         if fencing.register(hello.registered) { evaluateRules() }
         guard let change = membership.helloDelivered(hello, from: sender) else { return }
         attributes.membershipEstablished()
@@ -42,7 +44,7 @@ extension ResourceManagerNode {
         guard isSettled else { return }
         beginServingIfQuorate()
         let dc = membership.chooseDC(among: replica.holders)
-        perform(membership.publishChanges(controller: dc, in: cluster))
+        perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(controller: dc, in: cluster)
         perform(effects)
         for message in messages { perform(fencing.receive(message, in: cluster)) }

@@ -22,6 +22,7 @@ extension ResourceManagerNode {
             perform(channel.receive(message.payload, from: message.sender, at: now))
         case .pacemakerNodesChanged(let nodes): perform(pacemaker.runs(on: nodes, in: cluster))
         case .packetsUnreadable(let node): health.packetsWereUnreadable(from: node, at: now)
+        case .failureDetection(let event): perform(detection.handle(event, in: cluster))
         case .flowControlChanged:
             break  // The sender queues multicasts, and the message rate is too low to need back pressure.
         }
@@ -77,6 +78,7 @@ extension ResourceManagerNode {
                 perform(fencing.resourceMayHaveRecovered(report.key.resource))
             }
         case .forget(let resource, let node):
+            perform(transitions.historyForgotten(of: resource, on: cluster.name(of: node), at: now))
             let remote = node == NodeStateID(settings.node) ? nil : node.stateID
             if remote.map({ remotes.contains($0) }) ?? true {
                 tellExecutor(of: remote, .historyForgotten(resource: resource))
@@ -95,6 +97,7 @@ extension ResourceManagerNode {
         case .reconsider(let reason): perform(transitions.transitionRequested(reason: reason))
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
         case .clock(let time): health.setClock(time, of: sender.node, at: now)
+        case .paused(let pause): detection.record(pause, at: now)
         case .attribute(let order): updateAttribute(order, from: sender)
         case .attributeNoted(let note, let number):
             attributes.add(note)

@@ -31,6 +31,8 @@ extension ResourceManagerNode {
         status.lacksDeviceVotes = quorum.view.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
         status.diskFailures = diskFailures
         status.clockDifferences = health.clockDifferences(in: cluster)
+        detection.addState(to: &status, in: cluster)
+        status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)
         return status
     }
 
@@ -42,6 +44,8 @@ extension ResourceManagerNode {
         let hidden = Set(keys.filter { access.hiddenResources.contains($0.resource) }.map(\.description))
         status.pendingActions.removeAll { access[$0.node] == .none || hidden.contains($0.operation) }
         status.fencing.removeAll { access[$0.target] == .none }
+        status.pauses.removeAll { access[$0.node] == .none }
+        status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
         status.diskFailures.removeAll { access[$0.node] == .none }
         return status
     }

@@ -24,6 +24,7 @@ package struct ResourceManagerNode: Sendable {
     var membership: ClusterMembership
     var quorum = QuorumTracker()
     var health = MemberHealth()
+    var detection = FailureDetection()
     var pacemaker = PacemakerPresence()
     var controller: Controller
     var transitions = TransitionTracker()
@@ -95,7 +96,7 @@ package struct ResourceManagerNode: Sendable {
             options: configuration.options, phase: lifecycle.phase, incarnation: lifecycle.incarnation,
             groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
             isSettledDC: isSettledDC, isControllerActive: controller.isActive,
-            isQuorate: quorum.isQuorate, now: now, wallTime: wallTime)
+            isQuorate: quorum.isQuorate, protocolVersion: channel.version ?? 1, now: now, wallTime: wallTime)
     }
 
     // MARK: - Events
@@ -114,6 +115,9 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
+        case .resourceChanged(let resource, let reason):
+            report(.info, "running the monitor of \(resource) because \(reason)")
+            tellExecutor(of: nil, .monitorTriggered(resource: resource))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))
         case .remoteLineChanged(let change): tellConnection(to: change.socket.node, .socketChanged(change))
         case .remoteClientReply(let message, let name): tellConnection(to: name, .answered(message))
@@ -153,7 +157,7 @@ package struct ResourceManagerNode: Sendable {
             membership.endStartWait()
             report(.info, "some configured nodes did not join within dc-deadtime; continuing without them")
             actAsDC()
-        case .recheck, .retry, .pause, .transitionDelay: control(.timerFired(timer))
+        case .recheck, .retry, .pause, .transitionDelay, .restartBackoff: control(.timerFired(timer))
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
         case .heartbeat: perform(channel.heartbeatDue())
@@ -186,6 +190,7 @@ package struct ResourceManagerNode: Sendable {
             case .controller(let event): control(event)
             case .fencer(let event): tellFencer(event)
             case .fencingConcluded(let outcome): fencingConcluded(outcome)
+            case .failureProved(let suspicion, let evidence): perform(detection.proved(suspicion, by: evidence))
             case .executor(let event, let remote): tellExecutor(of: remote, event)
             case .connection(let event, let remote): tellConnection(to: remote, event)
             case .alert(let event): if !alerts.isEmpty { perform(alerts.notify(of: event, in: cluster)) }
@@ -228,9 +233,11 @@ package struct ResourceManagerNode: Sendable {
         for effect in effects {
             let isConnected = remote.map { remotes.isConnected(to: $0) } ?? true
             perform(
-                operations.handle(effect, on: remote, isConnected: isConnected, hasAlerts: !alerts.isEmpty, in: cluster)
-            )
+                operations.handle(
+                    effect, on: remote, isConnected: isConnected, hasAlerts: !alerts.isEmpty,
+                    inFlight: transitions.inFlight, in: cluster))
         }
+        if remote == nil { perform(operations.updateWatch(after: event)) }
     }
 
     private mutating func tellConnection(to name: String, _ event: RemoteConnection.Event) {

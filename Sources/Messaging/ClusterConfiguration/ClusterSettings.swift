@@ -61,6 +61,9 @@ package struct ClusterSettings: Sendable, Equatable {
     /// The token timeout, adjusted for the number of nodes.
     package var effectiveToken: Duration { totem.effectiveToken(nodeCount: nodes.count) }
 
+    /// The time from which the token retransmit timeout and the link timers are derived; see `TotemSettings.timerBase`.
+    package var timerBase: Duration { totem.timerBase(nodeCount: nodes.count) }
+
     /// `expected_votes` if set; otherwise the total votes of all nodes and the quorum device.
     package var expectedVotes: Int { quorum.expectedVotes ?? nodes.reduce(deviceVotes) { $0 + $1.votes } }
 

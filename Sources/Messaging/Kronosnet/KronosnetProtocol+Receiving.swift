@@ -76,6 +76,10 @@ extension KronosnetProtocol {
     /// it becomes reachable again, provided that one of its links is still up.
     private mutating func packetArrived(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         peers[index.peer].packetArrived(over: index.link, now: now)
+        if peers[index.peer].isProbed {
+            peers[index.peer].isProbed = false
+            effects.append(.probeAnswered(NodeID(UInt32(peers[index.peer].node))))
+        }
         if !peers[index.peer].isReachable { updateRoutes(index.peer, now: now, into: &effects) }
     }
 

@@ -49,6 +49,15 @@ extension KronosnetProtocol {
         }
     }
 
+    /// Pings a node on all its links at once. The next packet from that node causes the effect `probeAnswered`.
+    package mutating func probe(_ node: NodeID, now: Instant, into effects: inout [Effect]) {
+        guard let place = UInt16(exactly: node.rawValue).flatMap({ places[$0] }) else { return }
+        peers[place].isProbed = true
+        for link in peers[place].links.indices {
+            ping(LinkIndex(peer: place, link: link), isTimed: true, now: now, into: &effects)
+        }
+    }
+
     mutating func pingAll(isTimed: Bool, now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
             for link in peers[place].links.indices {

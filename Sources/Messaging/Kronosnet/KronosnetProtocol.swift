@@ -59,6 +59,8 @@ package struct KronosnetProtocol {
         /// A link came up or went down. If that changed a node's reachability, `reachabilityChanged` precedes this
         /// effect.
         case linkChanged
+        /// A packet has arrived from a node that was probed.
+        case probeAnswered(NodeID)
         /// The node's old links, which are no longer configured, can be removed, because a new link has worked for long
         /// enough.
         case oldLinksUnneeded(NodeID)

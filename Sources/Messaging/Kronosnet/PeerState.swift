@@ -11,6 +11,8 @@ struct PeerState {
     /// The indices of all working links, regardless of `link_mode`. If no link works, this equals `active`.
     private var working: [Int] = []
     var isReachable = false
+    /// Whether the next packet from this peer must be reported as the answer to a probe.
+    var isProbed = false
     /// The largest fragment payload that all working links can carry, in bytes; `nil` if no link works.
     private(set) var fragmentLimit: Int?
     private var silence: PeerSilenceTimer

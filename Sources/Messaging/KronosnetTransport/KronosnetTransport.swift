@@ -123,6 +123,11 @@ package final class KronosnetTransport: PacketTransport {
         perform()
     }
 
+    package func probe(_ node: NodeID) {
+        engine.probe(node, now: .now(), into: &effects)
+        perform()
+    }
+
     private func send(_ cut: FragmentBuffer.Fragments, over links: [KronosnetProtocol.LinkIndex]) {
         var failures: [(KronosnetProtocol.LinkIndex, DatagramSocket.Outcome)] = []
         for index in links {
@@ -257,6 +262,7 @@ package final class KronosnetTransport: PacketTransport {
         case .reachabilityChanged(let node, let isReachable):
             receiver.pass(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: receiver.pass(.linkChanged)
+        case .probeAnswered(let node): receiver.pass(.probeAnswered(node))
         case .oldLinksUnneeded(let node): removeOldLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
         case .report(let text): receiver.pass(.reported(.info, text))

@@ -14,6 +14,9 @@ package protocol PacketTransport: AnyObject {
     /// shorter than a header or the send queue is full.
     func send(_ packet: [UInt8], to node: NodeID?)
 
+    /// Pings a node at once. The next packet from that node causes the event `probeAnswered`.
+    func probe(_ node: NodeID)
+
     /// Applies new settings for nodes, links, timers and limits. Unchanged links are not disturbed.
     ///
     /// A new key is at first accepted only for receiving. ``changeKeys(phase:)`` starts using it once every node has
@@ -40,6 +43,11 @@ package protocol PacketTransport: AnyObject {
 
     /// Like ``close()``, but may skip cleanup because the process is about to exit.
     func abandon()
+}
+
+extension PacketTransport {
+    /// Does nothing, because libknet and plain UDP cannot send a ping on demand.
+    package func probe(_ node: NodeID) {}
 }
 
 /// Reads the destination node and the message type from a Totem packet's header.

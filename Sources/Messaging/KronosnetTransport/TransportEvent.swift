@@ -14,6 +14,8 @@ package enum TransportEvent: Sendable, Equatable {
     /// A node's daemon is not running, according to ICMP "port unreachable" errors on every link. These errors are not
     /// authenticated and can be forged.
     case daemonMissing(NodeID)
+    /// A packet has arrived from a node that was probed.
+    case probeAnswered(NodeID)
     /// Packets from this node cannot be decrypted, because it uses a different key or different crypto settings. This
     /// is reported at most once a minute.
     case packetsUnreadable(from: NodeID)

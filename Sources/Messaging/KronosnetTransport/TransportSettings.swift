@@ -173,7 +173,7 @@ extension TransportSettings {
                 let there = remote.addresses.first(where: { $0.link == link.number })
             else { continue }
             let family = settings.totem.addressFamily
-            let token = settings.effectiveToken
+            let token = settings.timerBase
             links.append(
                 Link(
                     number: link.number,
@@ -189,9 +189,9 @@ extension TransportSettings {
             // This exceeds the token timeout, so a silent node is detected before its link times out.
             links[0].lossyPingTimeout = settings.effectiveToken * 3
             let relaxed = DefaultPingInterval.relaxed(
-                links[0].pingInterval, token: settings.effectiveToken, nodeCount: settings.nodes.count)
+                links[0].pingInterval, token: settings.timerBase, nodeCount: settings.nodes.count)
             if relaxed != links[0].pingInterval, settings.links.allSatisfy({ $0.pingInterval == nil }) {
-                (links[0].pingInterval, links[0].pingTimeout) = (relaxed, settings.effectiveToken)
+                (links[0].pingInterval, links[0].pingTimeout) = (relaxed, settings.timerBase)
             }
         }
         return links

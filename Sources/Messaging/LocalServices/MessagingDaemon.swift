@@ -127,6 +127,9 @@ package struct MessagingDaemon: Sendable {
             if case .started = event { resources.start(&configurationMap, at: now, into: &asked) }
             process(event, at: now, into: &effects)
         case .inProcessClientRequested(let requests, let processID):
+            for case .reportFailure(let suspicion, let evidence) in requests {
+                asked.append(.messaging(.failureProved(suspicion, evidence)))
+            }
             asked += GroupRequest.joining(requests, of: processID).map { .messaging(.groupRequested($0)) }
         case .clientConnected(let client): connect(client)
         case .clientRequested(let requests, let client): answer(requests, client)
@@ -239,7 +242,7 @@ package struct MessagingDaemon: Sendable {
             case .flowControlChanged(let isBlocked): notify(.flowControlChanged(isBlocked: isBlocked), at: now)
             case .administration(let message, let sender): notify(.administration(message, from: sender), at: now)
             case .configurationVersion(let version, let node): notify(.configurationVersion(version, of: node), at: now)
-            case .send, .broadcast, .arm, .cancel, .deliver, .storeRingSequence, .storeExpectedVotes,
+            case .send, .broadcast, .probe, .arm, .cancel, .deliver, .storeRingSequence, .storeExpectedVotes,
                 .configurationOutdated, .report:
                 effects.append(.messaging(effect))
             }

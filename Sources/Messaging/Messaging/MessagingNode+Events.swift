@@ -13,6 +13,10 @@ extension MessagingNode {
         case reachabilityChanged(NodeID, isReachable: Bool)
         /// A node's daemon is not running, according to ICMP "port unreachable" errors from its host.
         case daemonMissing(NodeID)
+        /// A node has answered a `probe`.
+        case probeAnswered(NodeID)
+        /// There is evidence that a suspected node is down.
+        case failureProved(Suspicion, FailureEvidence)
         /// A client inside this daemon, such as the resource manager, connected. It is sent the current quorum state as
         /// soon as there is a ring, and then every change.
         case clientConnected(processID: UInt32)
@@ -48,6 +52,8 @@ extension MessagingNode {
         case send([UInt8], to: NodeID)
         /// Sends a packet to every other node.
         case broadcast([UInt8])
+        /// Asks the transport to ping a node at once. A transport that cannot do so ignores this.
+        case probe(NodeID)
         /// Starts a timer, or restarts it if it is running.
         case arm(Timer, after: Duration)
         case cancel(Timer)

@@ -114,6 +114,9 @@ package struct MessagingNode: Sendable {
         case .reachabilityChanged(let node, let isReachable):
             ring.begin(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &pending)
         case .daemonMissing(let node): ring.begin(.daemonMissing(node), at: now, into: &pending)
+        case .probeAnswered(let node): ring.begin(.probeAnswered(node), at: now, into: &pending)
+        case .failureProved(let suspicion, let proof):
+            ring.begin(.failureProved(suspicion, proof), at: now, into: &pending)
         case .ringSequenceStored(let sequence):
             ring.begin(.ringSequenceStored(sequence), at: now, into: &pending)
         case .timerFired(.lastManStanding):
@@ -221,12 +224,12 @@ extension MessagingNode {
             case .arm(let timer, let duration): effects.append(.arm(.ring(timer), after: duration))
             case .cancel(let timer): effects.append(.cancel(.ring(timer)))
             case .storeRingSequence(let sequence): effects.append(.storeRingSequence(sequence))
+            case .probe(let node): effects.append(.probe(node))
+            case .detected(let event): effects += clients.map { .deliver(.failureDetection(event), processID: $0) }
             case .report(let report): effects.append(.report(MessagingReport(report)))
             case .flowControlChanged(let isBlocked):
                 effects.append(.flowControlChanged(isBlocked: isBlocked))
-                for client in clients {
-                    effects.append(.deliver(.flowControlChanged(isBlocked: isBlocked), processID: client))
-                }
+                effects += clients.map { .deliver(.flowControlChanged(isBlocked: isBlocked), processID: $0) }
             case .configurationChanged(let configuration):
                 observations?.append(.configurationChanged(configuration))
                 enter(configuration, at: now, into: &effects)

@@ -23,7 +23,8 @@ extension RingSettings {
             peers: settings.nodes.map(\.id).filter { $0 != localNode },
             timeouts: .derived(
                 token: settings.effectiveToken, retransmitsBeforeLoss: totem.tokenRetransmitsBeforeLoss,
-                tokenRetransmit: totem.tokenRetransmit, tokenHold: totem.hold, join: totem.join,
+                tokenRetransmit: totem.effectiveTokenRetransmit(nodeCount: settings.nodes.count), tokenHold: totem.hold,
+                join: totem.join,
                 consensus: totem.consensus, merge: totem.merge, downcheck: totem.downcheck),
             storedRingSequence: storedRingSequence, reportsReachability: !usesDatagrams, windowSize: totem.windowSize,
             messagesPerToken: totem.maxMessages,
@@ -31,6 +32,7 @@ extension RingSettings {
             missCountLimit: totem.missCount,
             packetSizeLimit: max(1000, min(packetSizeLimit, limit ?? packetSizeLimit, 65536)))
         cancelsHoldOnRetransmit = totem.cancelsTokenHoldOnRetransmit
+        if totem.consensus == nil { timeouts.linkWait = settings.timerBase * 6 / 10 }
         timeouts.sendJoin = totem.sendJoin
         timeouts.tokenWarning =
             totem.tokenWarningPercent == 0 ? nil : timeouts.token * totem.tokenWarningPercent / 100

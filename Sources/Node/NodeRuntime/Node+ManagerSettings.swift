@@ -33,6 +33,10 @@ extension Node {
                 nodeName: name, directories: directories, root: root, extraEnvironment: environment),
             lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
         managerSettings.watchdog = settings.watchdogLimits
+        if settings.watchdogLimits != nil, cluster.totem.token == nil {
+            // Release 0.1.0 has a shorter default token timeout, so it would not wait long enough for this watchdog.
+            managerSettings.replication.versions = 2...managerSettings.replication.versions.upperBound
+        }
         managerSettings.replication.release = Daemon.version
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))

@@ -177,7 +177,8 @@ final class Node {
         case .quorumChanged:
             manager?.post(.messaging(event))
             ais.post(.event(.messaging(event)))
-        case .messageDelivered, .groupChanged, .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged:
+        case .messageDelivered, .groupChanged, .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged,
+            .failureDetection:
             manager?.post(.messaging(event))
         }
     }
@@ -211,12 +212,14 @@ final class Node {
             AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond))
+        let watcher = try WatcherThread(log: log, manager: manager)
+        threads.append(watcher.thread)
         try startManager(
             loopWorker, managerSettings,
             ManagerDriver.Callbacks(
                 send: { messaging.send($0) },
                 store: { disk.post(CIBWriteRequest(id: $0, document: $1, lineage: $2)) },
-                agents: agents, remoteLine: { remoteLines.post($0) }, respond: respond,
+                agents: agents, watcher: watcher.mailbox, remoteLine: { remoteLines.post($0) }, respond: respond,
                 publish: {
                     server.publish($0)
                     programs.post(.published($0))

@@ -144,16 +144,9 @@ struct RunningProcess: Equatable {
 
 extension RunningProcess {
     /// Returns `nil` if the process has exited.
-    ///
-    /// - Source: proc(5), /proc/PID/stat. The command name is in parentheses and may contain any character.
     init?(_ id: UInt32) {
-        guard let text = try? File.readText("/proc/\(id)/stat"), let end = text.lastIndex(of: ")") else { return nil }
-        let fields = text[end...].split(separator: " ")
-        // A zombie can still have other threads.
-        guard fields.count > 20, fields[1] != "Z" || fields[18] != "1", let time = UInt64(fields[20]) else {
-            return nil
-        }
-        self.init(id: Int32(clamping: id), startTime: time)
+        guard let status = ProcessStatus(Int32(clamping: id)), !status.hasExited else { return nil }
+        self.init(id: status.id, startTime: status.startTime)
     }
 }
 

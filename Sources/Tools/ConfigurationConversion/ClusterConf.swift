@@ -166,7 +166,7 @@ extension ConvertedConfiguration {
             note(0, "node \(node.name) has fewer addresses than other nodes; it needs \(linkCount) ringN_addr lines")
         }
         if !totem.contains(where: { $0.key == "token" }) {
-            note(0, "no token timeout is set: CMAN's default was 10000 ms, but Lockstep's is 1000 ms for two nodes")
+            note(0, "no token timeout is set: CMAN's default was 10000 ms, but Lockstep's is 3000 ms for two nodes")
         }
     }
 

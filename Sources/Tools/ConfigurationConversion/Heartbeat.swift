@@ -113,7 +113,7 @@ struct HeartbeatTimes {
 
     func finish(_ result: inout ConvertedConfiguration) {
         guard let dead else {
-            return result.note(0, "no valid deadtime found; using the default token timeout of 1000 ms")
+            return result.note(0, "no valid deadtime found; using the default token timeout of 3000 ms")
         }
         result.totem.append(.init(key: "token", value: String(dead)))
         guard let warn, warn < dead else { return }

@@ -20,8 +20,8 @@ package enum DemoMessaging: String, Sendable, CaseIterable {
         }
     }
 
-    /// Returns additional lines for the `totem` section. Corosync gets Lockstep's default token timeout instead of its
-    /// own 3 s.
+    /// Returns additional lines for the `totem` section. Corosync gets a short token timeout, because it always waits
+    /// for it.
     func totemLines(keyFile: String) -> String {
         switch self {
         case .builtIn: ""

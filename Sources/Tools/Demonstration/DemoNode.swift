@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import ClusterClient
 internal import ClusterConfiguration
+internal import ClusterTypes
 internal import Glibc
 internal import SystemAccess
 
@@ -21,6 +22,7 @@ struct DemoNode: Sendable {
 
     /// Starts the daemon, which logs to `daemon.log` in the node's directory.
     func start() throws(DemoFailure) {
+        unlink(powerOffFile)
         let daemon = [programs.daemon, "--root", root, "--node", name, "--foreground"]
         let command = messaging.command(
             startingAlso: daemon, node: name, configuration: directory.configuration, root: root)
@@ -36,6 +38,23 @@ struct DemoNode: Sendable {
     }
 
     func kill() { NodeProcesses.kill(root: root) }
+
+    /// The file that makes `fence_lockstep_demo` report the node's power as off.
+    private var powerOffFile: String { root + "/power-off" }
+
+    /// Causes a failure of the node or of the resource `web` on it, and returns when it began.
+    func inject(_ failure: DemoFault) -> Instant {
+        let service = NodeProcesses.running(root: root, resource: "web")
+        let daemons = NodeProcesses.running(root: root).filter { !service.contains($0) }
+        let begin = MonotonicClock.now()
+        // The sockets of a stopped process stay open. The node therefore sends nothing at all, not even ICMP errors.
+        if failure != .processCrash {
+            for pid in daemons { Glibc.kill(pid, failure == .powerLoss ? SIGSTOP : SIGKILL) }
+        }
+        if failure != .daemonCrash { for pid in service { Glibc.kill(pid, SIGKILL) } }
+        if failure == .powerLoss { try? File.write([], to: powerOffFile) }
+        return begin
+    }
 
     /// Runs a `lockstep` command against this node and returns its exit status and output.
     func command(_ words: [String]) -> (status: Int32, output: String) {
@@ -54,6 +73,24 @@ struct DemoNode: Sendable {
             "LC_ALL=C.UTF-8",
         ]
     }
+}
+
+/// A failure that the demo causes on n1.
+enum DemoFault: String {
+    case processCrash = "process crash"
+    case daemonCrash = "daemon crash"
+    case powerLoss = "power loss"
+
+    var explanation: String {
+        switch self {
+        case .processCrash: "SIGKILL to the web server on n1"
+        case .daemonCrash: "SIGKILL to the cluster daemon on n1; its host still answers"
+        case .powerLoss: "n1 goes silent, and its fence device reports \"off\""
+        }
+    }
+
+    /// The node on which the service runs after recovery.
+    var survivor: String { self == .processCrash ? "n1" : "n2" }
 }
 
 /// The paths of `lockstep` and `lockstepd`, found relative to the running executable.

@@ -4,10 +4,10 @@ internal import ClusterTypes
 internal import Glibc
 internal import SystemAccess
 
-/// The scenario of `lockstep demo`: start two nodes, kill the active one, watch the service fail over, and move it
-/// back.
+/// The scenario of `lockstep demo`: start two nodes, and watch the service recover from a process crash, a daemon
+/// crash and a power loss.
 ///
-/// Nothing is simulated. There are two daemons connected by encrypted knet, an agent that serves HTTP, and a fence
+/// Only the power loss is simulated. There are two daemons connected by encrypted knet, an agent that serves HTTP, and a fence
 /// agent that kills the other node's processes. The demo needs no privileges and cleans up after itself, even after
 /// Ctrl-C.
 struct Demonstration {
@@ -44,10 +44,15 @@ struct Demonstration {
 
     private func perform() throws(DemoFailure) {
         try startPair()
-        try loseActiveNode()
+        var results = [try recover(from: .processCrash), try recover(from: .daemonCrash)]
         try bringNodeBack()
         try moveServiceBack()
+        try awaitDeviceVerification()
+        results.append(try recover(from: .powerLoss))
         try stopPair()
+        output.title("Time from the failure until the service responded again")
+        for line in results { output.note(line) }
+        output.note("A real fence device takes seconds, which add to the last two.")
     }
 
     // MARK: - Stages
@@ -79,28 +84,42 @@ struct Demonstration {
         try succeed(first, ["status"], isShown: true)
     }
 
-    private func loseActiveNode() throws(DemoFailure) {
-        output.title("Simulating a power failure on n1: SIGKILL to its daemon and all its processes")
+    /// Causes a failure and prints the timeline of the recovery. Returns a line for the summary.
+    private func recover(from fault: DemoFault) throws(DemoFailure) -> String {
+        try succeed(second, ["crm_resource", "--wait"])
+        output.title("A \(fault.rawValue): \(fault.explanation)")
         var events: EventStream
         do { events = try second.client.events() } catch {
             throw DemoFailure("cannot subscribe to events on n2: \(error)")
         }
-        var timeline = FailoverTimeline(death: MonotonicClock.wallSeconds())
-        let death = MonotonicClock.now()
-        first.kill()
+        let death = first.inject(fault)
+        let elapsed = Double((MonotonicClock.now() - death).nanoseconds) / 1e9
+        var timeline = FailoverTimeline(fault.rawValue, at: MonotonicClock.wallSeconds() - elapsed)
         var answer: ServiceResponse
         repeat {
             if Interruption.happened { throw DemoFailure("interrupted") }
             guard MonotonicClock.now() - death < .seconds(60) else {
-                throw DemoFailure("timed out after 60 s waiting for the service to respond from n2")
+                throw DemoFailure("timed out after 60 s waiting for the service to respond from \(fault.survivor)")
             }
             timeline.collect(from: &events)
             answer = probe.ask()
-        } while answer.body?.contains("Served by n2") != true
-        timeline.note(answer.at - death, "first response from n2")
+        } while answer.body?.contains("Served by \(fault.survivor)") != true
+        timeline.note(answer.at - death, "first response from \(fault.survivor)")
         for _ in 0..<20 { timeline.collect(from: &events) }
         for line in timeline.lines { output.line("    " + line) }
-        output.done("the service responds from n2; total outage \(DemoOutput.seconds(answer.at - death))")
+        let outage = DemoOutput.seconds(answer.at - death)
+        output.done("the service responds from \(fault.survivor) after \(outage)")
+        let fencing = timeline.fencingTime.map { "including \(DemoOutput.seconds($0)) for the fence agent" }
+        return "\(fault.rawValue.leftPadded(to: 13, with: " "))  \(outage), \(fencing ?? "without fencing")"
+    }
+
+    /// Waits until n2 has checked that n1's fence device reports "on". Only then does it believe an "off".
+    private func awaitDeviceVerification() throws(DemoFailure) {
+        guard cluster.messaging == .builtIn else { return }
+        output.note("waiting for n2 to check that fence-n1 reports the power of n1 correctly")
+        try wait("n2 to check fence-n1", .seconds(30)) {
+            (try? File.readText(second.root + "/daemon.log"))?.firstRange(of: "fence-n1 reports that n1 is on") != nil
+        }
     }
 
     private func bringNodeBack() throws(DemoFailure) {

@@ -4,11 +4,17 @@ internal import JSONText
 
 /// The timeline of a failover, built from the surviving node's events.
 package struct FailoverTimeline {
-    /// The wall-clock time of the node failure, in seconds since the epoch.
+    /// The wall-clock time of the failure, in seconds since the epoch.
     private let death: Double
-    private var entries: [(offset: Double, words: String)] = [(0, "failure: n1 killed")]
+    private var entries: [(offset: Double, words: String)]
+    private var fencingBegan: Double?
+    /// How long the fence agent took; `nil` if no node was fenced.
+    package private(set) var fencingTime: Duration?
 
-    package init(death: Double) { self.death = death }
+    package init(_ failure: String, at death: Double) {
+        self.death = death
+        entries = [(0, "failure: \(failure)")]
+    }
 
     /// Reads the pending events from the stream, waiting a few milliseconds for more.
     package mutating func collect(from events: inout EventStream) {
@@ -22,9 +28,11 @@ package struct FailoverTimeline {
     package mutating func note(_ event: TimelineEvent) {
         guard let words = words(for: event), event.seconds >= death else { return }
         entries.append((event.seconds - death, words))
+        if event.name == "fencing-started" { fencingBegan = event.seconds }
+        if event.name == "fencing-succeeded" { fencingTime = fencingBegan.map { .seconds(event.seconds - $0) } }
     }
 
-    /// The entries in chronological order, such as `+0.312 s  detected: n1 is unreachable`.
+    /// The entries in chronological order, such as `+0.312 s  starting web`.
     package var lines: [String] {
         entries.sorted { $0.offset < $1.offset }.map { offset, words in
             let milliseconds = Int(offset * 1000)
@@ -37,7 +45,8 @@ package struct FailoverTimeline {
     private func words(for event: TimelineEvent) -> String? {
         func field(_ name: String) -> String { event.fields[name]?.string ?? "?" }
         switch event.name {
-        case "node-lost": return "detected: \(field("node")) is unreachable"
+        case "node-lost": return "\(field("node")) lost: \(event.fields["evidence"]?.string ?? "it is unreachable")"
+        case "resource-failed": return "detected: the monitor of \(field("resource")) failed"
         case "fencing-started": return "fencing \(field("target")) with \(field("device"))"
         case "fencing-succeeded": return "fenced: \(field("target")) is confirmed down"
         case "action-started" where field("operation").contains("_start_"): return "starting \(field("resource"))"

@@ -14,15 +14,19 @@ enum NodeProcesses {
     }
 
     /// Returns the sorted PIDs of the processes whose environment names `root`, excluding this process.
-    static func running(root: String) -> [pid_t] {
-        let marker = Array("LOCKSTEP_ROOT=\(root)".utf8)
+    ///
+    /// - Parameter resource: If given, only the processes of this resource are returned.
+    static func running(root: String, resource: String? = nil) -> [pid_t] {
+        let markers = ["LOCKSTEP_ROOT=\(root)"] + (resource.map { ["OCF_RESOURCE_INSTANCE=\($0)"] } ?? [])
         return Directory.names(in: "/proc").compactMap { pid_t($0) }.sorted().filter { pid in
-            guard pid != getpid(), let environment = try? File.read("/proc/\(pid)/environ") else { return false }
-            return environment.split(separator: 0).contains { $0.elementsEqual(marker) }
+            guard pid != getpid(), let variables = try? File.read("/proc/\(pid)/environ").split(separator: 0) else {
+                return false
+            }
+            return markers.allSatisfy { marker in variables.contains { $0.elementsEqual(marker.utf8) } }
         }
     }
 
-    /// Sends SIGKILL to every process of the node until none remain, simulating a power failure.
+    /// Sends SIGKILL to every process of the node until none remain.
     static func kill(root: String) {
         for _ in 0..<100 {
             let remaining = running(root: root)

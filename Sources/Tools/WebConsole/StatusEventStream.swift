@@ -148,7 +148,7 @@ extension Outage {
             "seconds": .number(seconds),
             "spans": .array(
                 spans.filter { $0.seconds >= 0.0005 }.map { span in
-                    .object(["until": .string(Self.words(span.milestone)), "seconds": .number(span.seconds)])
+                    .object(["until": .string(words(span.milestone)), "seconds": .number(span.seconds)])
                 }),
         ])
     }

@@ -61,6 +61,9 @@ private let requests: [ClientRequest] = [
                     target: "c", action: .on, state: .waiting(.seconds(4)), failures: 2, lastFailure: failed),
             ])
         (status.lacksDeviceVotes, status.protocolVersion, status.diskFailures) = (true, 1, disks)
+        status.tokenTimeout = .seconds(3)
+        status.pauses = [.init(node: "beta", kind: .stall, duration: .milliseconds(1700), age: .seconds(9))]
+        status.delayedRestarts = [.init(resource: "web", node: "beta", failures: 4, wait: .milliseconds(1500))]
         (status.pacemakerNodes, status.excludedNodes, status.clockDifferences) = (["a"], ["c": "silent"], ["beta": -9])
         let outcome = FencingOutcome(
             requests: [], target: "a", action: .off, result: failed, executor: "beta", devices: [], origin: "beta",

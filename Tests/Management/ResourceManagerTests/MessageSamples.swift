@@ -10,8 +10,23 @@ import XMLTree
 
 /// At least one message of every kind, with every optional part. `Samples/` has their bytes, in this order: only append.
 enum MessageSamples {
-    static let all: [ClusterMessage] =
-        replicaMessages.map { .replica($0) } + (managerMessages + [.hello(fullHello)]).map { .manager($0) }
+    static let all = samples(for: ClusterMessage.versions.upperBound)
+
+    static func samples(for version: UInt16) -> [ClusterMessage] {
+        replicaMessages.map { .replica($0) }
+            + (managerMessages + [.hello(fullHello)] + (version >= 2 ? addedInVersion2 : [])).map { .manager($0) }
+    }
+
+    private static var addedInVersion2: [ManagerMessage] {
+        var hello = fullHello
+        hello.proofs = [.init(node: NodeID(2), text: "off")]
+        let counted = managerMessages.compactMap { message -> ManagerMessage? in
+            guard case .reported(var report) = message else { return nil }
+            report.isCounted = true
+            return .reported(report)
+        }
+        return [.hello(hello), .paused(NodePause(NodeID(2), .stall, .milliseconds(2500)))] + counted
+    }
 
     private static var replicaMessages: [ReplicaMessage] {
         var element = XMLElement("a", ["id": "1"], children: [XMLElement("b", ["x": "<"])])

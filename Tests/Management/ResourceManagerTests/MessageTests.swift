@@ -24,7 +24,8 @@ import Testing
     func theFormatOfEveryVersionIsUnchanged(version: ProtocolVersion) throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
             path: "Samples/protocol-\(version).txt")
-        let lines = MessageSamples.all.map { message in
+        let samples = MessageSamples.samples(for: version)
+        let lines = samples.map { message in
             bytes(message, version).map { String(format: "%02x", $0) }.joined()
         }
         if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil,
@@ -34,7 +35,7 @@ import Testing
         }
         let recorded = try String(contentsOf: file, encoding: .utf8).split(separator: "\n").map(String.init)
         #expect(recorded.count == lines.count)
-        for (message, (line, expected)) in zip(MessageSamples.all, zip(lines, recorded)) {
+        for (message, (line, expected)) in zip(samples, zip(lines, recorded)) {
             #expect(line == expected, "the encoding has changed: \(message)")
             #expect(try ClusterMessage(decoding: bytes(message, version)[...], version: version) == message)
         }

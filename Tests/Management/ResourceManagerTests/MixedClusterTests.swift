@@ -67,7 +67,7 @@ import XMLTree
     }
 
     @Test func aRollingUpgradeRestartsNothing() throws {
-        let cluster = try fencedCluster(2)
+        let cluster = try fencedCluster(2) { $0.replication = { $1.versions = 1...1 } }
         cluster.replication = { $1.versions = 1...2 }
         cluster.fenceBehaviour = { _ in (1, .milliseconds(20)) }
         for (node, version) in [(2, 1), (1, 2)] {
@@ -88,7 +88,8 @@ import XMLTree
         cluster.run()
         let text = try #require(cluster[1].status.excludedNodes["n2"])
         #expect(
-            text.contains("Lockstep 3.0 on n2 supports protocol versions 7 to 8, but the other nodes need version 1"))
+            text.contains(
+                "Lockstep 3.0 on n2 supports protocol versions 7 to 8, but the other nodes need versions 1 to 2"))
         #expect(cluster.nodes[1].exit == .incompatible(text))
         cluster.lose("web", on: 1)
         cluster.run(.seconds(30))

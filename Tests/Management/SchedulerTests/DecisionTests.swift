@@ -42,7 +42,7 @@ import XMLTree
 
     private func decide(
         _ resources: String, constraints: String = "", status: String, options: [String: String] = [:],
-        hasQuorum: Bool = true, matchesPacemaker: Bool = true, secondNode: String = ""
+        hasQuorum: Bool = true, matchesPacemaker: Bool = true, secondNode: String = "", delayedStarts: String = ""
     ) throws -> SchedulerOutput {
         let pairs = options.map { #"<nvpair id="\#($0.key)" name="\#($0.key)" value="\#($0.value)"/>"# }.joined()
         let text = """
@@ -50,7 +50,8 @@ import XMLTree
             <cluster_property_set id="o">\(pairs)</cluster_property_set></crm_config>
             <nodes><node id="1" uname="n1"/><node id="2" uname="n2">\(secondNode)</node></nodes>
             <resources>\(resources)</resources>
-            <constraints>\(constraints)</constraints></configuration><status>\(status)</status></cib>
+            <constraints>\(constraints)</constraints></configuration>
+            <status delayed-starts="\(delayedStarts)">\(status)</status></cib>
             """
         var choices = SchedulerOptions(collectsScores: true, drawsGraph: true)
         choices.matchesPacemaker = matchesPacemaker
@@ -94,6 +95,20 @@ import XMLTree
                 """)
         #expect(
             output.graph.actions.contains { $0.kind == .resource && $0.operation == "promote" } == scenario.promotes)
+    }
+
+    @Test("a delayed start holds up neither other instances nor a promotion", arguments: ["q@n2", "q@n1 q@n2"])
+    func delayedStart(delayed: String) throws {
+        let output = try decide(
+            """
+            <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
+            \(primitive("q", type: "Stateful"))</clone>
+            """,
+            constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
+            status: state(1, history("q", result("q", "start", 0, call: 2), type: "Stateful"))
+                + state(2, history("q", result("q", "stop", 0, call: 2, on: "n2"), type: "Stateful")),
+            options: unfenced, matchesPacemaker: false, delayedStarts: delayed)
+        #expect(output.graph.actions.filter { $0.kind == .resource }.map(\.operation) == ["promote"])
     }
 
     @Test(

@@ -224,7 +224,7 @@ private func problems(_ text: String) -> [String] {
             return try ClusterSettings.parse(pairOfTheTutorials, file: "c", changes: live).settings
         }
         #expect(try parse([("totem.token", "5000")]).totem.token == .milliseconds(5000))
-        #expect(try parse([("totem.token", nil)]).totem.token == .milliseconds(1000))
+        #expect(try parse([("totem.token", nil)]).totem.token == nil)
         #expect(try parse([("totem.interface.1.knet_link_priority", "9")]).links.map(\.priority) == [1, 9])
         #expect(try parse([("totem.interface.0.knet_link_priority", "3")]).links.map(\.priority) == [3, 7])
         #expect(try parse([("totem.interface.1.knet_link_priority", nil)]).links.map(\.priority) == [1, 1])
@@ -238,9 +238,9 @@ private func problems(_ text: String) -> [String] {
 
     @Test func timeoutsFollowTheTokenAndTheNumberOfNodes() {
         var totem = TotemSettings()
-        #expect(totem.effectiveToken(nodeCount: 2) == .milliseconds(1000))
-        #expect(totem.effectiveToken(nodeCount: 5) == .milliseconds(2950))
-        #expect(totem.effectiveConsensus(nodeCount: 2) == .milliseconds(1200))
+        #expect(totem.effectiveToken(nodeCount: 2) == .milliseconds(3000))
+        #expect(totem.effectiveToken(nodeCount: 5) == .milliseconds(4950))
+        #expect(totem.effectiveConsensus(nodeCount: 2) == .milliseconds(3600))
         // corosync 3.1.7 shows 714 ms and 561 ms for its default token of 3000 ms.
         totem.token = .milliseconds(3000)
         #expect(totem.effectiveTokenRetransmit(nodeCount: 2) == .milliseconds(714))
@@ -291,10 +291,10 @@ private func problems(_ text: String) -> [String] {
             "cluster_name: pair", "token_retransmit: 10",
             "c:4: error: token_retransmit must be at least 30 ms, not 10 ms"
         ),
-        ("cluster_name: pair", "join: 1300", "c:4: error: join (1300 ms) must not be greater than consensus (1200 ms)"),
+        ("cluster_name: pair", "join: 3700", "c:4: error: join (3700 ms) must not be greater than consensus (3600 ms)"),
         (
-            "cluster_name: pair", "token_retransmits_before_loss_const: 40",
-            "c:4: error: the token timeout (1000 ms) is too short for 40 retransmissions (one every 24 ms); "
+            "cluster_name: pair", "token_retransmits_before_loss_const: 120",
+            "c:4: error: the token timeout (3000 ms) is too short for 120 retransmissions (one every 24 ms); "
                 + "raise token or lower token_retransmits_before_loss_const"
         ),
         (

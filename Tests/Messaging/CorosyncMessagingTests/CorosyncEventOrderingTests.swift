@@ -37,7 +37,7 @@ import Testing
                 "g\(group.ring.sequence)(\(group.members.map { "\($0.node)" }.joined(separator: ",")))"
             case .messageDelivered(let message): "m\(message.payload[0])"
             case .flowControlChanged: "f"
-            case .packetsUnreadable, .pacemakerNodesChanged: "u"
+            case .packetsUnreadable, .pacemakerNodesChanged, .failureDetection: "u"
             }
         }
     }

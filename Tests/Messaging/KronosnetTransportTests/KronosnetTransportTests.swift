@@ -94,7 +94,7 @@ import Testing
             case .reachabilityChanged(let node, let isReachable): reachable[node] = isReachable
             case .daemonMissing(let node): withoutDaemon.insert(node)
             case .packetsUnreadable(let node): unreadable.insert(node)
-            case .packetsPaused, .linkChanged, .mtuChanged, .reported: break
+            case .packetsPaused, .linkChanged, .mtuChanged, .reported, .probeAnswered: break
             }
         }
     }

@@ -21,7 +21,8 @@ struct LateDeliveryTests {
                 case .configurationChanged(let change) where change.kind == .regular:
                     events.append(.synchronisationCompleted(change.ring))
                 case .arm(let timer, _) where ring.configuration == nil: events.append(.timerFired(timer))
-                case .arm, .send, .broadcast, .cancel, .deliver, .configurationChanged, .flowControlChanged, .report:
+                case .arm, .send, .broadcast, .cancel, .deliver, .configurationChanged, .flowControlChanged, .probe,
+                    .detected, .report:
                     break
                 }
             }

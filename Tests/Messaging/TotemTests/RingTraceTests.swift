@@ -150,7 +150,7 @@ struct RingTraceTests {
         let repeated = driver.receive(.packetReceived([1], from: Self.peer))
         #expect(repeated == [])
         let later = driver.receive(.packetReceived([1], from: Self.peer), after: .seconds(1))
-        #expect(later == [expected])
+        #expect(later.last == expected)
     }
 
     @Test("A node that has left sends and delivers nothing any more")

@@ -33,7 +33,7 @@ import XMLTree
         let found = try outages([
             (0, action("finished", "web_start_0", "n1")),
             (10, "\"ring-formed\",\"interruption_ms\":1000"),
-            (10, "\"node-lost\",\"node\":\"n1\""),
+            (10, #""node-lost","node":"n1","evidence":"its daemon is not running""#),
             (10.5, "\"fencing-succeeded\",\"target\":\"n1\",\"action\":\"reboot\""),
             (10.75, action("started", "web_start_0", "n2")),
             (11, action("finished", "web_start_0", "n2")),
@@ -45,6 +45,7 @@ import XMLTree
         #expect(outage.spans.map(\.seconds) == [1, 0.5, 0.25, 0.25])
         let text = outage.text(now: 2000)
         #expect(text.contains("web was down for 2.00 s, because n1 was lost\n"))
+        #expect(text.contains("until the failure was detected: its daemon is not running\n"))
         #expect(text.contains("      0.50 s  until n1 was fenced\n"))
     }
 

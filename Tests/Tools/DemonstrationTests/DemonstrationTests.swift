@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test func listsEventsInChronologicalOrder() {
-        var timeline = FailoverTimeline(death: 100)
+        var timeline = FailoverTimeline("power loss", at: 100)
         timeline.note(.milliseconds(900), "first response from n2")
         timeline.note(event(100.5, "fencing-succeeded", ["target": .string("n1")]))
         timeline.note(event(100.025, "node-lost", ["node": .string("n1")]))
@@ -29,7 +29,7 @@ import Testing
         timeline.note(event(99, "node-lost", ["node": .string("n3")]))
         #expect(
             timeline.lines == [
-                "+0.000 s  failure: n1 killed", "+0.025 s  detected: n1 is unreachable",
+                "+0.000 s  failure: power loss", "+0.025 s  n1 lost: it is unreachable",
                 "+0.500 s  fenced: n1 is confirmed down", "+0.900 s  first response from n2",
             ])
     }

@@ -40,7 +40,7 @@ def wait_until_back(fault, machine):
 def pause(fault, cluster, seconds=None):
     """Pauses only the daemon."""
     machine = cluster.machines[fault.node]
-    seconds = seconds or fault.rng.uniform(0.3, fault.rng.choice([1, 5]))
+    seconds = seconds or fault.rng.uniform(0.3, fault.rng.choice([1, 8]))
     fault.note(cluster, f"the daemon of {fault.node} for {seconds:.2f} s")
     with machine.standing_still("paused"):
         machine.pause(True)
@@ -54,7 +54,7 @@ def pause(fault, cluster, seconds=None):
 def freeze(fault, cluster, seconds=None):
     """Freezes the whole node, including its agents."""
     machine = cluster.machines[fault.node]
-    seconds = seconds or fault.rng.uniform(0.3, fault.rng.choice([1, 5]))
+    seconds = seconds or fault.rng.uniform(0.3, fault.rng.choice([1, 8]))
     fault.note(cluster, f"{fault.node} for {seconds:.2f} s")
     with machine.standing_still("frozen"):
         machine.group.freeze()

@@ -81,13 +81,14 @@ int main(void) {
     const char *slash = root ? strrchr(root, '/') : NULL;
     const char *fencer = slash ? slash + 1 : "nobody";
     int is_broken = control("fencing-fails");
+    char events[500], mark[700], killing[710];
+    snprintf(events, sizeof events, "%s/cgroup.events", group);
+    if (strcmp(action, "status") == 0 && !is_broken) return strstr(contents(events), "populated 0") ? 2 : 0;
     if (strcmp(action, "off") != 0 && strcmp(action, "reboot") != 0) return is_broken;
 
     report("FENCE begins %s by %s (%s)", target, fencer, action);
     if (strcmp(target, fencer) == 0) step_out();
     pause_for(150);
-    char events[500], mark[700], killing[710];
-    snprintf(events, sizeof events, "%s/cgroup.events", group);
     snprintf(mark, sizeof mark, "%s/fenced/%s", truth, target);
     snprintf(killing, sizeof killing, "%s.killing", mark);
     for (int attempt = 0; attempt < 500 && !is_broken; attempt++) {

@@ -18,6 +18,10 @@
 /// Returns a descriptor that becomes readable when the process exits, or -1 with errno. See pidfd_open(2).
 int lockstep_pidfd_open(pid_t pid);
 
+/// Returns a non-blocking socket that receives a message whenever a network interface or IP address changes, or -1 with
+/// errno. See rtnetlink(7).
+int lockstep_open_network_events(void);
+
 /// Gets the credentials of a Unix socket's peer. Returns 0, or -1 with errno. See SO_PEERCRED in unix(7).
 int lockstep_peer_credentials(int socket, pid_t *_Nonnull pid, uid_t *_Nonnull uid, gid_t *_Nonnull gid);
 

@@ -51,6 +51,9 @@ extension OptionTable {
             "priority-fencing-delay", .interval, "0",
             for: "The extra delay before fencing the node that runs the higher-priority resources"),
         .init(
+            "fencing-evidence", .flag, "true",
+            for: "Whether fence devices are asked if a silent node is down, so that recovery can begin sooner"),
+        .init(
             "cluster-delay", .interval, "60s",
             for: "How long to wait for a node's result after the action's own timeout"),
         .init(

@@ -13,6 +13,7 @@ extension OptionTable {
         .init("requires", .choice(["nothing", "quorum", "fencing", "unfencing"])),
         .init("migration-threshold", .score, "INFINITY"),
         .init("failure-timeout", .interval, "0"),
+        .init("monitor-on-event", .flag, "true"),
         .init(
             "multiple-active", .choice(["block", "stop_only", "stop_start", "stop_unexpected"]), "stop_start"),
         .init("allow-migrate", .flag),

@@ -119,6 +119,7 @@ extension SimulatedCluster {
             if configuration.left.contains(where: { $0.member == member }) { nodes[node].clients.remove(at: index) }
         case .messageDelivered(let message): deliver(message, toClient: index, on: node)
         case .flowControlChanged(let isBlocked): trace(node, "\(member): flow control \(isBlocked)")
+        case .failureDetection: break
         case .packetsUnreadable, .pacemakerNodesChanged: break  // All nodes run Lockstep with the same key.
         }
     }

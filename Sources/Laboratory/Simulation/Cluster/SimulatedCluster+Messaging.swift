@@ -61,6 +61,11 @@ extension SimulatedCluster {
             if checksRetransmissions, packet.count > 3, packet[3] == 1 {
                 retransmissionChecker.sent(packet, reachesAll: reachesAll)
             }
+        case .probe(let target):
+            guard let peer = nodes.firstIndex(where: { $0.id == target }),
+                let delay = network.arrivals(from: node, to: peer, &evidenceGenerator).0
+            else { return }
+            schedule(.probeArrives(node: peer, from: node, isAnswer: false), after: delay)
         case .arm(let timer, let duration): arm(.messaging(timer), after: duration, on: node)
         case .cancel(let timer): nodes[node].timers[.messaging(timer)] = nil
         case .storeRingSequence(let sequence):
@@ -79,6 +84,13 @@ extension SimulatedCluster {
         case .administration, .configurationVersion, .configurationOutdated: break
         case .report(let report): trace(node, "logs \(report)")
         }
+    }
+
+    /// Delivers a probe of the transport, or the answer to one, to a running node.
+    func probeArrives(at node: Int, from peer: Int, isAnswer: Bool) {
+        if isAnswer { return feed(node, .probeAnswered(nodes[peer].id)) }
+        guard let delay = network.arrivals(from: node, to: peer, &evidenceGenerator).0 else { return }
+        schedule(.probeArrives(node: peer, from: node, isAnswer: true), after: delay)
     }
 
     private func diskDelay() -> Duration {

@@ -22,6 +22,8 @@ final class SimulatedCluster {
     var capturedPackets = CapturedPackets()
     /// A separate generator for disk faults.
     var diskFaultGenerator: SeededGenerator
+    /// A separate generator for probes and for the answers of fence devices to status queries.
+    var evidenceGenerator: SeededGenerator
     var frozenDisk: FrozenDisk?
     var protocolFaults: ProtocolFaults
     /// Whether a test message for Totem's "safe" delivery guarantee is being sent right now (see `sendProbe`).
@@ -78,6 +80,7 @@ final class SimulatedCluster {
         if options.hasQuorumDevice { qnetd = SimulatedQnetd(nodeCount: count) }
         adversary = SeededGenerator(seed: options.seed ^ 0x6164_7665_7273)
         diskFaultGenerator = SeededGenerator(seed: options.seed ^ 0x6469_736B)
+        evidenceGenerator = SeededGenerator(seed: options.seed ^ 0x6576_6964)
         faultInjection = FaultInjection(isDisabled: options.scope != .messaging, &adversary)
         faultProfile = options.scope == .cluster && !options.isMild ? FaultProfile(&adversary) : FaultProfile()
         protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
@@ -225,6 +228,8 @@ final class SimulatedCluster {
             if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
             guard !isPaused(node, event) else { return }
             feed(node, .packetReceived(packet, from: nodes[from].id))
+        case .probeArrives(let node, let from, let isAnswer):
+            if nodes[node].isUp, !isPaused(node, event) { probeArrives(at: node, from: from, isAnswer: isAnswer) }
         case .timerExpires(let node, let incarnation, let timer, let generation):
             guard isAlive(node, incarnation), !isPaused(node, event), nodes[node].timers[timer] == generation else {
                 return

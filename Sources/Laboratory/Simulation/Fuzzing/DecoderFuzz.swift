@@ -135,7 +135,7 @@ struct DecoderFuzz {
             pending.append(.event(.messaging(.ringSequenceStored(sequence)), at: index))
         case .deliver: outcome.deliveredCount += 1
         case .deliverMessages, .deliverFragment, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
-            .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .report:
+            .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .probe, .report:
             break
         }
     }

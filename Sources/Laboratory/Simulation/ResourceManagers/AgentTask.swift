@@ -8,6 +8,8 @@ enum AgentTask {
     /// A fencing action (`reboot`, `off` or `on`) on the node `target`. `targetView` is what the node that ran the
     /// fence agent knew about the target at that time.
     case power(action: String, target: String, targetView: TargetView = TargetView())
+    /// A query of a node's power status.
+    case powerStatus(target: String)
     /// A call that succeeds and has no effect.
     case query
 
@@ -58,6 +60,7 @@ enum AgentTask {
         case ("metadata", _): self = .metadata(Self.fenceMetadata)
         case ("reboot", let target?), ("off", let target?), ("on", let target?):
             self = .power(action: action, target: String(target))
+        case ("status", let target?): self = .powerStatus(target: String(target))
         default: self = .query
         }
     }

@@ -13,6 +13,7 @@ extension SimulatedCluster {
         case .alert: task = .query
         }
         nodes[node].manager?.openRuns.insert(run)
+        if case .powerStatus(let target) = task { return reportPower(of: target, run, on: node) }
         var duration = generator.duration(in: .milliseconds(2)...(.milliseconds(40)))
         var ending = AgentOutcome.Ending.exited(0)
         if isInFaultPhase {
@@ -39,6 +40,25 @@ extension SimulatedCluster {
         }
         scheduleForManager(
             node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
+    }
+
+    /// Answers a power status query. While faults are injected, the answer may be late, and in hard runs wrong. It
+    /// describes the moment of the query, so a late answer can also be out of date.
+    private func reportPower(of target: String, _ run: AgentRun, on node: Int) {
+        guard let subject = nodes.indices.first(where: { name($0) == target }) else { return }
+        var status: Int32 = deviceIsBrokenUntil > now ? 1 : nodes[subject].machine.isOn ? 0 : 2
+        var delay = evidenceGenerator.duration(in: .milliseconds(1)...(.milliseconds(30)))
+        if isInFaultPhase, evidenceGenerator.chance(0.2) { delay = evidenceGenerator.duration(in: .zero...token * 3) }
+        if isInFaultPhase, faultProfile.isPresent, evidenceGenerator.chance(0.2) {
+            status = status == 2 ? 0 : 2
+            trace(node, "the fence device misreports the power of \(target)")
+        }
+        // A false "off" can get a node that is merely slow excluded and fenced, but must never break safety.
+        if status == 2, nodes[subject].isUp {
+            groundTruth.disturbed(nodes[subject].id, for: max(delay, token), at: now)
+        }
+        let powerCycle = nodes[node].machine.powerCycle
+        scheduleForManager(node, .agentDone(run, .query, ending: .exited(status), powerCycle: powerCycle), after: delay)
     }
 
     /// Schedules the power change of a fencing action for a random time before the fence agent reports success. Between
@@ -81,7 +101,7 @@ extension SimulatedCluster {
         }
         switch task {
         case .metadata(let text): return AgentOutcome(.exited(0), output: text)
-        case .query: return AgentOutcome(.exited(0))
+        case .query, .powerStatus: return AgentOutcome(.exited(0))
         case .power(let action, let target, let targetView):
             if let victim = nodes.indices.first(where: { name($0) == target }) {
                 switchPower(action, victim, by: node, incarnation: incarnation, targetView)
@@ -135,12 +155,15 @@ extension SimulatedCluster {
         schedule(.machineStarts(node: victim), after: absence)
     }
 
-    /// Makes a random resource on the node fail. Its monitor will detect the failure.
+    /// Makes a random resource on the node fail. Its monitor will detect the failure, in half of the cases at once.
     func breakResource(_ node: Int) {
         let active = nodes[node].machine.active
         guard !active.isEmpty else { return }
         let resource = active[generator.below(active.count)]
         trace(node, "\(resource) fails")
         nodes[node].machine.deactivate(resource)
+        if evidenceGenerator.chance(0.5) {
+            scheduleForManager(node, .input(.resourceChanged(resource, reason: "its process exited")))
+        }
     }
 }

@@ -132,6 +132,7 @@ extension SimulatedCluster {
             if nodes[node].manager?.openRuns.remove(run) != nil {
                 scheduleForManager(node, .input(.agentFinished(run, AgentOutcome(.terminated))))
             }
+        case .watchResource, .unwatchResource: break  // `breakResource` reports events for all resources.
         case .computeSchedule(let id, let snapshot, let time):
             nodes[node].manager?.wantedSchedule = id
             scheduleForManager(
@@ -193,6 +194,7 @@ extension SimulatedCluster {
             .filesChanged,
             .remoteLineChanged, .remoteClientReply, .loadMeasured, .watchdogConfigured:
             break
+        case .resourceChanged(let resource, let reason): trace(node, "\(resource): \(reason)")
         case .timerFired(let timer): trace(node, "manager's timer \(timer)")
         case .nodesConfigured(let nodes): trace(node, "the node list is \(nodes.map(\.name))")
         case .shutdownRequested: trace(node, "shutdown requested")

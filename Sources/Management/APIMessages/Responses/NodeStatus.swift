@@ -27,6 +27,39 @@ package struct NodeStatus: Sendable, Equatable {
         }
     }
 
+    /// The longest stall or silence of a node in the last 24 hours.
+    package struct Pause: Sendable, Equatable {
+        package var node: String
+        package var kind: NodePause.Kind
+        package var duration: Duration
+        /// How long ago the pause ended.
+        package var age: Duration
+
+        package init(node: String, kind: NodePause.Kind, duration: Duration, age: Duration) {
+            self.node = node
+            self.kind = kind
+            self.duration = duration
+            self.age = age
+        }
+    }
+
+    /// A start that is being delayed because the resource keeps failing on that node.
+    package struct DelayedRestart: Sendable, Equatable {
+        package var resource: String
+        package var node: String
+        /// How many times in a row the resource has failed soon after starting.
+        package var failures: Int
+        /// The time until the next attempt.
+        package var wait: Duration
+
+        package init(resource: String, node: String, failures: Int, wait: Duration) {
+            self.resource = resource
+            self.node = node
+            self.failures = failures
+            self.wait = wait
+        }
+    }
+
     /// The node that reported this status.
     package var localNode: NamedNode
     package var phase: Phase
@@ -39,6 +72,10 @@ package struct NodeStatus: Sendable, Equatable {
     package var lacksDeviceVotes = false
     /// How many seconds each member's clock is ahead of this node's, by node name. Small differences are omitted.
     package var clockDifferences: [String: Int64] = [:]
+    /// The effective token timeout, or `nil` if Corosync is the messaging layer.
+    package var tokenTimeout: Duration?
+    package var pauses: [Pause] = []
+    package var delayedRestarts: [DelayedRestart] = []
     /// The members that cannot write the CIB at present.
     package var diskFailures: [DiskFailure] = []
     /// The names of the nodes that cannot join because they use a different cluster key.

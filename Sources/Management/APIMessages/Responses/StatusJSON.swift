@@ -35,6 +35,8 @@ extension NodeStatus {
             "disk_failures": DiskFailure.json(diskFailures),
             "clocks": .object(
                 clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
+            "token_ms": tokenTimeout.map { .integer($0.milliseconds) }, "pauses": .array(pauses.map(\.json)),
+            "delayed_restarts": .array(delayedRestarts.map(\.json)),
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
             "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
             "cib": .string(cibVersion.description),
@@ -71,6 +73,9 @@ extension NodeStatus {
         lacksDeviceVotes = json["lacks_device_votes"]?.bool ?? false
         pacemakerNodes = json.strings("pacemaker_nodes")
         protocolVersion = json["protocol"]?.integer.flatMap { Int(exactly: $0) }
+        tokenTimeout = json["token_ms"]?.integer.map { .milliseconds($0) }
+        pauses = (json["pauses"]?.array ?? []).compactMap(Pause.init)
+        delayedRestarts = (json["delayed_restarts"]?.array ?? []).compactMap(DelayedRestart.init)
         diskFailures = DiskFailure.all(in: json)
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }
@@ -78,6 +83,40 @@ extension NodeStatus {
         if case .object(let nodes) = json["excluded"] {
             for node in nodes { excludedNodes[node.name] = node.value.string }
         }
+    }
+}
+
+extension NodeStatus.Pause {
+    fileprivate var json: JSON {
+        .object([
+            "node": .string(node), "kind": .string(kind.rawValue), "duration_ms": .integer(duration.milliseconds),
+            "seconds_ago": .integer(age.components.seconds),
+        ])
+    }
+
+    fileprivate init?(_ json: JSON) {
+        guard let node = json["node"]?.string, let kind = json["kind"]?.string.flatMap(NodePause.Kind.init) else {
+            return nil
+        }
+        self.init(
+            node: node, kind: kind, duration: .milliseconds(json.count("duration_ms")),
+            age: .seconds(json.count("seconds_ago")))
+    }
+}
+
+extension NodeStatus.DelayedRestart {
+    fileprivate var json: JSON {
+        .object([
+            "resource": .string(resource), "node": .string(node), "failures": .integer(Int64(failures)),
+            "next_attempt_in_ms": .integer(wait.milliseconds),
+        ])
+    }
+
+    fileprivate init?(_ json: JSON) {
+        guard let resource = json["resource"]?.string, let node = json["node"]?.string else { return nil }
+        self.init(
+            resource: resource, node: node, failures: json.count("failures"),
+            wait: .milliseconds(json.count("next_attempt_in_ms")))
     }
 }
 

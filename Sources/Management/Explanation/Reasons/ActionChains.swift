@@ -63,6 +63,7 @@ extension Reasoning {
         case "no quorum":
             return "This partition has no quorum (no-quorum-policy=\(cluster.ledger.cluster.quorumPolicy))."
         case "quorum freeze": return "This partition has no quorum (no-quorum-policy=freeze)."
+        case "restart backoff": return "The start is delayed, because the resource keeps failing soon after it starts."
         default: break
         }
         if let resource = action.resource {

@@ -38,7 +38,9 @@ struct ActiveController: Sendable {
         case .computed(let id, let outcome):
             guard let finished = scheduler.finish(id) else { return }
             take(outcome, of: finished, in: context, into: &effects)
-        case .reported(let report, let entry): take(report, entry: entry, in: context, into: &effects)
+        case .reported(let report, let entry, let isPaced):
+            if isPaced { scheduler.resetBackoff(into: &effects) }
+            take(report, entry: entry, in: context, into: &effects)
         case .fencingFinished(let outcome): take(outcome, in: context, into: &effects)
         case .historyDeleted(let resource, let node):
             reschedule(
@@ -46,6 +48,7 @@ struct ActiveController: Sendable {
         case .timerFired(.recheck): reschedule(.soft, reason: "the cluster recheck timer expired", into: &effects)
         case .timerFired(.retry):
             reschedule(.urgent, reason: "retrying a failed fencing or scheduler run", into: &effects)
+        case .timerFired(.restartBackoff): reschedule(.soft, reason: "a restart backoff has ended", into: &effects)
         case .timerFired(.pause): scheduler.backoffExpired()
         case .timerFired(.transitionDelay): scheduler.delayExpired()
         case .timerFired, .changesSettled: break

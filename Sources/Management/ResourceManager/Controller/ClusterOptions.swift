@@ -16,6 +16,8 @@ struct ClusterOptions: Equatable, Sendable {
     var transitionDelay: Duration
     var isFencingEnabled: Bool
     var fencingTimeout: Duration
+    /// `fencing-evidence`: whether fence devices are asked about suspected nodes.
+    var seeksEvidence: Bool
     /// `fencing-watchdog-timeout`: how long to wait before assuming that a lost node has been reset by its watchdog.
     ///
     /// - `nil`: the option is 0 or not set, so watchdog fencing is off.
@@ -61,6 +63,7 @@ struct ClusterOptions: Equatable, Sendable {
         shutdownEscalation = time("shutdown-escalation")
         transitionDelay = time("transition-delay")
         isFencingEnabled = Bool(flagText: text("fencing-enabled")) ?? true
+        seeksEvidence = Bool(flagText: text("fencing-evidence")) ?? true
         fencingTimeout = time("fencing-timeout")
         let wait = text("fencing-watchdog-timeout")
         watchdogWait = wait.hasPrefix("-") ? .zero : Duration(intervalText: wait).flatMap { $0 > .zero ? $0 : nil }

@@ -27,8 +27,9 @@ struct Controller: Sendable {
         case reconsider(reason: String, isUrgent: Bool)
         case computed(ScheduleID, ScheduleOutcome)
         /// An operation has completed. `entry` is the DC's request for the operation. It is `nil` if no request was
-        /// outstanding, as for a later result of a recurring monitor.
-        case reported(ActionReport, entry: InFlightActions.Entry?)
+        /// outstanding, as for a later result of a recurring monitor. `isPaced` marks a failure whose recovery
+        /// `RestartBackoff` delays if necessary.
+        case reported(ActionReport, entry: InFlightActions.Entry?, isPaced: Bool = false)
         case fencingFinished(FencingOutcome)
         /// The operation history of a resource that is still configured was deleted on a node.
         case historyDeleted(resource: String, node: String)
@@ -100,12 +101,12 @@ struct Controller: Sendable {
 
     mutating func receive(_ event: Event, in context: Context, into effects: inout [Effect]) {
         if case .activated = event, !isActive { active = ActiveController(lastSchedule: lastSchedule) }
-        if case .reported(let report, _) = event { effects.append(.cancel(.action(key: report.transitionKey))) }
+        if case .reported(let report, _, _) = event { effects.append(.cancel(.action(key: report.transitionKey))) }
         active?.receive(event, in: context, into: &effects)
         if case .deactivated = event {
             lastSchedule = active?.scheduler.lastNumber ?? lastSchedule
             active = nil
-            effects += [.cancel(.recheck), .cancel(.retry), .cancel(.transitionDelay)]
+            effects += [.cancel(.recheck), .cancel(.retry), .cancel(.transitionDelay), .cancel(.restartBackoff)]
         }
     }
 }

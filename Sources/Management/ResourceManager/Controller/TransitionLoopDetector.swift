@@ -6,8 +6,8 @@ import TransitionGraph
 /// Detects a transition loop and computes an exponential backoff for the next scheduler run.
 ///
 /// In a loop, the scheduler plans the same actions repeatedly without a configuration change, membership change or new
-/// failure. Either the actions do not have the effect that the scheduler expects, or a resource fails as soon as it
-/// starts.
+/// failure. Either the actions do not have the effect that the scheduler expects, or an action such as a start keeps
+/// failing. A resource that starts and then fails is handled by `RestartBackoff` instead.
 ///
 /// - Deviation: Pacemaker continues at full speed.
 struct TransitionLoopDetector: Sendable {

@@ -34,6 +34,8 @@ struct ClusterFencing: Sendable {
             case .announce(let outcome): .send(.fencingFinished(outcome))
             case .concluded(let outcome): .fencingConcluded(outcome)
             case .reportCheck(let check, let complaint): .send(.deviceChecked(check, complaint: complaint))
+            case .failureProved(let suspicion, let evidence): .failureProved(suspicion, evidence)
+            case .log(let level, let text): .log(level, text)
             case .deviceOperationFinished(let id, let outcome): .executor(.deviceOperationFinished(id, outcome))
             }
         }
@@ -53,6 +55,7 @@ struct ClusterFencing: Sendable {
         let section = registered.added(to: cluster.configuration.plain.configuration)
         var configuration = FencingConfiguration(configuration: section) { Self.bannedNodes(of: $0, in: cluster) }
         configuration.watchdogResetWait = WatchdogFencingTimeout(cluster.settings, cluster.options)?.wait
+        configuration.seeksEvidence = cluster.options.isFencingEnabled && cluster.options.seeksEvidence
         return configuration
     }
 

@@ -11,6 +11,19 @@ import XMLTree
 enum FailCountUpdates {
     private enum Increase { case none, one, infinity }
 
+    /// Returns the CIB operations that update the fail count for a result, given the actions that the DC is waiting for.
+    static func changes(for report: ActionReport, inFlight: InFlightActions, in cluster: ClusterView) -> [CIBOperation]
+    {
+        guard report.judgement.isFailure else { return [] }
+        // `on-fail=ignore` exempts only actions that a transition waits for. A later monitor failure is counted,
+        // although it causes no recovery.
+        var counted = report
+        counted.ignoresFailure = report.ignoresFailure && inFlight.first(transitionKey: report.transitionKey) != nil
+        return changes(
+            for: counted, in: cluster.document, startFailureIsFatal: cluster.options.startFailureIsFatal,
+            wallTime: cluster.wallTime)
+    }
+
     /// Returns the CIB operations that update the fail count and last-failure time for a result; none if it does not
     /// count as a failure.
     static func changes(

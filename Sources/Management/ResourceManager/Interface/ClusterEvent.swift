@@ -7,8 +7,9 @@ package struct ClusterEvent: Sendable, Equatable {
         /// This node's daemon has started. Any state from earlier events may be outdated.
         case daemonStarted(node: String, version: String)
         case nodeJoined(node: String)
-        /// The node left the cluster without having shut down cleanly.
-        case nodeLost(node: String)
+        /// The node left the cluster without having shut down cleanly. `evidence` says how that was detected, as in "its
+        /// daemon is not running"; it is `nil` if that is unknown.
+        case nodeLost(node: String, evidence: String? = nil)
         /// The node left after a clean shutdown.
         case nodeLeft(node: String)
         case membershipChanged(members: [String])
@@ -113,7 +114,9 @@ extension ClusterEvent {
     /// The event's values in a fixed order.
     package var fields: [Field] {
         switch kind {
-        case .nodeJoined(let node), .nodeLost(let node), .nodeLeft(let node), .controllerChanged(let node),
+        case .nodeLost(let node, let evidence):
+            [Field("node", .text(node))] + (evidence.map { [Field("evidence", .text($0))] } ?? [])
+        case .nodeJoined(let node), .nodeLeft(let node), .controllerChanged(let node),
             .shutdownRequested(let node):
             [Field("node", .text(node))]
         case .membershipChanged(let members): [Field("members", .list(members))]

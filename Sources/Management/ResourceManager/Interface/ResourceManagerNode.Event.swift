@@ -26,6 +26,8 @@ extension ResourceManagerNode {
         case storeFailed(CIBStoreID, String)
         /// An agent process that was started by a `.runAgent` effect has finished.
         case agentFinished(AgentRun, AgentOutcome)
+        /// Something has happened to a watched resource. `reason` is a phrase such as "process 815 exited".
+        case resourceChanged(String, reason: String)
         case scheduleComputed(ScheduleID, ScheduleOutcome)
         case remoteLineChanged(RemoteSocketEvent)
         /// A reply that must be forwarded to a client on a Pacemaker Remote node. `of` is the name of that node.
@@ -66,6 +68,9 @@ extension ResourceManagerNode {
         case runAgent(AgentRun, AgentInvocation)
         /// Terminates an agent early. `.agentFinished` still follows.
         case terminateAgent(AgentRun)
+        /// Starts watching a resource that runs on this node. Events arrive as `.resourceChanged`.
+        case watchResource(ResourceWatch)
+        case unwatchResource(String)
         /// Performs a socket operation, such as opening the connection, for a Pacemaker Remote node. Changes in the
         /// socket's state arrive as `.remoteLineChanged` events.
         case remoteLine(RemoteSocketRequest)
@@ -126,6 +131,8 @@ extension ResourceManagerNode {
         case transitionDelay
         /// Ends the backoff that delays the next scheduler run when the scheduler keeps producing the same transition.
         case pause
+        /// A resource that keeps failing may be started again.
+        case restartBackoff
         /// This node attribute has been unchanged for its dampening delay.
         case attribute(String)
         /// A CIB write is taking too long, or a failed one is due to be retried.

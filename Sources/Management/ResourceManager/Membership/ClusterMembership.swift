@@ -111,7 +111,11 @@ struct ClusterMembership: Sendable {
 
     /// Returns the events, log lines and alerts for the nodes that have joined or left, and for a change of DC, since
     /// the last call.
-    mutating func publishChanges(controller: NodeID, in cluster: ClusterView) -> [ComponentEffect] {
+    ///
+    /// - Parameter causes: How the failure of each node was detected, as far as that is known.
+    mutating func publishChanges(controller: NodeID, causes: [NodeID: String], in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
         let changes = unpublished
         let names = members.map { cluster.name(of: $0.node) }
         unpublished = MembershipChanges(previousDC: controller, formerMembers: names)
@@ -119,7 +123,7 @@ struct ClusterMembership: Sendable {
         for node in changes.lost.map(cluster.named) {
             let isClean = cluster.document.nodeState(of: node.id)?["expected"] == "down"
             effects += [
-                .publish(isClean ? .nodeLeft(node: node.name) : .nodeLost(node: node.name)),
+                .publish(isClean ? .nodeLeft(node: node.name) : .nodeLost(node: node.name, evidence: causes[node.id])),
                 .log(isClean ? .info : .warning, "node \(node.name) \(isClean ? "left the cluster" : "was lost")"),
                 .alert(.membership(node, isMember: false)),
             ]

@@ -11,7 +11,7 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
     case manager(ManagerMessage)
 
     /// The protocol versions that this build can speak.
-    static let versions: ClosedRange<ProtocolVersion> = 1...1
+    static let versions: ClosedRange<ProtocolVersion> = 1...2
 
     var lifetime: MessageLifetime {
         switch self {
@@ -27,14 +27,14 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
             message.write(to: &writer, version: version)
         case .manager(let message):
             writer.write(UInt8(2))
-            message.write(to: &writer)
+            message.write(to: &writer, version: version)
         }
     }
 
     init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure) {
         switch try reader.read(UInt8.self) {
         case 1: self = .replica(try ReplicaMessage(from: &reader, version: version))
-        case 2: self = .manager(try ManagerMessage(from: &reader))
+        case 2: self = .manager(try ManagerMessage(from: &reader, version: version))
         case let kind: throw reader.failure("unknown type of message \(kind)")
         }
     }
@@ -49,7 +49,7 @@ extension ManagerMessage {
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
-        case .activity, .execute, .shutDown, .load, .clock: .view
+        case .activity, .execute, .shutDown, .load, .clock, .paused: .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
             .changedFiles, .deviceCheckRequested, .deviceChecked:

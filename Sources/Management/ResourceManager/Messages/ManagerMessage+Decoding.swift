@@ -3,32 +3,37 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Replication
 import XMLTree
 
 extension ManagerMessage {
     /// Decodes a message from another resource manager.
     ///
     /// - Throws: `DecodingFailure` for an unknown message type or an invalid length.
-    init(from reader: inout ByteReader) throws(DecodingFailure) {
-        self = try Self.read(Kind(from: &reader), from: &reader)
+    init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure) {
+        self = try Self.read(Kind(from: &reader), from: &reader, version: version)
     }
 
     /// Decodes one of the queued fencing messages that a member passes on inside its `Hello` message. Throws for any
     /// other type of message.
-    fileprivate static func readFencing(from reader: inout ByteReader) throws(DecodingFailure) -> ManagerMessage {
+    fileprivate static func readFencing(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure)
+        -> ManagerMessage
+    {
         let kind = try Kind(from: &reader)
         switch kind {
         case .fencingWanted, .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten:
-            return try read(kind, from: &reader)
+            return try read(kind, from: &reader, version: version)
         default: throw reader.failure("a deferred message is not a fencing message")
         }
     }
 
-    private static func read(_ kind: Kind, from reader: inout ByteReader) throws(DecodingFailure) -> ManagerMessage {
+    private static func read(_ kind: Kind, from reader: inout ByteReader, version: ProtocolVersion)
+        throws(DecodingFailure) -> ManagerMessage
+    {
         switch kind {
-        case .hello: return .hello(try Hello(from: &reader))
+        case .hello: return .hello(try Hello(from: &reader, version: version))
         case .execute: return .execute(try ActionRequest(from: &reader))
-        case .reported: return .reported(try ActionReport(from: &reader))
+        case .reported: return .reported(try ActionReport(from: &reader, version: version))
         case .forget:
             let resource = try reader.readText()
             return .forget(resource: resource, node: NodeStateID(try reader.readText()))
@@ -42,6 +47,9 @@ extension ManagerMessage {
             }
             return .load(level)
         case .clock: return .clock(WallTime(seconds: try reader.read()))
+        case .paused:
+            let (node, isStall) = (try NodeID(from: &reader), try reader.readFlag())
+            return .paused(NodePause(node, isStall ? .stall : .silence, try reader.readDuration()))
         case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)
@@ -96,7 +104,7 @@ extension NodeID {
 }
 
 extension Hello {
-    fileprivate init(from reader: inout ByteReader) throws(DecodingFailure) {
+    fileprivate init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure) {
         incarnation = try reader.read()
         let representative = try NodeID(from: &reader)
         joined = RingID(representative: representative, sequence: try reader.read())
@@ -117,7 +125,11 @@ extension Hello {
         }
         fencing.absent = try reader.readList { (reader) throws(DecodingFailure) in try AbsentNode(from: &reader) }
         fencing.messages = try reader.readList { (reader) throws(DecodingFailure) in
-            try ManagerMessage.readFencing(from: &reader)
+            try ManagerMessage.readFencing(from: &reader, version: version)
+        }
+        guard version >= 2 else { return }
+        proofs = try reader.readList { (reader) throws(DecodingFailure) in
+            FailureDetection.Proof(node: try NodeID(from: &reader), text: try reader.readText())
         }
     }
 }
@@ -158,7 +170,7 @@ extension ActionRequest {
 }
 
 extension ActionReport {
-    fileprivate init(from reader: inout ByteReader) throws(DecodingFailure) {
+    fileprivate init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure) {
         node = try NodeID(from: &reader)
         remote = try reader.readOptionalText()
         transitionKey = try reader.readText()
@@ -173,6 +185,7 @@ extension ActionReport {
         exitReason = try reader.readText()
         ignoresFailure = try reader.readFlag()
         isCancellation = try reader.readFlag()
+        if version >= 2 { isCounted = try reader.readFlag() }
     }
 }
 

@@ -3,20 +3,22 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Replication
 import XMLTree
 
 extension ManagerMessage {
-    func write(to writer: inout ByteWriter) {
+    func write(to writer: inout ByteWriter, version: ProtocolVersion) {
         switch self {
         case .hello(let hello):
             writer.write(Kind.hello.rawValue)
-            hello.write(to: &writer)
+            hello.write(to: &writer, version: version)
         case .execute(let order):
             writer.write(Kind.execute.rawValue)
             order.write(to: &writer)
         case .reported(let report):
             writer.write(Kind.reported.rawValue)
             report.write(to: &writer)
+            if version >= 2 { writer.write(report.isCounted) }
         case .forget(let resource, let node):
             writer.write(Kind.forget.rawValue)
             writer.write(resource)
@@ -36,6 +38,11 @@ extension ManagerMessage {
         case .clock(let time):
             writer.write(Kind.clock.rawValue)
             writer.write(time.seconds)
+        case .paused(let pause):
+            writer.write(Kind.paused.rawValue)
+            writer.write(pause.node.rawValue)
+            writer.write(pause.kind == .stall)
+            writer.write(pause.duration)
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -97,11 +104,12 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
+        case paused
     }
 }
 
 extension Hello {
-    fileprivate func write(to writer: inout ByteWriter) {
+    fileprivate func write(to writer: inout ByteWriter, version: ProtocolVersion) {
         writer.write(incarnation)
         writer.write(joined.representative.rawValue)
         writer.write(joined.sequence)
@@ -116,7 +124,12 @@ extension Hello {
         writer.writeList(registered) { writer, element in writer.write(element) }
         writer.writeList(fencing.operations) { writer, operation in operation.write(to: &writer) }
         writer.writeList(fencing.absent) { writer, node in node.write(to: &writer) }
-        writer.writeList(fencing.messages) { writer, message in message.write(to: &writer) }
+        writer.writeList(fencing.messages) { writer, message in message.write(to: &writer, version: version) }
+        guard version >= 2 else { return }
+        writer.writeList(proofs) { writer, proof in
+            writer.write(proof.node.rawValue)
+            writer.write(proof.text)
+        }
     }
 }
 

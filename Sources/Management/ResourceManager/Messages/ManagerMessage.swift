@@ -25,6 +25,8 @@ enum ManagerMessage: Sendable, Equatable {
     case load(LoadLevel)
     /// The sender's wall clock time.
     case clock(WallTime)
+    /// The longest recent pause of a node, as the sender measured it. Since protocol version 2.
+    case paused(NodePause)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
     /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is
@@ -80,6 +82,8 @@ struct Hello: Equatable {
     var registered: [XMLElement] = []
     /// The fencing operations that the member knows are in progress.
     var fencing = DeferredFencing.Report()
+    /// The evidence on which this member has just excluded other nodes. Since protocol version 2.
+    var proofs: [FailureDetection.Proof] = []
 }
 
 /// A change of a private or dampened attribute.
@@ -124,6 +128,8 @@ struct ActionReport: Equatable {
     var ignoresFailure: Bool
     /// Whether this is the result of a cancellation rather than of the operation itself.
     var isCancellation: Bool
+    /// Whether the reporting node has already updated the fail count; otherwise the DC does. Since protocol version 2.
+    var isCounted = false
 
     var place: OperationTarget { OperationTarget(member: node, remote: remote) }
 

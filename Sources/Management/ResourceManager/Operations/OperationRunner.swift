@@ -10,6 +10,7 @@ internal import RemoteExecution
 struct OperationRunner: Sendable {
     private var executor: OperationExecutor
     private var history = LocalHistory()
+    private var watched = WatchedResources()
 
     init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
 
@@ -21,14 +22,31 @@ struct OperationRunner: Sendable {
         executor.receive(event, at: now, wallTime: wallTime)
     }
 
+    /// Starts or stops watching a resource after an event that may have changed its recurring operations.
+    mutating func updateWatch(after event: OperationExecutor.Event) -> [ComponentEffect] {
+        let resource: String
+        switch event {
+        case .executionRequested(let request): resource = request.resource
+        case .cancellationRequested(let key): resource = key.resource
+        case .historyForgotten(let forgotten): resource = forgotten
+        default: return []
+        }
+        return executor.watch(of: resource).map { watched.monitorBegan($0) } ?? watched.monitorsEnded(of: resource)
+    }
+
+    mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
+        watched.configurationChanged(in: cluster)
+    }
+
     /// Converts a request from an operation executor into agent runs, CIB changes and result messages.
     ///
     /// - Parameters:
     ///   - remote: The remote node whose executor made the request, or `nil` for this node's own executor.
     ///   - isConnected: Whether the connection to `remote` is open; `true` if `remote` is `nil`.
+    ///   - inFlight: The actions that the DC is waiting for.
     mutating func handle(
         _ effect: OperationExecutor.Effect, on remote: String?, isConnected: Bool, hasAlerts: Bool,
-        in cluster: ClusterView
+        inFlight: InFlightActions, in cluster: ClusterView
     ) -> [ComponentEffect] {
         let place = OperationTarget(member: cluster.settings.node, remote: remote)
         switch effect {
@@ -47,7 +65,14 @@ struct OperationRunner: Sendable {
         case .cancel(let timer): return [.emit(.cancel(.executor(timer, remote: remote)))]
         case .began(let result): return record(result, at: place, in: cluster)
         case .finished(let result):
-            return record(result, at: place, in: cluster) + report(result, at: place, in: cluster)
+            if remote == nil { watched.operationFinished(result, at: cluster.now) }
+            var report = ActionReport(result, at: place)
+            // Recording the fail count with the result saves recovery a trip around the ring. A DC that only knows
+            // protocol version 1 always counts the failure itself.
+            report.isCounted = cluster.protocolVersion >= 2
+            let failCount =
+                report.isCounted ? FailCountUpdates.changes(for: report, inFlight: inFlight, in: cluster) : []
+            return record(result, with: failCount, at: place, in: cluster) + send(report, of: result, in: cluster)
         case .abandoned(let request):
             // Without a report, the DC would wait and then treat the action as failed.
             if cluster.phase == .departing { return [] }
@@ -65,15 +90,13 @@ struct OperationRunner: Sendable {
         }
     }
 
-    private func report(_ result: OperationResult, at place: OperationTarget, in cluster: ClusterView)
-        -> [ComponentEffect]
+    private func send(_ report: ActionReport, of result: OperationResult, in cluster: ClusterView) -> [ComponentEffect]
     {
-        let report = ActionReport(result, at: place)
         var effects: [ComponentEffect] = AgentOutput(result: result).lines.map { .log(.info, $0) }
         effects.append(.send(.reported(report)))
         // A probe that finds the expected state causes no alert.
         if !report.judgement.isProbe || report.code != report.expectedCode {
-            effects.append(.alert(.operation(report, took: result.executionTime, node: cluster.name(of: place))))
+            effects.append(.alert(.operation(report, took: result.executionTime, node: cluster.name(of: report.place))))
         }
         guard result.needsRestart else { return effects }
         let text =
@@ -85,10 +108,11 @@ struct OperationRunner: Sendable {
     // MARK: - Operation history
 
     private mutating func record(
-        _ result: OperationResult, at place: OperationTarget, in cluster: ClusterView
+        _ result: OperationResult, with failCount: [CIBOperation] = [], at place: OperationTarget,
+        in cluster: ClusterView
     ) -> [ComponentEffect] {
         let edits = HistoryChanges.record(result, node: place, nodeName: cluster.settings.nodeName)
-        return changeHistory(edits, of: result.request.resource, at: place)
+        return changeHistory(edits + failCount, of: result.request.resource, at: place)
     }
 
     private mutating func changeHistory(

@@ -7,6 +7,7 @@ import Executor
 /// running the scheduler or executing a transition.
 struct TransitionTracker: Sendable {
     private(set) var inFlight = InFlightActions()
+    private(set) var restarts = RestartBackoff()
     private var announcement: ActivityAnnouncement?
     /// The number of requests for a new transition (`reconsider` messages) delivered since the last membership change.
     /// All members count the same messages.
@@ -118,22 +119,23 @@ struct TransitionTracker: Sendable {
                     exitReason: "", ignoresFailure: false, isCancellation: order.cancels != nil)))
     }
 
-    /// Publishes the result of an operation. The DC also updates the fail count.
+    /// Publishes the result of an operation. The DC also updates the fail count, unless the reporting node has done so.
     mutating func actionReported(_ report: ActionReport, in cluster: ClusterView) -> [ComponentEffect] {
-        let entry = inFlight.remove(node: report.node, transitionKey: report.transitionKey)
-        var effects = Self.publish(report, wasRequested: entry != nil, on: cluster.name(of: report.place))
+        let mustCount = cluster.isControllerActive && !report.isCounted
+        let failCount = mustCount ? FailCountUpdates.changes(for: report, inFlight: inFlight, in: cluster) : []
+        let (entry, node) = (
+            inFlight.remove(node: report.node, transitionKey: report.transitionKey), cluster.name(of: report.place)
+        )
         if let entry { announcement?.countEnd(of: entry) }
-        if cluster.isControllerActive {
-            // `on-fail=ignore` exempts only actions that a transition waits for. A later monitor failure is counted,
-            // although it causes no recovery.
-            var counted = report
-            counted.ignoresFailure = report.ignoresFailure && entry != nil
-            let changes = FailCountUpdates.changes(
-                for: counted, in: cluster.document, startFailureIsFatal: cluster.options.startFailureIsFatal,
-                wallTime: cluster.wallTime)
-            effects.append(.change(changes, for: .controller))
-        }
-        return effects + [.controller(.reported(report, entry: entry))]
+        let isPaced = restarts.record(report, on: node, at: cluster.now)
+        return Self.publish(report, wasRequested: entry != nil, on: node)
+            + [.change(failCount, for: .controller), .controller(.reported(report, entry: entry, isPaced: isPaced))]
+    }
+
+    /// Ends a resource's restart backoff on a node, because it was cleaned up.
+    mutating func historyForgotten(of resource: String, on node: String, at now: Instant) -> [ComponentEffect] {
+        guard restarts.forget(resource, on: node, at: now) else { return [] }
+        return [.controller(.reconsider(reason: "the restart backoff of \(resource) was cleared", isUrgent: false))]
     }
 
     private static func publish(_ report: ActionReport, wasRequested: Bool, on node: String) -> [ComponentEffect] {

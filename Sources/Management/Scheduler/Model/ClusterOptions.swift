@@ -19,6 +19,7 @@ struct HealthScores: Sendable {
 /// - Source: pacemaker-schedulerd(7), including the defaults.
 struct ClusterOptions: Sendable {
     var isQuorate = false
+    var delayedStarts = DelayedStarts([])
     var quorumPolicy = QuorumPolicy.stop
     var isSymmetric = true
     var isFencingEnabled = true

@@ -23,6 +23,13 @@ extension Planner {
         }
         updateOptional(index, optional)
         updateRunnable(index)
+        // An optional start belongs to a running resource, which would be stopped if that start were unrunnable.
+        if task == .start, let node, !plan.actions[index].flags.contains(.optional),
+            state.options.delayedStarts.contains(state.resources[resource], on: state.nodes[node])
+        {
+            plan.actions[index].flags.remove(.runnable)
+            plan.actions[index].reason = "restart backoff"
+        }
         return index
     }
 

@@ -110,7 +110,7 @@ extension ConfigurationMap {
             ("window_size", number(totem.windowSize)),
         ]
         for link in settings.links {
-            let token = settings.effectiveToken
+            let token = settings.timerBase
             keys.append(
                 ("interface.\(link.number).knet_ping_interval", time(link.effectivePingInterval(token: token))))
             keys.append(("interface.\(link.number).knet_ping_timeout", time(link.effectivePingTimeout(token: token))))

@@ -37,7 +37,7 @@ extension SettingsReader {
     }
 
     private func readTimeouts(_ reader: inout SectionReader, into settings: inout TotemSettings) {
-        settings.token = reader.millisecondsOrDefault("token") ?? settings.token
+        settings.token = reader.millisecondsOrDefault("token")
         settings.tokenCoefficient =
             reader.milliseconds("token_coefficient", in: 0...3_600_000) ?? settings.tokenCoefficient
         settings.tokenRetransmit = reader.millisecondsOrDefault("token_retransmit")

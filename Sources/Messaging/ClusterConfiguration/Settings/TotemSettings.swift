@@ -15,9 +15,8 @@ package struct TotemSettings: Sendable, Equatable {
     package var linkMode = LinkMode.passive
     package var crypto = CryptoSettings()
 
-    /// The base token timeout, which applies as is to a cluster of up to two nodes. Default 1000 ms (Corosync: 3000
-    /// ms).
-    package var token: Duration = .milliseconds(1000)
+    /// The base token timeout, which applies as is to a cluster of up to two nodes; `nil` for the default of 3000 ms.
+    package var token: Duration?
     /// The time added to the token timeout for each node beyond the second. Default 650 ms.
     package var tokenCoefficient: Duration = .milliseconds(650)
     /// The percentage of the token timeout after which a late token is logged; 0 disables the warning. Default 75.
@@ -126,7 +125,19 @@ extension TotemSettings {
     /// Returns the token timeout for `nodeCount` nodes: `token`, plus `tokenCoefficient` for each node beyond the
     /// second.
     package func effectiveToken(nodeCount: Int) -> Duration {
-        token + tokenCoefficient * max(0, min(nodeCount, ConfiguredNode.countLimit) - 2)
+        (token ?? .milliseconds(3000)) + tokenExtension(nodeCount: nodeCount)
+    }
+
+    /// Returns the time from which the token retransmit timeout and the link timers are derived.
+    ///
+    /// This is the effective token timeout if `token` is set. The default token timeout is long so that nodes survive
+    /// pauses, which is no reason to recover slowly from a lost packet or link. These timers then assume 1000 ms.
+    package func timerBase(nodeCount: Int) -> Duration {
+        (token ?? .milliseconds(1000)) + tokenExtension(nodeCount: nodeCount)
+    }
+
+    private func tokenExtension(nodeCount: Int) -> Duration {
+        tokenCoefficient * max(0, min(nodeCount, ConfiguredNode.countLimit) - 2)
     }
 
     /// Returns the consensus timeout: `consensus` if it is set, or else 1.2 × the effective token timeout.
@@ -134,11 +145,13 @@ extension TotemSettings {
         consensus ?? .milliseconds(effectiveToken(nodeCount: nodeCount).milliseconds * 12 / 10)
     }
 
-    /// Returns the token retransmit timeout: `tokenRetransmit` if it is set, or else the effective token timeout ÷
+    /// Returns the token retransmit timeout: `tokenRetransmit` if it is set, or else `timerBase` ÷
     /// (`tokenRetransmitsBeforeLoss` + 0.2).
     package func effectiveTokenRetransmit(nodeCount: Int) -> Duration {
         let divisor = Int64(tokenRetransmitsBeforeLoss) * 10 + 2
-        return tokenRetransmit ?? .milliseconds(effectiveToken(nodeCount: nodeCount).milliseconds * 10 / divisor)
+        // The shorter base must not turn a valid Corosync configuration into one with too short an interval.
+        let floor = min(effectiveToken(nodeCount: nodeCount).milliseconds * 10 / divisor, 30)
+        return tokenRetransmit ?? .milliseconds(max(timerBase(nodeCount: nodeCount).milliseconds * 10 / divisor, floor))
     }
 
     /// Returns the token hold time: `hold` if it is set, or else 0.8 × the retransmit timeout, minus 10 ms.

@@ -3,7 +3,7 @@ package import ClusterTypes
 extension GroupRequest {
     /// Converts a process's requests to group requests, keeping their order. Consecutive messages to the same group are
     /// merged into one request, so that the ring can pack them together instead of waiting for the token for each
-    /// message.
+    /// message. Requests that do not concern a group are left out.
     package static func joining(_ requests: [MessagingRequest], of processID: UInt32) -> [GroupRequest] {
         var joined: [GroupRequest] = []
         var messages: (group: GroupName, bytes: [UInt8], ranges: [Range<Int>])?
@@ -20,6 +20,7 @@ extension GroupRequest {
             case .leave(let group):
                 endMessages()
                 joined.append(.leave(group, processID: processID))
+            case .reportFailure: break
             case .multicast(let group, let payload):
                 if messages?.group != group { endMessages() }
                 let start = messages?.bytes.count ?? 0

@@ -8,6 +8,8 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     case unreachable
     /// The node's host refused a packet (ICMP port unreachable), which means that its daemon is not running.
     case daemonGone
+    /// The node was suspected, and a fence device confirmed that it is down.
+    case proved(FailureEvidence)
     /// No packet has arrived from the node since the token was lost.
     case silent
     /// The node did not agree on the membership within the consensus timeout.
@@ -25,6 +27,7 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
         case .leftCleanly: "it left cleanly"
         case .unreachable: "all links to it are down"
         case .daemonGone: "its daemon is not running"
+        case .proved(let evidence): evidence.description
         case .silent: "it did not respond"
         case .disagreed: "it did not agree on the membership within the consensus timeout"
         case .rejectsThisNode: "it considers this node failed"

@@ -12,6 +12,8 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case nodesSilent([NodeID])
     /// The node's host refused a packet (ICMP port unreachable), which means that its daemon is not running.
     case daemonGone(NodeID)
+    /// The node was suspected, and there is evidence that it is down.
+    case failureProved(NodeID)
     case tokenLostWhileCommitting
     case tokenLostInRecovery
     case consensusTimedOut
@@ -34,6 +36,7 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
         case .heartbeatMissed: "the heartbeat timeout (heartbeat_failures_allowed) expired"
         case .nodesSilent(let nodes): "no response from \(Self.list(nodes))"
         case .daemonGone(let node): "the daemon on node \(node) is no longer running"
+        case .failureProved(let node): "a fence device confirmed that node \(node) is down"
         case .tokenLostWhileCommitting: "the token was lost while a ring was being committed"
         case .tokenLostInRecovery: "the token was lost during recovery"
         case .consensusTimedOut: "the consensus timeout expired"

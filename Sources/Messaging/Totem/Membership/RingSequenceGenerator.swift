@@ -45,4 +45,16 @@ struct RingSequenceGenerator: Sendable, Equatable {
         stored = next(above: sequence &+ Self.ringsAhead * Self.startCount)
         return stored
     }
+
+    /// Throws if a ring sequence number from another node is implausibly far ahead of the highest number that this node
+    /// has seen. Accepting a number near the 64-bit limit would prevent this node from ever joining a ring again.
+    ///
+    /// Both numbers are divided by `ringSequenceBlock` before they are compared, so that nodes with slightly different
+    /// numbers reject the same packets.
+    func check(_ ringSequence: UInt64) throws(WireFailure) {
+        let block = WireLimits.ringSequenceBlock
+        guard ringSequence / block <= highest / block + 1 else {
+            throw WireFailure(.limitExceeded, field: "the ring sequence", offset: PacketHeader.size)
+        }
+    }
 }

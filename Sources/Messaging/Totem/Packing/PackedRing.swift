@@ -24,6 +24,10 @@ package struct PackedRing: Sendable {
         /// The node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not running.
         case daemonMissing(NodeID)
         case addressesMayChange
+        /// A node has answered a `probe`.
+        case probeAnswered(NodeID)
+        /// There is evidence that a suspected node is down.
+        case failureProved(Suspicion, FailureEvidence)
         /// The sequence number of a `storeRingSequence` effect has been written to disk.
         case ringSequenceStored(UInt64)
         /// The services above Totem have finished synchronising their state in the given ring, so application messages
@@ -52,6 +56,9 @@ package struct PackedRing: Sendable {
         /// The send queue has become full or has room again. `isBlocked` becomes true when the queued application
         /// messages exceed `queueLimit` bytes, and false when they fall to three quarters of that limit.
         case flowControlChanged(isBlocked: Bool)
+        /// Asks the transport to ping a node at once. A transport that cannot do so ignores this.
+        case probe(NodeID)
+        case detected(FailureDetectionEvent)
         case report(RingReport)
     }
 
@@ -138,6 +145,10 @@ package struct PackedRing: Sendable {
             pass(.daemonMissing(node), at: now, into: &effects)
         case .addressesMayChange:
             pass(.addressesMayChange, at: now, into: &effects)
+        case .probeAnswered(let node):
+            pass(.probeAnswered(node), at: now, into: &effects)
+        case .failureProved(let suspicion, let evidence):
+            pass(.failureProved(suspicion, evidence), at: now, into: &effects)
         case .ringSequenceStored(let sequence):
             pass(.ringSequenceStored(sequence), at: now, into: &effects)
         case .synchronisationCompleted(let ring):
@@ -181,7 +192,7 @@ package struct PackedRing: Sendable {
             } catch {
                 effects.append(.report(.packetRejected(from: sender, error)))
             }
-        case .send, .broadcast, .arm, .cancel, .storeRingSequence, .report:
+        case .send, .broadcast, .arm, .cancel, .storeRingSequence, .probe, .detected, .report:
             preconditionFailure("internal error: a deferred effect is neither a delivery nor a membership change")
         }
         return true
@@ -242,6 +253,8 @@ package struct PackedRing: Sendable {
         case .arm(let timer, let delay): effects.append(.arm(timer, after: delay))
         case .cancel(let timer): effects.append(.cancel(timer))
         case .storeRingSequence(let sequence): effects.append(.storeRingSequence(sequence))
+        case .probe(let node): effects.append(.probe(node))
+        case .detected(let event): effects.append(.detected(event))
         case .report(let report):
             if case .gathering(let reason) = report { ring.statistics.gathered(because: reason) }
             if case .packetRejected = report { ring.statistics.rejectedPackets &+= 1 }

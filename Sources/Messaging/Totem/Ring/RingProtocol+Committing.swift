@@ -39,6 +39,7 @@ extension RingProtocol {
         currentRing = commit.ring
         numbers.note(commit.ring.sequence)
         budget.reset()
+        endSuspicion(into: &effects)
         token.lastSeenAt = now
         timers.clear(.join)
         timers.clear(.consensus)

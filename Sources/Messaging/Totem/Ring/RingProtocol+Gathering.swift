@@ -47,7 +47,7 @@ extension RingProtocol {
     private var linkDeadline: Instant? {
         if case .gathering(_, let deadline, _) = phase { return deadline }
         let waits = state == .idle && settings.reportsReachability && !settings.peers.isEmpty
-        return waits ? now + settings.timeouts.consensus / 2 : nil
+        return waits ? now + settings.timeouts.linkWait : nil
     }
 
     /// The estimated time at which the previous ring stopped working. The failure happened between the last arrival of

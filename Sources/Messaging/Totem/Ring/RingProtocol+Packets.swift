@@ -11,6 +11,7 @@ extension RingProtocol {
             if header.node == settings.node, !isLoopback, header.kind != .message { return }  // An echo of our packet.
             if !isLoopback, header.node != NodeID(0) {
                 failureDetector.recordPacket(header.node, at: now)
+                heard(from: header.node, into: &effects)
                 if state == .gathering { gathering.recordPacket(header.node, at: now) }
             }
             switch header.kind {
@@ -22,29 +23,17 @@ extension RingProtocol {
                 receive(try MergeDetect(header: header, from: &reader), into: &effects)
             case .join:
                 let join = try JoinMessage(header: header, from: &reader)
-                try check(join.ringSequence)
+                try numbers.check(join.ringSequence)
                 receive(join, into: &effects)
             case .commitToken:
                 let commit = try CommitToken(header: header, from: &reader)
-                try check(commit.ring.sequence)
+                try numbers.check(commit.ring.sequence)
                 receive(commit, into: &effects)
             case .tokenHoldCancel:
                 receive(try TokenHoldCancel(header: header, from: &reader), into: &effects)
             }
         } catch {
             reject(from: source, error, into: &effects)
-        }
-    }
-
-    /// Throws if a ring sequence number from another node is implausibly far ahead of the highest number that this node
-    /// has seen. Accepting a number near the 64-bit limit would prevent this node from ever joining a ring again.
-    ///
-    /// Both numbers are divided by `ringSequenceBlock` before they are compared, so that nodes with slightly different
-    /// numbers reject the same packets.
-    private func check(_ ringSequence: UInt64) throws(WireFailure) {
-        let block = WireLimits.ringSequenceBlock
-        guard ringSequence / block <= numbers.highest / block + 1 else {
-            throw WireFailure(.limitExceeded, field: "the ring sequence", offset: PacketHeader.size)
         }
     }
 

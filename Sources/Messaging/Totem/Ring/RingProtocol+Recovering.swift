@@ -101,6 +101,8 @@ extension RingProtocol {
         summary.left = left.nodes
         let interruption = now - (interruptedAt ?? now)
         effects.append(.report(.ringInstalled(summary, departures: departures, interruption: interruption)))
+        effects += departures.map { .detected(.departed($0.node, cause: $0.cause.description)) }
+        announceSuccessor(into: &effects)
         watchForOtherRings(into: &effects)
         announceToOutsiders(into: &effects)
     }

@@ -4,13 +4,9 @@ internal import ClusterTypes
 extension RingProtocol {
     mutating func fire(_ timer: RingTimer, into effects: inout [Effect]) {
         guard let lateness = timers.expire(timer, now: now, into: &effects) else { return }
-        if lateness > settings.timeouts.token / 2 {
-            effects.append(.report(.processPaused(lateness)))
-            if timer.declaresFailure {
-                // Packets that arrived during the pause, possibly including the token, must be read first.
-                timers.set(timer, at: now + settings.timeouts.join, now: now, into: &effects)
-                return
-            }
+        if timer.declaresFailure, lateness > settings.timeouts.token / 2 {
+            // Packets that arrived while this process was paused, possibly including the token, must be read first.
+            return timers.set(timer, at: now + settings.timeouts.join, now: now, into: &effects)
         }
         switch timer {
         case .tokenLoss: tokenLossTimerExpired(into: &effects)
@@ -20,6 +16,7 @@ extension RingProtocol {
         case .consensus: consensusTimerExpired(into: &effects)
         case .mergeDetect: mergeDetectTimerExpired(into: &effects)
         case .silence: silenceTimerExpired(into: &effects)
+        case .tokenOverdue: tokenOverdueTimerExpired(into: &effects)
         case .tokenWarning: tokenWarningTimerExpired(into: &effects)
         }
     }

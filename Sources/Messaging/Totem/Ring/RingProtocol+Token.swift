@@ -14,11 +14,12 @@ extension RingProtocol {
 
     private mutating func visit(_ arrived: Token, into effects: inout [Effect]) {
         var visiting = arrived
-        noteLateness()
-        noteIdleness(of: visiting)
-        token.previouslySeenAt = token.lastSeenAt
-        token.lastSeenAt = now
-        token.measureRotation(until: now)
+        tokenReturned(into: &effects)
+        if state == .operational { token.noteLateness(settings.timeouts, at: now) }
+        let isQuiet = state == .operational && !queues.isSynchronising
+        token.noteIdleness(of: visiting, isQuiet: isQuiet, isRepresentative: isRepresentative, settings)
+        if !token.isHeld { timers.clear(.tokenHold) }
+        token.arrived(at: now)
         let previousAllReceived = token.lastAllReceivedUpTo
         token.lastAllReceivedUpTo = visiting.allReceivedUpTo
         if state == .operational {
@@ -35,7 +36,7 @@ extension RingProtocol {
         let sent = sendQueued(limit: allowance, numbering: &visiting, into: &effects)
         if sent > 0 { token.isHeld = false }
         budget.account(sent: sent + repeated, in: &visiting)
-        lowerAllReceived(in: &visiting)
+        visiting.lowerAllReceived(to: log.allReceivedUpTo, by: settings.node)
         token.stuckVisitCount =
             visiting.allReceivedUpTo == previousAllReceived && visiting.allReceivedNode == settings.node
             ? token.stuckVisitCount + 1 : 0
@@ -73,49 +74,8 @@ extension RingProtocol {
         }
     }
 
-    private mutating func noteLateness() {
-        guard state == .operational, let forwardedAt = token.forwardedAt else { return }
-        let hold = token.wasHeld ? settings.timeouts.idleHold : .zero
-        // Uses nanoseconds, because multiplying and dividing a Duration would take a seventh of the time of a visit.
-        let limit = settings.timeouts.tokenRetransmit.nanoseconds / 4 * 3
-        if (now - forwardedAt - hold).nanoseconds > limit { token.lateAt = now }
-    }
-
-    private mutating func noteIdleness(of visiting: Token) {
-        let isIdle =
-            visiting.sequence == token.lastSequence
-            && !(settings.cancelsHoldOnRetransmit && !visiting.requests.isEmpty)
-        token.idleVisitCount = isIdle ? token.idleVisitCount + 1 : 0
-        token.lastSequence = visiting.sequence
-        // While a message is missing, the token must keep rotating, because retransmission requests depend on the visit
-        // count.
-        let isSettled =
-            state == .operational && !queues.isSynchronising && visiting.allReceivedUpTo == visiting.sequence
-            && visiting.requests.isEmpty
-        let longest = settings.idleRotationsBeforeHold
-        let limit = isSettled ? min(Self.visitsBeforePause, longest) : longest
-        token.isHeld = isRepresentative ? token.idleVisitCount > limit : token.idleVisitCount >= limit
-        if !token.isHeld { timers.clear(.tokenHold) }
-    }
-
-    /// How long the ring's representative holds the token before forwarding it; zero unless the ring is idle. The other
-    /// members calculate the same value to know when to expect the token.
-    ///
-    /// When the ring first becomes idle, the token is held for at most 2 ms per rotation. After `seqno_unchanged_const`
-    /// idle rotations, it is held for `TotemTimeouts.idleHold`.
-    ///
-    /// The short holds save CPU time. Resource operations can complete every millisecond, and a token that rotated at
-    /// full speed in between would take a significant share of the CPU from them. Corosync nodes do not expect the
-    /// short holds, so their messages can be delayed by one such hold.
-    var holdTime: Duration {
-        guard state == .operational, token.isHeld else { return .zero }
-        let isLong = token.idleVisitCount >= settings.idleRotationsBeforeHold
-        return isLong ? settings.timeouts.idleHold : min(.milliseconds(2), settings.timeouts.idleHold)
-    }
-
-    /// How many times the token must arrive with no new or missing messages before the ring's representative starts
-    /// holding it briefly (see `holdTime`). By then, every member knows that the ring is idle.
-    private static let visitsBeforePause = 1
+    /// How long the representative holds the token before forwarding it; zero unless the ring is idle.
+    var holdTime: Duration { state == .operational ? token.holdTime(settings) : .zero }
 
     /// Serves the retransmission requests in the token. Each requested message that this node has is broadcast again,
     /// up to `limit` messages, and its request is removed from the token. Returns the number of retransmitted messages.
@@ -187,19 +147,6 @@ extension RingProtocol {
         return packet
     }
 
-    /// Updates the token's `allReceivedUpTo` (Totem's "aru"), the sequence number up to which all members have received
-    /// every message. This node lowers the number if it is missing a message. Only the node that lowered the number may
-    /// raise it again.
-    private func lowerAllReceived(in visiting: inout Token) {
-        let mine = log.allReceivedUpTo
-        guard
-            mine < visiting.allReceivedUpTo || visiting.allReceivedNode == settings.node
-                || visiting.allReceivedNode == NodeID(0)
-        else { return }
-        visiting.allReceivedUpTo = mine
-        visiting.allReceivedNode = mine == visiting.sequence ? NodeID(0) : settings.node
-    }
-
     // MARK: Forwarding
 
     /// Sends the token to the next member, or holds it while the ring is idle.
@@ -210,26 +157,13 @@ extension RingProtocol {
         let keeps = isRepresentative && token.isHeld && state != .gathering
         forward(visiting, keeping: keeps, into: &effects)
         guard ringMembers.count > 1 else {
-            for timer in [RingTimer.tokenLoss, .tokenRetransmit, .tokenHold, .tokenWarning] { timers.clear(timer) }
+            for timer in RingTimer.needingRing where timer != .mergeDetect { timers.clear(timer) }
             return
         }
         expectToken(into: &effects)
-        if keeps {
-            timers.set(.tokenHold, at: now + holdTime, now: now, into: &effects)
-        } else if token.isHeld, token.forwardedTo == currentRing.representative {
-            timers.set(.tokenHold, at: now + overdueTime, now: now, into: &effects)
-        }
+        watchSuccessor(into: &effects)
+        if keeps { timers.set(.tokenHold, at: now + holdTime, now: now, into: &effects) }
         watchForOtherRings(into: &effects)
-    }
-
-    /// How long the member before the ring's representative waits for an idle token to move on, before it sends its
-    /// copy of the token to the representative again.
-    ///
-    /// This detects a crash of the representative's daemon quickly. The token of an idle ring is almost always held by
-    /// the representative, so the other nodes would send it nothing until the next link ping. The extra packet makes
-    /// its host reply with ICMP port unreachable. If the representative is alive, it ignores the duplicate token.
-    private var overdueTime: Duration {
-        settings.timeouts.idleHold + .milliseconds(10) + (token.shortestRotation ?? .zero) * 2
     }
 
     mutating func forward(_ visiting: Token, keeping: Bool = false, into effects: inout [Effect]) {
@@ -241,17 +175,8 @@ extension RingProtocol {
         token.forwardedAt = keeping ? nil : now
         token.wasHeld = token.isHeld
         if !keeping { sendToNext(token.forwarded, next, into: &effects) }
-        timers.set(.tokenRetransmit, at: now + retransmitDelay, now: now, into: &effects)
-    }
-
-    /// How long to wait before retransmitting a forwarded token. On a network that has recently lost tokens, the wait
-    /// is close to the rotation time, so that several losses in one rotation do not use up the token timeout.
-    private var retransmitDelay: Duration {
-        let usual = settings.timeouts.tokenRetransmit
-        guard let lateAt = token.lateAt, now - lateAt < .seconds(600), let rotation = token.shortestRotation else {
-            return usual
-        }
-        return min(usual, max(usual / 4, rotation * 2))
+        timers.set(
+            .tokenRetransmit, at: now + token.retransmitDelay(settings.timeouts, at: now), now: now, into: &effects)
     }
 
     mutating func resendToken(into effects: inout [Effect]) {
@@ -259,7 +184,8 @@ extension RingProtocol {
         switch state {
         case .committing, .recovering, .operational:
             sendToNext(token.forwarded, token.forwardedTo, into: &effects)
-            timers.set(.tokenRetransmit, at: now + retransmitDelay, now: now, into: &effects)
+            timers.set(
+                .tokenRetransmit, at: now + token.retransmitDelay(settings.timeouts, at: now), now: now, into: &effects)
         case .idle, .gathering, .left:
             return
         }

@@ -8,6 +8,7 @@ package import ClusterTypes
 /// Deviations from Corosync:
 /// - Once the token is lost, a node is considered failed without a consensus timeout if all its links are down, or if
 ///   it has been silent for slightly longer than the token timeout.
+/// - A node that stops answering is suspected at once, and evidence that it is down ends the wait for the token.
 /// - A join message that matches the lists that this node has just learned counts as agreement immediately.
 /// - Each recovered message is sent by one member instead of all.
 /// - Safe delivery is implemented.
@@ -29,6 +30,10 @@ package struct RingProtocol: Sendable {
         /// The nodes are reloading their configuration and may change addresses, so `daemonMissing` is ignored for a
         /// while.
         case addressesMayChange
+        /// A node has answered a `probe`.
+        case probeAnswered(NodeID)
+        /// There is evidence that a suspected node is down.
+        case failureProved(Suspicion, FailureEvidence)
         case ringSequenceStored(UInt64)
         case synchronisationCompleted(RingID)
         case settingsChanged(RingSettings)
@@ -45,6 +50,9 @@ package struct RingProtocol: Sendable {
         case deliver(from: NodeID, ArraySlice<UInt8>, ByteOrder)
         case configurationChanged(RingConfiguration)
         case storeRingSequence(UInt64)
+        /// Asks the transport to ping a node at once. A transport that cannot do so ignores this.
+        case probe(NodeID)
+        case detected(FailureDetectionEvent)
         case report(RingReport)
     }
 
@@ -63,6 +71,7 @@ package struct RingProtocol: Sendable {
     /// The nodes that have sent a leave message since the last ring was installed.
     var leftGracefully = NodeSet()
     var failureDetector = FailureDetector()
+    var successorMonitor = SuccessorMonitor()
     var mergeBackoff = MergeBackoff()
     var lastJoinAt = Instant.origin
     /// The last ring that this node agreed to form, whether or not it was installed.
@@ -99,7 +108,9 @@ package struct RingProtocol: Sendable {
 
     /// Handles one event and appends the resulting effects in order.
     package mutating func receive(_ event: Event, at now: Instant, into effects: inout [Effect]) {
+        let previous = self.now
         self.now = now
+        detectStall(since: previous, into: &effects)
         switch (state, event) {
         case (.left, _), (.gathering, .started), (.committing, .started), (.recovering, .started),
             (.operational, .started):
@@ -114,6 +125,10 @@ package struct RingProtocol: Sendable {
             daemonMissing(node, into: &effects)
         case (_, .addressesMayChange):
             links.addressesMayChange(at: now)
+        case (_, .probeAnswered(let node)):
+            heard(from: node, into: &effects)
+        case (_, .failureProved(let suspicion, let evidence)):
+            failureProved(suspicion, by: evidence, into: &effects)
         case (_, .framesQueued):
             wakeToken(into: &effects)
         case (_, .ringSequenceStored):
@@ -210,6 +225,7 @@ package struct RingProtocol: Sendable {
     private mutating func change(to changed: RingSettings, into effects: inout [Effect]) {
         settings.adopt(changed)
         budget.resize(windowSize: changed.windowSize, messagesPerToken: changed.messagesPerToken)
+        announceSuccessor(into: &effects)
         if !settings.reportsReachability { links.assumeReachable(NodeSet(settings.peers)) }
         for node in links.reachable.nodes where !settings.peers.contains(node) {
             changeReachability(of: node, to: false, into: &effects)

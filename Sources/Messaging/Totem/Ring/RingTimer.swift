@@ -4,9 +4,7 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     case tokenLoss
     /// The token must be retransmitted, because there is no sign that the next member received it.
     case tokenRetransmit
-    /// Ends the hold of the token on an idle ring. On the ring's representative, which holds the token, it means that
-    /// the token must now be forwarded. On the preceding member, it means that the token is overdue and must be sent to
-    /// the representative again.
+    /// The representative of an idle ring must forward the token that it has been holding.
     case tokenHold
     /// The join message must be repeated.
     case join
@@ -19,10 +17,12 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     case silence
     /// The token is late enough to log a warning.
     case tokenWarning
+    /// The token should have returned by now, so the next member must be probed.
+    case tokenOverdue
 
     /// The timers that apply only while there is a ring, and are therefore cleared when the gather phase begins.
     static let needingRing: [RingTimer] = [
-        .tokenLoss, .tokenRetransmit, .tokenHold, .mergeDetect, .tokenWarning,
+        .tokenLoss, .tokenRetransmit, .tokenHold, .mergeDetect, .tokenWarning, .tokenOverdue,
     ]
 
     /// Whether this timer can cause other nodes to be marked as failed. If such a timer fires very late because the
@@ -30,7 +30,7 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     var declaresFailure: Bool {
         switch self {
         case .tokenLoss, .consensus, .silence: true
-        case .tokenRetransmit, .tokenHold, .join, .mergeDetect, .tokenWarning: false
+        case .tokenRetransmit, .tokenHold, .join, .mergeDetect, .tokenWarning, .tokenOverdue: false
         }
     }
 }

@@ -34,11 +34,63 @@ struct TokenTracking: Sendable, Equatable {
     /// header of each message.
     var sentCount: UInt32 = 0
 
-    /// Updates the shortest rotation time when the token returns.
-    mutating func measureRotation(until now: Instant) {
+    /// How many times the token must arrive with no new or missing messages before the ring's representative starts
+    /// holding it briefly (see `holdTime`). By then, every member knows that the ring is idle.
+    private static let visitsBeforePause = 1
+
+    /// Records the time of a visit, and updates the shortest rotation time.
+    mutating func arrived(at now: Instant) {
+        (previouslySeenAt, lastSeenAt) = (lastSeenAt, now)
         guard let start = forwardedAt else { return }
         shortestRotation = min(shortestRotation ?? now - start, now - start)
         forwardedAt = nil
+    }
+
+    /// Updates `lateAt`. Call it before `arrived`.
+    mutating func noteLateness(_ timeouts: TotemTimeouts, at now: Instant) {
+        guard let forwardedAt else { return }
+        let hold = wasHeld ? timeouts.idleHold : .zero
+        // Uses nanoseconds, because multiplying and dividing a Duration would take a seventh of the time of a visit.
+        if (now - forwardedAt - hold).nanoseconds > timeouts.tokenRetransmit.nanoseconds / 4 * 3 { lateAt = now }
+    }
+
+    /// Updates `idleVisitCount` and `isHeld`.
+    ///
+    /// - Parameter isQuiet: Whether the ring is operational and has finished synchronising.
+    mutating func noteIdleness(of visiting: Token, isQuiet: Bool, isRepresentative: Bool, _ settings: RingSettings) {
+        let isIdle =
+            visiting.sequence == lastSequence && !(settings.cancelsHoldOnRetransmit && !visiting.requests.isEmpty)
+        idleVisitCount = isIdle ? idleVisitCount + 1 : 0
+        lastSequence = visiting.sequence
+        // While a message is missing, the token must keep rotating, because retransmission requests depend on the visit
+        // count.
+        let isSettled = isQuiet && visiting.allReceivedUpTo == visiting.sequence && visiting.requests.isEmpty
+        let longest = settings.idleRotationsBeforeHold
+        let limit = isSettled ? min(Self.visitsBeforePause, longest) : longest
+        isHeld = isRepresentative ? idleVisitCount > limit : idleVisitCount >= limit
+    }
+
+    /// How long the ring's representative holds the token before forwarding it; zero unless the ring is idle. The other
+    /// members calculate the same value to know when to expect the token.
+    ///
+    /// When the ring first becomes idle, the token is held for at most 2 ms per rotation. After `seqno_unchanged_const`
+    /// idle rotations, it is held for `TotemTimeouts.idleHold`.
+    ///
+    /// The short holds save CPU time. Resource operations can complete every millisecond, and a token that rotated at
+    /// full speed in between would take a significant share of the CPU from them. Corosync nodes do not expect the
+    /// short holds, so their messages can be delayed by one such hold.
+    func holdTime(_ settings: RingSettings) -> Duration {
+        guard isHeld else { return .zero }
+        let isLong = idleVisitCount >= settings.idleRotationsBeforeHold
+        return isLong ? settings.timeouts.idleHold : min(.milliseconds(2), settings.timeouts.idleHold)
+    }
+
+    /// How long to wait before retransmitting a forwarded token. On a network that has recently lost tokens, the wait
+    /// is close to the rotation time, so that several losses in one rotation do not use up the token timeout.
+    func retransmitDelay(_ timeouts: TotemTimeouts, at now: Instant) -> Duration {
+        let usual = timeouts.tokenRetransmit
+        guard let lateAt, now - lateAt < .seconds(600), let rotation = shortestRotation else { return usual }
+        return min(usual, max(usual / 4, rotation * 2))
     }
 
     /// Resets the state for a new ring. `first` is the `Token.visit` counter of that ring's first token.

@@ -16,12 +16,18 @@ struct DeadlineTimers: Sendable, Equatable {
 
     func isSet(_ timer: RingTimer) -> Bool { deadlines[Int(timer.rawValue)] != nil }
 
+    var earliestDeadline: Instant? { deadlines.lazy.compactMap { $0 }.min() }
+
+    /// Sets a timer's deadline.
+    ///
+    /// - Parameter rearms: Whether to move the real timer even if the deadline is being postponed.
     mutating func set(
-        _ timer: RingTimer, at deadline: Instant, now: Instant, into effects: inout [RingProtocol.Effect]
+        _ timer: RingTimer, at deadline: Instant, now: Instant, rearms: Bool = false,
+        into effects: inout [RingProtocol.Effect]
     ) {
         let index = Int(timer.rawValue)
         deadlines[index] = deadline
-        if let armedFor = armed[index], armedFor <= deadline { return }
+        if !rearms, let armedFor = armed[index], armedFor <= deadline { return }
         arm(timer, for: deadline, now: now, into: &effects)
     }
 

@@ -4,8 +4,8 @@ internal import ClusterTypes
 ///
 /// - Source: corosync.conf(5), totem section. Derived values are calculated as in Corosync 3.
 package struct TotemTimeouts: Sendable, Equatable {
-    /// How long a node waits for the token before declaring it lost. The default is 1 s; Corosync's is 3 s. A lower
-    /// value detects failures sooner, but tolerates less scheduling delay.
+    /// How long a node waits for the token before declaring it lost. A lower value detects failures sooner when there is
+    /// no evidence, but tolerates less scheduling delay.
     package var token: Duration
     /// How long a node waits for a sign that a forwarded token has arrived before retransmitting it.
     package var tokenRetransmit: Duration
@@ -23,6 +23,8 @@ package struct TotemTimeouts: Sendable, Equatable {
     package var join: Duration
     /// How long to wait for a known node to agree before marking it as failed. Default 1.2 × token.
     package var consensus: Duration
+    /// How long a starting node waits for its links to come up before it forms its first ring.
+    package var linkWait: Duration
     /// The interval between merge detection messages. Default 200 ms.
     package var merge: Duration
     /// The interval between checks of whether a network interface is back up. Default 1 s. The value is only reported
@@ -47,6 +49,7 @@ package struct TotemTimeouts: Sendable, Equatable {
         self.tokenHold = tokenHold
         self.join = join
         self.consensus = consensus
+        linkWait = consensus / 2
         self.merge = merge
         self.downcheck = downcheck
     }

@@ -69,3 +69,13 @@ extension Token {
         return writer.bytes
     }
 }
+
+extension Token {
+    /// Updates `allReceivedUpTo` (Totem's "aru"), the sequence number up to which all members have received every
+    /// message. A node lowers the number if it is missing a message. Only that node may raise it again.
+    mutating func lowerAllReceived(to received: SequenceNumber, by node: NodeID) {
+        guard received < allReceivedUpTo || allReceivedNode == node || allReceivedNode == NodeID(0) else { return }
+        allReceivedUpTo = received
+        allReceivedNode = received == sequence ? NodeID(0) : node
+    }
+}

@@ -23,6 +23,7 @@ final class ManagerDriver {
         case stored(CIBStoreID)
         case storeFailed(CIBStoreID, String)
         case agentFinished(AgentRun, AgentOutcome)
+        case resourceChanged(String, reason: String)
         case secretsRead([Secret])
         case remoteLine(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
@@ -60,6 +61,8 @@ final class ManagerDriver {
         /// The mailbox of the thread that runs agents and stores secrets. Its results arrive as `.agentFinished` and
         /// `.secretsRead`.
         var agents: Mailbox<AgentDriver.Message>
+        /// The mailbox of the thread that watches resources. Its events arrive as `.resourceChanged`.
+        var watcher: Mailbox<WatcherThread.Message>
         /// Passes a request to the thread that manages the connections to remote nodes. Connection events arrive as
         /// `.remoteLine`.
         var remoteLine: @Sendable (RemoteSocketRequest) -> Void
@@ -122,6 +125,7 @@ final class ManagerDriver {
         case .agentFinished(let run, let outcome):
             alerts.remove(run)
             process(.agentFinished(run, outcome))
+        case .resourceChanged(let resource, let reason): process(.resourceChanged(resource, reason: reason))
         case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteLine(let change): process(.remoteLineChanged(change))
         case .client(let id, let request, let client): take(request, id, from: client)
@@ -221,6 +225,8 @@ final class ManagerDriver {
             if case .alert = run { alerts.insert(run) }
             outlets.agents.post(.run(run, invocation))
         case .terminateAgent(let run): outlets.agents.post(.terminate(run))
+        case .watchResource(let watch): outlets.watcher.post(.watch(watch))
+        case .unwatchResource(let resource): outlets.watcher.post(.unwatch(resource))
         case .remoteLine(let request): outlets.remoteLine(request)
         case .remoteClientMessage(let message, let remote):
             outlets.forwardToIPCServer(.remoteClientSent(message, of: remote))

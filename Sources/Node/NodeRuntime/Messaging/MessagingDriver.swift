@@ -220,6 +220,7 @@ final class MessagingDriver {
             process(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: process(.linkChanged)
         case .daemonMissing(let node): process(.daemonMissing(node))
+        case .probeAnswered(let node): process(.probeAnswered(node))
         case .packetsUnreadable(let node): outlets.deliver(.packetsUnreadable(from: node))
         case .mtuChanged(let bytes): log.debug("packets of up to \(bytes) bytes are sent without fragmentation")
         case .reported(let level, let text): log.write(level, text)
@@ -304,6 +305,7 @@ final class MessagingDriver {
         switch effect {
         case .send(let packet, let node): transport?.send(packet, to: node)
         case .broadcast(let packet): transport?.send(packet, to: nil)
+        case .probe(let node): transport?.probe(node)
         case .arm(let timer, let delay):
             if let running = timers[timer] { loop.cancel(running) }
             timers[timer] = loop.schedule(after: delay) { [unowned self] in

@@ -27,6 +27,8 @@ package struct Outage: Equatable {
 
     package var resource: String
     var cause: Cause
+    /// How the loss of the node was detected, as in "its daemon is not running"; `nil` if unknown or for other causes.
+    package var evidence: String?
     /// When the outage began, in seconds since the epoch. For a node failure, this is when the node was last reachable.
     package var begin: Double
     /// The phases, which add up to the whole outage.

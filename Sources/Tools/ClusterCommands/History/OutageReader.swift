@@ -35,7 +35,7 @@ package struct OutageReader {
         case "ring-formed":
             let interruption = Double(event.fields["interruption_ms"]?.integer ?? 0) / 1000
             lastRing = (event.seconds, event.seconds - interruption)
-        case "node-lost": lose(field("node"), at: event.seconds)
+        case "node-lost": lose(field("node"), evidence: event.fields["evidence"]?.string, at: event.seconds)
         case "quorum-changed" where event.fields["quorate"]?.bool == true:
             for index in outages.indices where !outages[index].isOver {
                 outages[index].reach(.quorate, at: event.seconds)
@@ -76,9 +76,11 @@ package struct OutageReader {
         }
     }
 
-    private mutating func lose(_ node: String, at time: Double) {
+    private mutating func lose(_ node: String, evidence: String?, at time: Double) {
         // The ring that detected the loss formed moments earlier. An older ring is unrelated.
         let begin = lastRing.flatMap { time - $0.formed < 5 ? $0.worked : nil } ?? time
+        let first = outages.count
+        defer { for index in first..<outages.count { outages[index].evidence = evidence } }
         for resource in services.keys.sorted() {
             change(resource, .nodeLost(node), from: begin, at: time) { service in
                 service.active.remove(node)

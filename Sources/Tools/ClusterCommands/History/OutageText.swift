@@ -9,7 +9,7 @@ extension Outage {
             let length = Self.seconds(span.seconds)
             text +=
                 String(repeating: " ", count: max(2, 12 - length.count))
-                + "\(length)  until \(Self.words(span.milestone))\n"
+                + "\(length)  until \(words(span.milestone))\n"
         }
         return text
     }
@@ -22,9 +22,9 @@ extension Outage {
         }
     }
 
-    package static func words(_ milestone: Milestone) -> String {
+    package func words(_ milestone: Milestone) -> String {
         switch milestone {
-        case .noticed: "the failure was detected"
+        case .noticed: "the failure was detected" + (evidence.map { ": \($0)" } ?? "")
         case .quorate: "quorum was regained"
         case .fenced(let node): "\(node) was fenced"
         case .stopped(let node): "it had stopped on \(node)"

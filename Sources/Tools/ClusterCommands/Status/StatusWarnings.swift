@@ -31,7 +31,9 @@ package struct StatusWarnings {
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
+        lines += backoffWarnings(present.status, activity)
         lines += session.linkWarnings(activity)
+        if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let reminder = session.rollbackReminder { lines.append(reminder) }
         return lines + session.longMaintenanceWarnings(present)
@@ -118,6 +120,37 @@ package struct StatusWarnings {
         return
             "Clocks differ: \(list(clocks, last: "and")). Log timestamps will not match, "
             + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
+    }
+
+    /// Returns a warning for each delayed restart, unless the resource has moved to another node or is disabled.
+    private func backoffWarnings(_ status: ClusterStatus, _ activity: NodeStatus) -> [String] {
+        activity.delayedRestarts.compactMap { restart in
+            let id = String(restart.resource.prefix { $0 != ":" })
+            let instances = status.resources(named: id).flatMap(\.instances)
+            guard instances.contains(where: { ($0.hasFailed || !$0.isActive) && !$0.isDisabled }) else { return nil }
+            return
+                "\(restart.resource) has failed \(restart.failures) times in a row on \(restart.node) soon after starting. The next "
+                + "attempt is in \(restart.wait.components.seconds + 1) s. To try again now, run: \(programName) resource cleanup \(id)"
+        }
+    }
+
+    /// Returns a warning if a node has recently paused for more than half the token timeout. The suggested timeout is
+    /// twice the pause, rounded up to whole seconds.
+    func pauseWarning(_ activity: NodeStatus) -> String? {
+        guard let timeout = activity.tokenTimeout, let longest = activity.pauses.max(by: { $0.duration < $1.duration }),
+            longest.duration > timeout / 2
+        else { return nil }
+        // A stall also shows as a slightly longer silence, but only the stall identifies the cause.
+        let isStall = activity.pauses.contains {
+            $0.node == longest.node && $0.kind == .stall && $0.duration > longest.duration * 3 / 4
+        }
+        let (event, cause) =
+            isStall ? ("was not scheduled", "its load or hypervisor") : ("did not respond", "its load and the network")
+        let suggestion = (longest.duration.milliseconds / 500 + 1) * 1000
+        return
+            "\(longest.node) \(event) for \(longest.duration.milliseconds) ms, \(approximateDuration(longest.age.components.seconds)) ago. "
+            + "A node that is silent for \(timeout.milliseconds) ms (the token timeout) is treated as failed. Check \(cause), or "
+            + "run: \(programName) corosync set totem.token \(suggestion) && \(programName) corosync push && \(programName) corosync reload"
     }
 
     /// Returns a general warning about missing quorum, for use when no specific cause is known.

@@ -33,6 +33,7 @@ final class TestCluster {
         var timers: [(timer: ResourceManagerNode.Timer, due: Instant)] = []
         /// What runs on the machine, whether or not the daemon does.
         var active: Set<String> = []
+        var watched: Set<String> = []
         var exit: ExitReason?
         var events: [ClusterEvent] = []
         var responses: [RequestID: ClientResponse] = [:]
@@ -367,6 +368,9 @@ final class TestCluster {
         case .terminateAgent(let run):
             queue.removeAll { $0.node == nodes[index].id && $0.event.ends(run) }
             schedule(.zero, number, .agentFinished(run, AgentOutcome(.terminated)))
+        case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
+        case .unwatchResource(let resource): nodes[index].watched.remove(resource)
+        case .messaging(.reportFailure): break
         case .computeSchedule(let id, let snapshot, let time):
             scheduleCount += 1
             schedule(scheduleDuration, number, .scheduleComputed(id, scheduler(snapshot, time)))

@@ -51,6 +51,7 @@ struct History {
     let incarnation: Int
     var entries: [Entry] = []
     var sent: [TestMessage] = []
+    var detections: [FailureDetectionEvent] = []
     var reports: [(time: Instant, report: RingReport)] = []
 
     init(node: NodeID, incarnation: Int) {

@@ -23,6 +23,8 @@ struct RingNetwork {
     private enum Action {
         case event(PackedRing.Event)
         case timer(RingTimer, UInt64)
+        /// A ping from this node arrives.
+        case probe(from: NodeID)
         /// Whether the links see a node is looked at when the time has come: whether it came, or whether it went.
         case observe(NodeID, isComing: Bool)
     }
@@ -228,6 +230,7 @@ struct RingNetwork {
             apply(event, to: next.node)
         case .timer(let timer, let number):
             if nodes[next.node]?.armed[Int(timer.rawValue)] == number { apply(.timerFired(timer), to: next.node) }
+        case .probe(let sender): carry(.event(.probeAnswered(next.node)), from: next.node, to: sender)
         case .observe(let other, let isUp):
             let isHeard = canHear(next.node, other) && nodes[other].map { $0.pausedUntil <= now } ?? false
             if isUp == isHeard, isUp != nodes[next.node]?.seenUp.contains(other) {
@@ -283,6 +286,8 @@ struct RingNetwork {
             schedule(.event(.ringSequenceStored(sequence)), on: id, after: faults.slowDisks[id] ?? faults.store)
         case .report(let report):
             histories.withLast(of: id) { $0.reports.append((now, report)) }
+        case .probe(let target): carry(.probe(from: id), from: id, to: target)
+        case .detected(let event): histories.withLast(of: id) { $0.detections.append(event) }
         case .flowControlChanged:
             break
         }
@@ -314,6 +319,11 @@ struct RingNetwork {
                 .event(.packetReceived(packet, from: id)), on: target,
                 after: generator.duration(in: faults.latency))
         }
+    }
+
+    private mutating func carry(_ probe: Action, from id: NodeID, to target: NodeID) {
+        guard canHear(id, target), !generator.chance(faults.loss) else { return }
+        schedule(probe, on: target, after: generator.duration(in: faults.latency))
     }
 
     // MARK: A heap by time, then by order of scheduling.

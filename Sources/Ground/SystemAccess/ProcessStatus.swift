@@ -1,0 +1,62 @@
+/// The state of a process, as read from /proc/PID/stat.
+///
+/// - Source: proc(5).
+package struct ProcessStatus: Sendable, Equatable {
+    package var id: Int32
+    package var parent: Int32
+    /// The command name, which the kernel truncates to 15 bytes.
+    package var name: String
+    /// Whether the process has exited and is waiting to be reaped.
+    package var hasExited: Bool
+    package var isKernelThread: Bool
+    /// When the process started, in clock ticks since boot.
+    package var startTime: UInt64
+
+    /// Reads the state of a process. Returns `nil` if there is no such process.
+    package init?(_ id: Int32) {
+        guard let bytes = try? File.read("/proc/\(id)/stat", limit: 4096) else { return nil }
+        // The command name is in parentheses and may contain any character.
+        guard let start = bytes.firstIndex(of: UInt8(ascii: "(")), let end = bytes.lastIndex(of: UInt8(ascii: ")")),
+            start < end
+        else { return nil }
+        let fields = bytes[end...].split(separator: UInt8(ascii: " "), maxSplits: 21)
+        func number(_ index: Int) -> UInt64? { UInt64(String(decoding: fields[index], as: UTF8.self)) }
+        guard fields.count > 20, let parent = number(2), let flags = number(7), let startTime = number(20) else {
+            return nil
+        }
+        self.id = id
+        self.parent = Int32(clamping: parent)
+        self.startTime = startTime
+        name = String(decoding: bytes[(start + 1)..<end], as: UTF8.self)
+        // The main thread can be a zombie while other threads are still running.
+        hasExited = fields[1].first == UInt8(ascii: "Z") && number(18) == 1
+        isKernelThread = flags & 0x0020_0000 != 0  // PF_KTHREAD
+    }
+
+    /// Returns all processes that are visible in /proc, including zombies.
+    package static func all() -> [ProcessStatus] {
+        Directory.names(in: "/proc").compactMap { Int32($0).flatMap(ProcessStatus.init) }
+    }
+}
+
+/// The parent-child relations of a list of processes.
+package struct ProcessTree: Sendable {
+    private let children: [Int32: [Int32]]
+
+    package init(_ processes: [ProcessStatus]) {
+        children = Dictionary(grouping: processes, by: \.parent).mapValues { $0.map(\.id) }
+    }
+
+    package func children(of parent: Int32) -> [Int32] { children[parent] ?? [] }
+
+    /// Returns the children of the given processes, their children, and so on, parents first.
+    package func descendants(of ancestors: [Int32]) -> [Int32] {
+        // /proc is not read atomically, so a reused PID could form a cycle.
+        var (found, seen, next) = (ancestors, Set(ancestors), 0)
+        while next < found.count {
+            found += children(of: found[next]).filter { seen.insert($0).inserted }
+            next += 1
+        }
+        return Array(found.dropFirst(ancestors.count))
+    }
+}

@@ -1,0 +1,142 @@
+internal import Agents
+internal import CLinux
+internal import ClusterTypes
+internal import EventLoop
+internal import Glibc
+internal import NetworkAddresses
+internal import SystemAccess
+
+/// A table of the kernel whose entries resources refer to in their parameters.
+enum KernelTable {
+    /// IP addresses and network interfaces. See rtnetlink(7).
+    case network
+    /// Mount points and their sources. See proc_pid_mountinfo(5).
+    case mounts
+
+    /// Returns the name under which a parameter value would appear in this table, or `nil` if it cannot appear there.
+    func name(for value: String) -> String? {
+        switch self {
+        case .mounts: return value.hasPrefix("/") ? normalizedPath(value) : nil
+        case .network:
+            if value.utf8.contains(where: { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ":") }),
+                let address = try? HostAddress.all(of: String(value.prefix { $0 != "/" }), port: 0, isNumber: true)
+                    .first?.text
+            {
+                return address
+            }
+            return value.first?.isLetter == true && value.utf8.count < IF_NAMESIZE && if_nametoindex(value) != 0
+                ? value : nil
+        }
+    }
+
+    /// Reads the table. The result maps each name to a description of its state.
+    func read() -> [String: String] {
+        var states: [String: String] = [:]
+        switch self {
+        case .network:
+            let links = InterfaceAddress.carrierStates()
+            for (name, hasCarrier) in links { states[name] = hasCarrier ? "up" : "down" }
+            for entry in InterfaceAddress.ofLocalHost() {
+                // An address can have a label such as eth0:1 instead of the interface's name.
+                let link = String(entry.interface.prefix { $0 != ":" })
+                states[entry.address, default: ""] += "\(link) \(states[link] ?? "") "
+            }
+        case .mounts:
+            for line in ((try? File.readText(Self.mountInfo)) ?? "").split(separator: "\n") {
+                let fields = line.split(separator: " ")
+                guard fields.count > 9, let last = fields.last else { continue }
+                let state = "\(fields[0]) \(fields[5].prefix(2)) \(last.prefix(2)) "  // The ID, and "ro" or "rw" twice.
+                for name in [fields[4], fields[fields.count - 2]] where name.hasPrefix("/") {
+                    states[Self.unescaped(name), default: ""] += state
+                }
+            }
+        }
+        return states
+    }
+
+    /// Opens a descriptor that signals changes of the table.
+    fileprivate func openNotifier() throws(SystemCallFailure) -> (descriptor: Int32, readiness: Readiness) {
+        let descriptor = self == .network ? lockstep_open_network_events() : open(Self.mountInfo, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw .latest(self == .network ? "netlink socket" : "open \(Self.mountInfo)") }
+        // The mount table is always readable, and signals a change as an error condition.
+        return (descriptor, self == .network ? .readable : .hangup)
+    }
+
+    private static let mountInfo = "/proc/self/mountinfo"
+
+    /// Decodes the octal escapes, such as `\040` for a space, in a path from the mount table.
+    private static func unescaped(_ field: Substring) -> String {
+        let parts = field.split(separator: "\\", omittingEmptySubsequences: false)
+        return parts.dropFirst().reduce(String(parts[0])) { text, part in
+            text
+                + (UInt8(part.prefix(3), radix: 8).map { String(UnicodeScalar($0)) + part.dropFirst(3) } ?? "\\" + part)
+        }
+    }
+}
+
+/// Reports the resources whose parameters name an entry of a kernel table that has changed or disappeared.
+final class KernelTableWatcher {
+    private let table: KernelTable
+    private let loop: EventLoop
+    private let warn: (String) -> Void
+    private let report: (_ resource: String, _ reason: String) -> Void
+    private var names: [String: [String]] = [:]
+    private var states: [String: String] = [:]
+    private var notifier: Int32?
+    private var refresh: TimerID?
+    private var dutyCycle = DutyCycle()
+
+    init(
+        _ table: KernelTable, loop: EventLoop, warn: @escaping (String) -> Void,
+        report: @escaping (String, String) -> Void
+    ) {
+        self.table = table
+        self.loop = loop
+        self.warn = warn
+        self.report = report
+    }
+
+    func watch(_ watch: ResourceWatch) {
+        let wanted = watch.parameters.values.compactMap(table.name(for:))
+        guard !wanted.isEmpty else { return }
+        names[watch.resource] = wanted
+        guard notifier == nil else { return }
+        do throws(SystemCallFailure) {
+            let (descriptor, readiness) = try table.openNotifier()
+            notifier = descriptor
+            states = table.read()
+            try loop.watch(descriptor, for: readiness) { [unowned self] _ in changed(descriptor) }
+        } catch {
+            warn("cannot watch \(watch.resource) for changes (\(error)). It is checked only at its monitor interval")
+        }
+    }
+
+    func unwatch(_ resource: String) {
+        guard names.removeValue(forKey: resource) != nil, names.isEmpty, let descriptor = notifier.take() else {
+            return
+        }
+        refresh.take().map(loop.cancel)
+        loop.unwatch(descriptor)
+        close(descriptor)
+    }
+
+    private func changed(_ descriptor: Int32) {
+        // The notifications are discarded, because the kernel drops some under load. Comparing tables misses nothing.
+        var byte: UInt8 = 0
+        for _ in 0..<1000 where table == .network { if recv(descriptor, &byte, 1, 0) < 0, errno != ENOBUFS { break } }
+        if refresh == nil { refresh = loop.schedule(at: dutyCycle.nextStart) { [unowned self] in compare() } }
+    }
+
+    private func compare() {
+        refresh = nil
+        let (began, previous) = (Instant.now(), states)
+        states = table.read()
+        let changed = Set(previous.filter { states[$0.key] != $0.value }.keys)
+        for (resource, names) in changed.isEmpty ? [:] : names {
+            guard let name = names.first(where: changed.contains) else { continue }
+            let gone = table == .mounts ? "was unmounted" : "was removed"
+            report(resource, "\(name) \(states[name] == nil ? gone : "changed state")")
+        }
+        dutyCycle.ran(from: began, to: .now())
+    }
+}
