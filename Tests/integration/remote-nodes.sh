@@ -62,6 +62,9 @@ says 'name="colour" host="r1" value="blue"' attrd_updater -n colour -Q
 says "" crm_attribute -n size -l reboot -v 5
 says "scope=status  name=size value=5" crm_attribute -n size -l reboot -G
 on n2 cib query | grep -q 'id="status-r1-colour"' || fail "the attribute of r1 is not in the CIB"
+says "" attrd_updater -n position --private -U 17
+says 'name="position" host="r1" value="17"' attrd_updater -n position -Q
+[[ $(on n2 cib query) != *'name="position"'* ]] || fail "the private attribute of r1 is in the CIB"
 
 # A failure there.
 there rm $state
@@ -77,6 +80,8 @@ power_off $host
 wait_for 30 "$other to have the connection" runs_on $other r1 $other
 wait_for 10 "web to be shown on r1" is_remote_online $other
 [ "$(there stat -c %i:%Y $state)" = "$first" ] || fail "web was restarted because $host died"
+says 'name="colour" host="r1" value="blue"' attrd_updater -n colour -Q
+says 'name="position" host="r1" value="17"' attrd_updater -n position -Q
 
 # The daemon there ends, and is back; then it stays away.
 # shellcheck disable=SC2016
@@ -86,6 +91,9 @@ lost() { ! is_remote_online $other; }
 wait_for 10 "the loss of the daemon to be noticed" lost
 wait_for 20 "r1 to be connected again" is_remote_online $other
 [ "$(there stat -c %i:%Y $state)" = "$first" ] || fail "web was restarted because its daemon died"
+for name in colour position; do
+    [[ $(there attrd_updater -n $name -Q 2>&1) != *value=\"[b1]* ]] || fail "the attribute $name survived a restart of the daemon"
+done
 touch "$scratch/r1/away"
 kill_remoted
 wait_for 30 "web to run elsewhere" runs_on $other web $other

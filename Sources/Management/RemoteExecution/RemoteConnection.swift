@@ -29,11 +29,10 @@ package struct RemoteConnection: Sendable {
         case cancel(Timer)
         case operated(AgentRunID, DelegatedOutcome)
         case executed(AgentRunID, DelegatedOutcome)
-        /// The remote node is connected. If `isTakeover` is true, the connection migrated from another member and the
-        /// node's resource history is still valid.
-        case joined(isTakeover: Bool)
-        /// The connection was closed on request. If `isHandedOver` is true, it has migrated to another member.
-        case left(isHandedOver: Bool)
+        /// The remote node is connected.
+        case joined(Arrival)
+        /// The connection resource is being stopped.
+        case left(Departure)
         /// The connection resource has finished starting, or has finished stopping after the connection was lost.
         /// `isConnected` gives the remote node's new state, which the scheduler can now act on.
         case settled(isConnected: Bool)
@@ -43,6 +42,23 @@ package struct RemoteConnection: Sendable {
         case shutdownWanted
         /// A client on the remote node sent a request to the cluster.
         case remoteClientRequested(XMLElement)
+    }
+
+    package enum Arrival: Sendable {
+        /// The connection migrated from another member, and the node's resource history is still valid.
+        case takenOver
+        /// The remote daemon has kept running since an earlier connection.
+        case reconnected
+        /// This is the first connection since the remote daemon started.
+        case restarted
+    }
+
+    package enum Departure: Sendable {
+        /// Another connection has replaced this one.
+        case handedOver
+        case closed
+        /// The connection had already been lost, or was never established.
+        case lost
     }
 
     package enum Timer: Hashable, Sendable {
@@ -144,7 +160,7 @@ package struct RemoteConnection: Sendable {
                 ]
             }
             // Drop the operations of a previous connection first, so that closing it is not reported as their failure.
-            let effects = (isOpen ? [.left(isHandedOver: true)] : []) + disconnect()
+            let effects = (isOpen ? [.left(.handedOver)] : []) + disconnect()
             (awaitsSuccessor, hasSuccessor) = (false, false)
             let opening = Opening(run: run, address: address, isTakeover: request.operation == "migrate_from")
             // An attempt that begins just before the timeout has no time to succeed.
@@ -154,7 +170,8 @@ package struct RemoteConnection: Sendable {
             let isHandedOver = awaitsSuccessor && hasSuccessor
             (awaitsSuccessor, hasSuccessor) = (false, false)
             let wasLost = !isOpen
-            return [.left(isHandedOver: isHandedOver)] + disconnect() + [.operated(run, DelegatedOutcome(.done, .ok))]
+            let departure: Departure = isHandedOver ? .handedOver : wasLost ? .lost : .closed
+            return [.left(departure)] + disconnect() + [.operated(run, DelegatedOutcome(.done, .ok))]
                 + (wasLost ? [.settled(isConnected: false)] : [])
         case "monitor" where request.interval == .zero:
             return [.operated(run, DelegatedOutcome(.done, isOpen ? .ok : .notRunning))]
@@ -197,7 +214,7 @@ package struct RemoteConnection: Sendable {
         }
     }
 
-    private mutating func registered(_ code: Int, as client: String?) -> [Effect] {
+    private mutating func registered(_ code: Int, as client: String?, isFirst: Bool) -> [Effect] {
         guard case .opening(let opening, _) = phase else { return [] }
         guard code == 0, let client else {
             phase = .closed
@@ -213,8 +230,9 @@ package struct RemoteConnection: Sendable {
             ]
         }
         phase = .open(client: client)
+        let arrival: Arrival = opening.isTakeover ? .takenOver : isFirst ? .restarted : .reconnected
         return [
-            .cancel(.attempt), .cancel(.operation(opening.run)), .joined(isTakeover: opening.isTakeover),
+            .cancel(.attempt), .cancel(.operation(opening.run)), .joined(arrival),
             .operated(opening.run, DelegatedOutcome(.done, .ok)), .settled(isConnected: true),
         ]
     }
@@ -296,10 +314,10 @@ package struct RemoteConnection: Sendable {
 
     private mutating func take(_ message: RemoteMessage) -> [Effect] {
         switch message {
-        case .reply(let command, let code, let client):
+        case .reply(let command, let code, let client, let isFirst):
             switch asked.removeValue(forKey: command) {
             case nil: return []
-            case .registration: return registered(code, as: client)
+            case .registration: return registered(code, as: client, isFirst: isFirst)
             case .poke(let run): return [.cancel(.operation(run)), .operated(run, DelegatedOutcome(.done, .ok))]
             case .execution(let run):
                 guard code < 0, executions.remove(run) != nil else { return [] }

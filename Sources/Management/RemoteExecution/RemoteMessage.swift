@@ -7,8 +7,9 @@ internal import XMLTree
 /// - Source: The messages sent by Pacemaker 2.1.5.
 enum RemoteMessage: Equatable {
     /// The reply to the command with the message ID `command`. `code` is negative if the command was rejected. `client`
-    /// is the client ID that the daemon assigned to this connection, if the reply contains one.
-    case reply(command: Int, code: Int, client: String?)
+    /// is the client ID that the daemon assigned to this connection, if the reply contains one. `isFirst` is whether
+    /// this is the first command that the daemon has received from any client since it started.
+    case reply(command: Int, code: Int, client: String?, isFirst: Bool)
     /// The operation that was requested with this label has finished.
     case finished(label: String, DelegatedOutcome)
     /// Another client has connected to the daemon.
@@ -27,7 +28,10 @@ enum RemoteMessage: Equatable {
         switch (element.name, element["lrmd_op"]) {
         case ("lrmd_reply", _):
             guard let command = number("lrmd_remote_msg_id") else { break }
-            self = .reply(command: command, code: number("lrmd_rc") ?? 0, client: element["lrmd_clientid"])
+            // The daemon numbers the commands of all its clients, starting at 1.
+            self = .reply(
+                command: command, code: number("lrmd_rc") ?? 0, client: element["lrmd_clientid"],
+                isFirst: (number("lrmd_callid") ?? 1) <= 1)
             return
         case ("lrmd_notify", "lrmd_rsc_exec"):
             guard let label = element["lrmd_rsc_userdata_str"] else { break }

@@ -22,11 +22,13 @@ extension ResourceManagerNode {
                 emit(.arm(.store, after: CIBReplica.storeTimeout))
                 emit(.store(id, document, lineage))
             case .applied(let summary, _):
+                attributes.nodeStatesChanged(summary.nodeStates, in: document)
                 perform(alerts.nodeStatesChanged(summary.nodeStates, in: cluster))
                 if summary.changedConfiguration { configurationChanged(to: summary.version) }
                 perform(lifecycle.cibChanged(in: cluster))
             case .adopted(let version):
                 membership.cibWasReplaced()
+                remotes.cibWasReplaced()
                 alerts.cibWasReplaced()
                 loadConfiguration()
                 publish(.configurationAdopted(version: version.description, active: cluster.activeResources))

@@ -48,7 +48,7 @@ extension ResourceManagerNode {
             send(.forget(resource: resource, node: node))
             if configuration.dependencies.knows(resource) { control(.historyDeleted(resource: resource, node: name)) }
         case .markGuestsDown(let names):
-            change(names.flatMap { NodeStates.remoteFenced($0) }, for: .controller)
+            change(names.flatMap { RemoteNodeState($0, in: cluster).fenced() }, for: .controller)
         case .setAttributes(let attributes, let name):
             guard let node = cluster.stateOwner(named: name) else { return }
             change(attributes.map { NodeStates.setAttribute($0.name, to: $0.value, of: node) }, for: .controller)
@@ -56,7 +56,12 @@ extension ResourceManagerNode {
         case .cancel(let timer): emit(.cancel(timer))
         case .announce(let activity):
             // Once the membership has settled, the controller computes a new transition and announces that.
-            if isSettledDC { send(transitions.message(announcing: activity, version: document.version)) }
+            guard isSettledDC else { return }
+            let shutdowns = activity == .idle ? RemoteNodeState.completedShutdowns(in: cluster) : []
+            guard shutdowns.isEmpty else {
+                return perform([.change(shutdowns, for: .controller), .abortTransition("a remote node has shut down")])
+            }
+            send(transitions.message(announcing: activity, version: document.version))
         case .publish(let kind): publish(kind)
         case .report(let level, let text): report(level, text)
         }

@@ -9,9 +9,10 @@ extension ResourceManagerNode {
     mutating func viewChanged(_ view: GroupView?) {
         transitions.groupChanged()
         attributes.groupChanged()
+        remotes.groupChanged(in: document)
         health.groupChanged()
         if var hello = membership.viewChanged(view, settings: settings) {
-            attributes.addState(of: settings.node, to: &hello)
+            attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
             fencing.addState(to: &hello, in: cluster)
             detection.addState(to: &hello)
             if membership.needsHistories(in: cluster) { operations.addHistory(to: &hello, in: cluster) }
@@ -49,6 +50,7 @@ extension ResourceManagerNode {
         perform(effects)
         for message in messages { perform(fencing.receive(message, in: cluster)) }
         perform(lifecycle.setShutdownAttribute(in: cluster))
+        perform(remotes.membershipSettled(in: document))
         for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
         if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
         attributes.membershipSettled(in: cluster)

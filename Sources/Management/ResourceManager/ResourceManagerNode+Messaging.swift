@@ -122,6 +122,11 @@ extension ResourceManagerNode {
 
     mutating func updateAttribute(_ order: AttributeUpdate, from sender: GroupMember) {
         guard isSettled else { return attributes.deferUpdate(order, from: sender) }
+        guard order.isSupported(by: cluster.protocolVersion) else {
+            let text = "a node with an older release joined while the attribute was being set; try again"
+            if sender == settings.member { perform(requests.complete(order.number, failure: text)) }
+            return
+        }
         perform(attributes.update(order, in: cluster))
         confirm(order.number, from: sender)
     }

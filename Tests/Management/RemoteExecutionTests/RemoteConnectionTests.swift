@@ -37,7 +37,7 @@ import XMLTree
         let effects = connection.receive(.socketChanged(.received(socket(1), reply)))
         #expect(
             effects == [
-                .cancel(.attempt), .cancel(.operation(AgentRunID(1))), .joined(isTakeover: false),
+                .cancel(.attempt), .cancel(.operation(AgentRunID(1))), .joined(.restarted),
                 .operated(AgentRunID(1), DelegatedOutcome(.done, .ok)), .settled(isConnected: true),
             ])
         return connection
@@ -99,7 +99,7 @@ import XMLTree
         guard case .operated(_, let failure)? = monitor.last else { return #expect(Bool(false)) }
         #expect(failure.status == .error)
         let stop = connection.receive(.operationRequested(AgentRunID(3), request("stop")))
-        #expect(stop.first == .left(isHandedOver: false) && stop.last == .settled(isConnected: false))
+        #expect(stop.first == .left(.lost) && stop.last == .settled(isConnected: false))
     }
 
     @Test func whoHandsOverHasNotLostTheNode() throws {
@@ -108,7 +108,7 @@ import XMLTree
         let news = XMLElement("lrmd_notify", ["lrmd_op": "lrmd_rsc_new_client"])
         _ = connection.receive(.socketChanged(.received(socket(1), news)))
         let effects = connection.receive(.operationRequested(AgentRunID(3), request("stop")))
-        #expect(effects.first == .left(isHandedOver: true))
+        #expect(effects.first == .left(.handedOver))
         #expect(effects.last == .operated(AgentRunID(3), DelegatedOutcome(.done, .ok)))
     }
 

@@ -1,3 +1,4 @@
+import APIMessages
 import CIB
 import ClusterTypes
 import ResourceManager
@@ -43,6 +44,25 @@ import XMLTree
         #expect(cluster.operations.count { $0 == "guest web start" } == 2)
         #expect(cluster.remotes[address]?.active == ["web"])
         #expect(cluster.violations.isEmpty)
+    }
+
+    @Test(arguments: [true, false])
+    func aContainerThatIsStoppedFromOutsideComesBackWithoutItsAttributes(isPrivate: Bool) throws {
+        let cluster = try cluster(
+            [
+                """
+                <bundle id="web"><podman image="i" replicas="1"/><network control-port="3121"/>\
+                <primitive id="in" class="ocf" provider="test" type="Service"/></bundle>
+                """
+            ], daemons: ["n1", "n2"])
+        cluster.setAttribute("5", of: "web-0") { $0.isPrivate = isPrivate }
+        #expect(cluster.queriedAttribute(of: "web-0", on: 2) == "5")
+        cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), "n1")
+        cluster.crashRemote("n1")
+        cluster.remotes["n1"]?.isUp = true
+        cluster.run(.seconds(5))
+        #expect(cluster.operations.count { $0 == "web-0 in start" } == 2)
+        #expect(cluster.queriedAttribute(of: "web-0", on: 2) == nil)
     }
 
     @Test func aBundleRunsItsResourceInEachContainer() throws {

@@ -25,7 +25,17 @@ enum MessageSamples {
             report.isCounted = true
             return .reported(report)
         }
-        return [.hello(hello), .paused(NodePause(NodeID(2), .stall, .milliseconds(2500)))] + counted
+        return [.hello(hello), .paused(NodePause(NodeID(2), .stall, .milliseconds(2500)))] + counted + remoteAttributes
+    }
+
+    private static var remoteAttributes: [ManagerMessage] {
+        var hello = fullHello
+        hello.remoteAttributes = [
+            .init(node: "r1", generation: 3, name: "a", value: .text("1"), isFromHost: true),
+            .init(node: "r2", generation: 0, name: "a", value: .removed, isFromHost: false),
+        ]
+        let change = NodeAttributeChange(node: "r1", name: "a", value: "1", lifetime: .reboot)
+        return [.hello(hello), .attribute(AttributeUpdate(node: nil, change: change, number: 3))]
     }
 
     private static var replicaMessages: [ReplicaMessage] {

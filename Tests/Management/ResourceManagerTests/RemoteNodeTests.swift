@@ -1,3 +1,4 @@
+import APIMessages
 import CIB
 import ClusterTypes
 import RemoteExecution
@@ -7,40 +8,9 @@ import XMLTree
 
 /// Resources on Pacemaker Remote nodes, which a cluster node controls through a remote connection.
 @Suite struct RemoteNodeTests {
-    private let address = "10.0.0.9"
+    private let address = TestRemote.address
 
-    /// A pair with the remote node r1, on which `web` runs.
-    private func cluster(monitor: String = "10s") throws -> TestCluster {
-        let cluster = TestCluster(2)
-        cluster.remotes[address] = TestRemote()
-        cluster.start(1)
-        cluster.start(2)
-        cluster.run(.milliseconds(100))
-        try cluster.configure(
-            1,
-            """
-            <cluster_property_set id="options"><nvpair id="options-fencing" name="stonith-enabled" value="false"/>\
-            </cluster_property_set>
-            """, in: .clusterOptions)
-        let recurring =
-            monitor.isEmpty ? "" : "<operations><op id=\"r1-m\" name=\"monitor\" interval=\"\(monitor)\"/></operations>"
-        try cluster.configure(
-            1,
-            """
-            <primitive id="r1" class="ocf" provider="pacemaker" type="remote"><instance_attributes id="r1-p">\
-            <nvpair id="r1-server" name="server" value="\(address)"/></instance_attributes>\(recurring)</primitive>
-            """, in: .resources)
-        try cluster.configure(
-            1,
-            """
-            <primitive id="web" class="ocf" provider="test" type="Service"><operations>\
-            <op id="web-m" name="monitor" interval="10s"/></operations></primitive>
-            """, in: .resources)
-        try cluster.configure(
-            1, "<rsc_location id=\"there\" rsc=\"web\" node=\"r1\" score=\"1000\"/>", in: .constraints)
-        cluster.run(.seconds(3))
-        return cluster
-    }
+    private func cluster(monitor: String = "10s") throws -> TestCluster { try .withRemoteNode(monitor: monitor) }
 
     private func active(_ cluster: TestCluster) -> Set<String> { cluster.remotes[address]?.active ?? [] }
     private func state(_ cluster: TestCluster) -> XMLElement? {
@@ -115,6 +85,7 @@ import XMLTree
     @Test func aDaemonThatEndsIsRelievedFirst() throws {
         let cluster = try cluster()
         for _ in 0..<3 { cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address) }
+        cluster.remotes[address]?.isUp = false
         cluster.run(.seconds(3))
         #expect(
             Array(cluster.nodes.map(\.reports).joined()).count { $0.contains("is shutting down: moving its resources") }
@@ -123,6 +94,78 @@ import XMLTree
         #expect(cluster.nodes.contains { $0.active == ["web"] })
         #expect(cluster.remotes[address]?.lines.isEmpty == true)
         #expect(cluster.remotes[address]?.told.first?["lrmd_ipc_op"] == "shutdown_ack")
+    }
+
+    /// Debian 12's daemon announces its shutdown and exits without waiting.
+    private func stopDaemon(_ cluster: TestCluster) {
+        cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address)
+        cluster.crashRemote(address, machine: false)
+    }
+
+    private func fencings(_ cluster: TestCluster) -> Int { cluster.operations.count { $0.hasSuffix(" fences r1") } }
+
+    @Test(arguments: [1, 5, 20, 3000], [0, 4, 15])
+    func aDaemonThatExitsAtOnceIsFencedOnce(fencing: Int, scheduling: Int) throws {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true)
+        cluster.fenceBehaviour = { _ in (0, .milliseconds(fencing)) }
+        cluster.scheduleDuration = .milliseconds(scheduling)
+        stopDaemon(cluster)
+        cluster.run(.milliseconds(fencing + 500))
+        #expect(cluster.nodes.contains { $0.active == ["web"] })
+        cluster.run(.seconds(200))
+        #expect(fencings(cluster) == 1)
+    }
+
+    @Test func theNodeIsConnectedAgainAfterItsReboot() throws {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true)
+        stopDaemon(cluster)
+        cluster.run(.seconds(5))
+        cluster.remotes[address] = TestRemote()
+        cluster.run(.seconds(5))
+        #expect(active(cluster) == ["web"] && cluster.nodes.allSatisfy { $0.active.isEmpty })
+        #expect(fencings(cluster) == 1)
+    }
+
+    /// The first transition is replaced while `web` is starting elsewhere, and `mail` has yet to follow it.
+    @Test(arguments: [true, false], [true, false])
+    func laterTransitionsDoNotWaitForANodeThatHasShutDown(daemonWaits: Bool, losesDC: Bool) throws {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true)
+        try cluster.configure(1, "<primitive id='mail' class='ocf' provider='test' type='Service'/>", in: .resources)
+        for constraint in [
+            "<rsc_location id='mail-there' rsc='mail' node='r1' score='1000'/>",
+            "<rsc_location id='web-next' rsc='web' node='n2' score='10'/>",
+            "<rsc_order id='web-first' first='web' then='mail'/>",
+        ] { try cluster.configure(1, constraint, in: .constraints) }
+        cluster.run(.seconds(2))
+        #expect(active(cluster) == ["mail", "web"])
+        cluster.behaviour = { $1 == "web" && $2 == "start" ? (0, .seconds(3)) : nil }
+        if daemonWaits {
+            cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address)
+            cluster.remotes[address]?.isUp = false
+        } else {
+            stopDaemon(cluster)
+        }
+        cluster.run(.seconds(1))
+        if losesDC { cluster.crash(1) }
+        cluster.request(2, .setAttribute(NodeAttributeChange(node: "n2", name: "a", value: "1", lifetime: .reboot)))
+        cluster.run(.seconds(4))
+        #expect(cluster.nodes.flatMap(\.active).sorted() == ["mail", "web"])
+        #expect(fencings(cluster) == (daemonWaits ? 0 : 1))
+        cluster.remotes[address] = TestRemote()
+        cluster.run(.seconds(10))
+        #expect(active(cluster) == ["mail", "web"])
+    }
+
+    @Test func aShutdownRequestDoesNotOutliveTheHostOfTheConnection() throws {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true)
+        let host = try host(cluster)
+        cluster.behaviour = { $0 == "r1" && $2 == "stop" ? (0, .seconds(3)) : nil }
+        cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address)
+        cluster.run(.seconds(1))
+        cluster.remotes[address] = TestRemote()
+        cluster.crash(host)
+        cluster.run(.seconds(20))
+        #expect(active(cluster) == ["web"])
     }
 
     // MARK: - Programs there

@@ -7,7 +7,8 @@ import ClusterTypes
 ///
 /// The store is the same on every member, because all members apply the same changes in the same order. After every
 /// membership change, the store is rebuilt from the values that each member sends for itself in its `Hello` message. A
-/// joining node therefore learns all values, and the values of a lost node disappear.
+/// joining node therefore learns all values, and the values of a lost node disappear. Every member also sends the values
+/// of all remote nodes, so these survive the loss of any member.
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct AttributeStore: Sendable {
@@ -34,6 +35,17 @@ struct AttributeStore: Sendable {
         var value: Value?
     }
 
+    /// A remote node's value of a private or dampened attribute, as one member sends it to the others after a
+    /// membership change.
+    struct RemoteEntry: Sendable, Equatable {
+        var node: String
+        var generation: UInt64
+        var name: String
+        var value: Value
+        /// Whether the sender hosts the connection to the node. If members disagree, its value wins.
+        var isFromHost: Bool
+    }
+
     /// When a change must be written to the CIB.
     enum Writing: Equatable {
         case never
@@ -44,7 +56,7 @@ struct AttributeStore: Sendable {
 
     private struct Attribute: Sendable {
         var policy: DampeningPolicy
-        var values: [NodeID: Value] = [:]
+        var values: [AttributeOwner: Value] = [:]
     }
 
     private var attributes: [String: Attribute] = [:]
@@ -62,7 +74,7 @@ struct AttributeStore: Sendable {
     /// A change that does not make the value longer is always accepted.
     ///
     /// - Throws: `.invalid` if the limit would be exceeded.
-    func checkRoom(for change: NodeAttributeChange, node: NodeID) throws(ClientFailure) {
+    func checkRoom(for change: NodeAttributeChange, node: AttributeOwner) throws(ClientFailure) {
         let added = RequestLimits.size(ofAttribute: change.name, change.value)
         let replaced = attributes[change.name].map {
             RequestLimits.size(ofAttribute: change.name, $0.values[node]?.text)
@@ -82,7 +94,7 @@ struct AttributeStore: Sendable {
     ///   whether any node has the attribute.
     /// - Returns: When the attribute must be written to the CIB: now, after its dampening delay, or never.
     mutating func apply(
-        _ change: NodeAttributeChange, node: NodeID, recorded: (value: String?, isKnown: Bool)
+        _ change: NodeAttributeChange, node: AttributeOwner, recorded: (value: String?, isKnown: Bool)
     ) -> Writing {
         if change.part == .refresh { return waiting.remove(change.name) == nil ? .never : .now }
         let known = attributes[change.name]
@@ -121,16 +133,23 @@ struct AttributeStore: Sendable {
     /// Ends an attribute's dampening delay, so that its value can be written to the CIB.
     mutating func elapsed(_ name: String) { waiting.remove(name) }
 
+    /// Removes the values of the nodes for which `isObsolete` returns `true`.
+    mutating func removeValues(where isObsolete: (AttributeOwner) -> Bool) {
+        for (name, attribute) in attributes {
+            for node in attribute.values.keys where isObsolete(node) { attributes[name]?.values[node] = nil }
+        }
+    }
+
     // MARK: Queries
 
     /// Returns a node's stored values, sorted by name.
-    func values(of node: NodeID) -> [(name: String, value: Value)] {
+    func values(of node: AttributeOwner) -> [(name: String, value: Value)] {
         attributes.keys.sorted().compactMap { name in attributes[name]?.values[node].map { (name, $0) } }
     }
 
     /// Returns the attribute values of a node that are ready to be written to the CIB. Private attributes are left out,
     /// and so are attributes whose dampening delay has not elapsed yet.
-    func recordedValues(of node: NodeID) -> [(name: String, value: Value, set: String?)] {
+    func recordedValues(of node: AttributeOwner) -> [(name: String, value: Value, set: String?)] {
         values(of: node).compactMap { name, value in
             guard !waiting.contains(name), let policy = attributes[name]?.policy, !policy.isPrivate else {
                 return nil
@@ -144,16 +163,38 @@ struct AttributeStore: Sendable {
     /// Returns all stored attributes with their values on `node`, for that node's `Hello` message.
     func entries(of node: NodeID) -> [Entry] {
         attributes.keys.sorted().compactMap { name in
-            attributes[name].map { Entry(name: name, policy: $0.policy, value: $0.values[node]) }
+            attributes[name].map { Entry(name: name, policy: $0.policy, value: $0.values[.member(node)]) }
         }
+    }
+
+    /// Returns the values of all remote nodes, for a `Hello` message.
+    ///
+    /// - Parameter hosted: The remote nodes that this node is connected to.
+    func remoteEntries(hosted: [String]) -> [RemoteEntry] {
+        var entries: [RemoteEntry] = []
+        for (name, attribute) in attributes {
+            for case (.remote(let node, let generation), let value) in attribute.values {
+                entries.append(
+                    RemoteEntry(
+                        node: node, generation: generation, name: name, value: value, isFromHost: hosted.contains(node))
+                )
+            }
+        }
+        return entries.sorted { ($0.name, $0.node, $0.generation) < ($1.name, $1.node, $1.generation) }
     }
 
     mutating func groupChanged() { announced = [:] }
 
-    mutating func announced(_ entries: [Entry], by node: NodeID) {
+    mutating func announced(_ entries: [Entry], remote: [RemoteEntry], by node: NodeID) {
         for entry in entries {
             // If merging partitions store an attribute differently, the first announcement wins.
-            announced[entry.name, default: Attribute(policy: entry.policy)].values[node] = entry.value
+            announced[entry.name, default: Attribute(policy: entry.policy)].values[.member(node)] = entry.value
+        }
+        for entry in remote {
+            let owner = AttributeOwner.remote(entry.node, generation: entry.generation)
+            if entry.isFromHost || announced[entry.name]?.values[owner] == nil {
+                announced[entry.name]?.values[owner] = entry.value
+            }
         }
     }
 

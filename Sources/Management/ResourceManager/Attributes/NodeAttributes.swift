@@ -16,13 +16,15 @@ struct NodeAttributes: Sendable {
 
     mutating func groupChanged() { store.groupChanged() }
 
-    func addState(of node: NodeID, to hello: inout Hello) {
+    /// - Parameter hosted: The remote nodes that `node` is connected to.
+    func addState(of node: NodeID, hosted: [String], to hello: inout Hello) {
+        hello.remoteAttributes = store.remoteEntries(hosted: hosted)
         hello.attributes = store.entries(of: node)
         hello.notes = notes.all
     }
 
     mutating func merge(_ hello: Hello, from node: NodeID) {
-        store.announced(hello.attributes, by: node)
+        store.announced(hello.attributes, remote: hello.remoteAttributes, by: node)
         notes.merge(hello.notes)
     }
 
@@ -30,6 +32,15 @@ struct NodeAttributes: Sendable {
 
     mutating func membershipSettled(in cluster: ClusterView) {
         notes.removeObsolete(members: cluster.members.map { cluster.named($0.node) })
+    }
+
+    /// Frees the values of remote nodes whose attributes a CIB change has erased.
+    mutating func nodeStatesChanged(_ ids: [String], in document: CIBDocument) {
+        guard !ids.isEmpty else { return }
+        store.removeValues { owner in
+            guard case .remote(let name, _) = owner, ids.contains(name) else { return false }
+            return owner.isObsolete(in: document)
+        }
     }
 
     // MARK: - Updates
@@ -63,8 +74,9 @@ struct NodeAttributes: Sendable {
 
     mutating func update(_ order: AttributeUpdate, in cluster: ClusterView) -> [ComponentEffect] {
         let (name, document) = (order.change.name, cluster.document)
-        let recorded = (document.transientAttribute(name, of: order.node), Self.isInCIB(name, document))
-        switch store.apply(order.change, node: order.node, recorded: recorded) {
+        guard let node = order.owner(in: document) else { return [] }
+        let recorded = (document.transientAttribute(name, of: node), Self.isInCIB(name, document))
+        switch store.apply(order.change, node: node, recorded: recorded) {
         case .never: return []
         case .now: return [.emit(.cancel(.attribute(name)))] + write(in: cluster)
         case .after(let delay): return [.emit(.arm(.attribute(name), after: delay))]
@@ -85,9 +97,13 @@ struct NodeAttributes: Sendable {
         guard cluster.isSettledDC, cluster.isControllerActive || !renewed.isEmpty else { return [] }
         let edits = NodeAttributeEdits(document: cluster.document)
         var operations: [CIBOperation] = []
-        for node in cluster.members.map(\.node) {
+        let remotes = cluster.document.remoteNodes.compactMap {
+            AttributeOwner(remote: $0.stateID, in: cluster.document)
+        }
+        for node in cluster.members.map({ AttributeOwner.member($0.node) }) + remotes {
+            let isRenewed = renewed.contains { node == .member($0) }
             for (name, value, set) in store.recordedValues(of: node) {
-                let current = renewed.contains(node) ? nil : cluster.document.transientAttribute(name, of: node)
+                let current = isRenewed ? nil : cluster.document.transientAttribute(name, of: node)
                 if current != value.text { operations += edits.transient(name, value.text, of: node, inSet: set) }
             }
         }
@@ -122,8 +138,8 @@ struct NodeAttributes: Sendable {
         for note in notes.of(state.id ?? "") where note.value == nil && !present.contains(note.name) {
             result.children.append(TransientAttributes.element(note.name, nil, ofNode: state.id ?? ""))
         }
-        guard let id = state.id.flatMap({ UInt32($0) }) else { return result }
-        for (name, value) in store.values(of: NodeID(id)) {
+        guard let node = AttributeOwner(state: state) else { return result }
+        for (name, value) in store.values(of: node) {
             // Utilization attributes are never in the store, but may have the name of an attribute that was.
             let sets = result.children.flatMap(\.children).filter { $0.name == "utilization" }
             let isUtilization = sets.contains { $0.children.contains { $0["name"] == name } }
@@ -134,9 +150,16 @@ struct NodeAttributes: Sendable {
                     result.children[place].children[set].children.removeAll { $0["name"] == name }
                 }
             }
-            result.children.append(TransientAttributes.element(name, value.text, ofNode: String(id)))
+            result.children.append(TransientAttributes.element(name, value.text, ofNode: node.stateID))
         }
         return result
+    }
+}
+
+extension AttributeUpdate {
+    /// Returns the node whose attribute changes, or `nil` for a remote node that has no `node_state`.
+    func owner(in document: CIBDocument) -> AttributeOwner? {
+        node.map { .member($0) } ?? AttributeOwner(remote: change.node, in: document)
     }
 }
 

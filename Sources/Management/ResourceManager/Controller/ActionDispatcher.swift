@@ -1,4 +1,5 @@
 import Agents
+import CIB
 import ClusterTypes
 import Executor
 import Fencing
@@ -173,6 +174,12 @@ struct ActionDispatcher: Sendable {
         let target = action.node ?? ""
         guard let kind = FencingAction(rawValue: action["CRM_meta_stonith_action"] ?? "reboot") else {
             return reject(action, of: &run, because: "stonith-action has an unknown value", into: &effects)
+        }
+        // A second request could arrive just after the first has completed. For a cluster node, the fencer would then
+        // know that it is already down, but it would fence a remote node again.
+        if kind != .on, context.fencingTargets.contains(target), context.document.knowsRemoteNode(target) {
+            awaitsEndOfFencing = true
+            return run.fail(action.id)
         }
         guard context.mayFenceNow(target, kind) else {
             run.fail(action.id)

@@ -223,7 +223,7 @@ struct ClusterFencing: Sendable {
     func record(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
         guard let node = cluster.node(named: outcome.target) else {
             let isDown = outcome.result == .succeeded && outcome.action != .on
-            return isDown ? [.change(NodeStates.remoteFenced(outcome.target), for: .controller)] : []
+            return isDown ? [.change(RemoteNodeState(outcome.target, in: cluster).fenced(), for: .controller)] : []
         }
         // The DC records the test because the node that requested it may be the one that was powered off. The target
         // may also be back before its device has answered.

@@ -5,7 +5,7 @@ import ClusterTypes
 
 extension AttributeUpdate {
     func write(to writer: inout ByteWriter) {
-        writer.write(node.rawValue)
+        writer.write(node?.rawValue ?? 0)  // No cluster node has the ID 0.
         writer.write(number)
         writer.write(change.node)
         writer.write(change.name)
@@ -18,7 +18,8 @@ extension AttributeUpdate {
     }
 
     init(from reader: inout ByteReader) throws(DecodingFailure) {
-        node = NodeID(try reader.read(UInt32.self))
+        let id = try reader.read(UInt32.self)
+        node = id == 0 ? nil : NodeID(id)
         number = try reader.read()
         let name = try reader.readText()
         change = NodeAttributeChange(
@@ -54,6 +55,24 @@ extension AttributeStore.Entry {
         let hasValue = try reader.readFlag()
         let text = try reader.readOptionalText()
         value = hasValue ? text.map { .text($0) } ?? .removed : nil
+    }
+}
+
+extension AttributeStore.RemoteEntry {
+    func write(to writer: inout ByteWriter) {
+        writer.write(node)
+        writer.write(generation)
+        writer.write(name)
+        writer.write(value.text)
+        writer.write(isFromHost)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodingFailure) {
+        node = try reader.readText()
+        generation = try reader.read()
+        name = try reader.readText()
+        value = try reader.readOptionalText().map { .text($0) } ?? .removed
+        isFromHost = try reader.readFlag()
     }
 }
 

@@ -131,6 +131,9 @@ extension Hello {
         proofs = try reader.readList { (reader) throws(DecodingFailure) in
             FailureDetection.Proof(node: try NodeID(from: &reader), text: try reader.readText())
         }
+        remoteAttributes = try reader.readList { (reader) throws(DecodingFailure) in
+            try AttributeStore.RemoteEntry(from: &reader)
+        }
     }
 }
 

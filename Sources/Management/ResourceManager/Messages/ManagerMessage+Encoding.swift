@@ -130,6 +130,7 @@ extension Hello {
             writer.write(proof.node.rawValue)
             writer.write(proof.text)
         }
+        writer.writeList(remoteAttributes) { writer, entry in entry.write(to: &writer) }
     }
 }
 

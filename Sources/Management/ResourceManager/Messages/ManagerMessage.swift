@@ -4,6 +4,7 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Replication
 import XMLTree
 
 /// The messages between resource managers, apart from CIB changes. All members receive all of them in the agreed order.
@@ -84,14 +85,19 @@ struct Hello: Equatable {
     var fencing = DeferredFencing.Report()
     /// The evidence on which this member has just excluded other nodes. Since protocol version 2.
     var proofs: [FailureDetection.Proof] = []
+    /// The private and dampened attributes of all remote nodes. Since protocol version 2.
+    var remoteAttributes: [AttributeStore.RemoteEntry] = []
 }
 
 /// A change of a private or dampened attribute.
 struct AttributeUpdate: Equatable {
-    var node: NodeID
+    /// The cluster node, or `nil` for the remote node that `change` names.
+    var node: NodeID?
     var change: NodeAttributeChange
     /// The number of the client request on the sending node that is waiting for this update.
     var number: UInt64
+
+    func isSupported(by version: ProtocolVersion) -> Bool { node != nil || version >= 2 }
 }
 
 /// A request to run an operation on a node.

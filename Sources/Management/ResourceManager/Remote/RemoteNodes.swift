@@ -22,12 +22,30 @@ struct RemoteNodes: Sendable {
     private let defaultPort: UInt16
     /// The remote nodes that this node is connected to, was connected to, or is connecting to, by name.
     private var nodes: [String: RemoteNode] = [:]
+    private var backup = RemoteAttributeBackup()
 
     init(defaultPort: UInt16) { self.defaultPort = defaultPort }
 
     func contains(_ name: String) -> Bool { nodes[name] != nil }
 
     func isConnected(to name: String) -> Bool { nodes[name]?.connection.isOpen ?? false }
+
+    /// The names of the remote nodes that this node is connected to, sorted.
+    var connected: [String] { nodes.keys.filter { isConnected(to: $0) }.sorted() }
+
+    // MARK: - Membership
+
+    mutating func groupChanged(in document: CIBDocument) { backup.save(connected, from: document) }
+
+    mutating func cibWasReplaced() { backup.cibWasReplaced() }
+
+    mutating func membershipSettled(in document: CIBDocument) -> [ComponentEffect] {
+        let operations = backup.restore(connected, in: document)
+        guard !operations.isEmpty else { return [] }
+        return [.change(operations), .send(.reconsider(reason: "the attributes of remote nodes were restored"))]
+    }
+
+    // MARK: - Connections
 
     mutating func tellExecutor(
         of name: String, _ event: OperationExecutor.Event, at now: Instant, wallTime: WallTime
@@ -73,10 +91,10 @@ struct RemoteNodes: Sendable {
         case .operated(let run, let outcome): return [.executor(.delegatedOperationFinished(run, outcome))]
         case .executed(let run, let outcome):
             return [.executor(.delegatedOperationFinished(run, outcome), remote: name)]
-        case .joined(let isTakeover): return joined(name, isTakeover: isTakeover, in: cluster)
-        case .left(let isHandedOver):
-            let isDown = !isHandedOver && cluster.document.knowsRemoteNode(name)
-            return disconnect(name) + [.change(isDown ? NodeStates.remoteLeft(name) : [])]
+        case .joined(let arrival): return joined(name, arrival, in: cluster)
+        case .left(let departure):
+            guard departure != .handedOver, cluster.document.knowsRemoteNode(name) else { return disconnect(name) }
+            return disconnect(name) + [.change(RemoteNodeState(name, in: cluster).left(wasLost: departure == .lost))]
         case .settled(let isConnected):
             // The resources of a lost remote node are recovered only by a transition that takes the loss into account.
             guard isConnected || cluster.document.knowsRemoteNode(name) else { return [] }
@@ -98,11 +116,13 @@ struct RemoteNodes: Sendable {
         }
     }
 
-    private mutating func joined(_ name: String, isTakeover: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+    private mutating func joined(_ name: String, _ arrival: RemoteConnection.Arrival, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
         let node = NodeStateID(name)
         var effects: [ComponentEffect] = []
         var lastCall: Int32 = 0
-        if isTakeover {
+        if arrival == .takenOver {
             // The recurring monitors ended with the previous connection. The next transition starts them again.
             for resource in cluster.document.histories(of: node)?.children ?? [] {
                 for entry in resource.children {
@@ -116,7 +136,7 @@ struct RemoteNodes: Sendable {
                 }
             }
         } else {
-            effects = [.change(NodeStates.remoteJoined(name, reserved: cluster.lockedResources(of: node)))]
+            effects = [.change(RemoteNodeState(name, in: cluster).joined(hasRestarted: arrival == .restarted))]
         }
         nodes[name]?.executor = Self.executor(of: name, lastCall: lastCall)
         return effects + [.log(.info, "remote node \(name) is connected")]

@@ -8,7 +8,11 @@ extension Planner {
         for node in state.nodeOrder {
             let flags = placement[node].flags
             if !flags.contains(.online) {
-                if isFailedRemoteNode(node) { planFencing(of: node, because: "the connection is unrecoverable") }
+                // A remote node that has not been connected since it was fenced has nothing to recover.
+                let isKnownDown = flags.contains(.remoteFenced) && !state.input.options.matchesPacemaker
+                if isFailedRemoteNode(node), !isKnownDown {
+                    planFencing(of: node, because: "the connection is unrecoverable")
+                }
                 continue
             }
             if flags.contains(.unclean) || !flags.contains(.probesAllowed) { continue }

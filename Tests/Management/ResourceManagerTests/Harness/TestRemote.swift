@@ -1,3 +1,4 @@
+import CIB
 import ClusterTypes
 import Executor
 import Fencing
@@ -13,6 +14,9 @@ struct TestRemote {
         var id: RemoteSocketID
     }
 
+    /// The address of r1 in `TestCluster.withRemoteNode`.
+    static let address = "10.0.0.9"
+
     var isUp = true
     /// What runs there.
     var active: Set<String> = []
@@ -24,6 +28,49 @@ struct TestRemote {
 }
 
 extension TestCluster {
+    /// A cluster with the remote node r1, on which `web` runs.
+    ///
+    /// - Parameter isFenced: Whether fencing is enabled.
+    static func withRemoteNode(monitor: String = "10s", isFenced: Bool = false, members: Int = 2) throws -> TestCluster
+    {
+        let (cluster, address) = (TestCluster(members), TestRemote.address)
+        cluster.remotes[address] = TestRemote()
+        for number in 1...members { cluster.start(number) }
+        cluster.run(.milliseconds(100))
+        try cluster.configure(
+            1,
+            """
+            <cluster_property_set id="options"><nvpair id="options-fencing" name="stonith-enabled" value="\(isFenced)"/>\
+            </cluster_property_set>
+            """, in: .clusterOptions)
+        if isFenced {
+            try cluster.configure(
+                1,
+                """
+                <primitive id="fence" class="stonith" type="fence_test"><instance_attributes id="fence-p">\
+                <nvpair id="fence-hosts" name="pcmk_host_list" value="n1 n2 n3 r1"/></instance_attributes></primitive>
+                """, in: .resources)
+        }
+        let recurring =
+            monitor.isEmpty ? "" : "<operations><op id=\"r1-m\" name=\"monitor\" interval=\"\(monitor)\"/></operations>"
+        try cluster.configure(
+            1,
+            """
+            <primitive id="r1" class="ocf" provider="pacemaker" type="remote"><instance_attributes id="r1-p">\
+            <nvpair id="r1-server" name="server" value="\(address)"/></instance_attributes>\(recurring)</primitive>
+            """, in: .resources)
+        try cluster.configure(
+            1,
+            """
+            <primitive id="web" class="ocf" provider="test" type="Service"><operations>\
+            <op id="web-m" name="monitor" interval="10s"/></operations></primitive>
+            """, in: .resources)
+        try cluster.configure(
+            1, "<rsc_location id=\"there\" rsc=\"web\" node=\"r1\" score=\"1000\"/>", in: .constraints)
+        cluster.run(.seconds(3))
+        return cluster
+    }
+
     func remoteLine(_ request: RemoteSocketRequest, _ member: Int) {
         switch request {
         case .open(let id, let address):
@@ -50,13 +97,19 @@ extension TestCluster {
         }
     }
 
-    /// The machine dies, or with `machine: false` its daemon alone.
-    func crashRemote(_ host: String, machine: Bool = true) {
+    /// The connections break, while the daemon keeps running.
+    func resetConnections(to host: String) {
         for line in remotes[host]?.lines ?? [] {
             schedule(.milliseconds(1), line.member, .remoteLineChanged(.closed(line.id, reason: "reset by peer")))
         }
         remotes[host]?.lines = []
+    }
+
+    /// The machine dies, or with `machine: false` its daemon alone.
+    func crashRemote(_ host: String, machine: Bool = true) {
+        resetConnections(to: host)
         remotes[host]?.isUp = false
+        remotes[host]?.lastCall = 0
         if machine { remotes[host]?.active = [] }
     }
 
@@ -66,6 +119,7 @@ extension TestCluster {
         let call = remotes[host]?.lastCall ?? 0
         var reply = XMLElement(
             "lrmd_reply", ["lrmd_rc": "0", "lrmd_remote_msg_id": message["lrmd_remote_msg_id"]])
+        reply["lrmd_callid"] = String(call)
         if message["lrmd_op"] == "register" { reply["lrmd_clientid"] = "client\(call)" }
         if message["lrmd_op"] == "lrmd_rsc_exec" { reply["lrmd_rc"] = String(call) }
         schedule(.milliseconds(1), line.member, .remoteLineChanged(.received(line.id, reply)))

@@ -1,0 +1,128 @@
+import CIB
+import ClusterTypes
+import TransitionGraph
+import XMLTree
+
+/// Builds the CIB operations that write the `node_state` of one remote node, in the format of Pacemaker 2.1.5.
+///
+/// The node's transient attributes outlive a connection. They are erased when the node is fenced, when its daemon has
+/// restarted, and when it is disconnected cleanly with no resources left. Each erasure raises the node's attribute
+/// generation, which also invalidates its private and dampened attributes (see `AttributeOwner`).
+struct RemoteNodeState {
+    private let node: NodeStateID
+    private let cluster: ClusterView
+
+    init(_ name: String, in cluster: ClusterView) {
+        node = NodeStateID(name)
+        self.cluster = cluster
+    }
+
+    /// Records the node as connected. Its history is erased, so all resources will be probed there.
+    func joined(hasRestarted: Bool) -> [CIBOperation] {
+        let history = XMLElement("lrm_resources", children: cluster.lockedResources(of: node))
+        var state = element(isConnected: true, isFenced: false, erases: hasRestarted, origin: "remote_node_up")
+        state.children = [XMLElement("lrm", ["id": node.stateID], children: [history])]
+        if hasRestarted { return [.replace(state, in: .section(.status), allowsCreation: true)] }
+        // The attributes are not copied, because a change to them may be on its way.
+        return [
+            .delete(XMLElement("lrm", ["id": node.stateID]), in: .section(.status)),
+            .modify(state, in: .section(.status), allowsCreation: true),
+            NodeStates.removeAttribute("shutdown", of: node),
+        ]
+    }
+
+    /// Records the node as offline after its connection resource was stopped. The operation history is kept.
+    func left(wasLost: Bool) -> [CIBOperation] {
+        // Resources keep running if the connection is restarted for the live migration of a guest node.
+        let isIdle = !(cluster.document.histories(of: node)?.children.contains { $0.showsActiveResource } ?? false)
+        let erases = isIdle && !wasLost
+        let state = element(isConnected: false, erases: erases, origin: "remote_node_down")
+        // A lost connection makes operations fail. These failures must not ban resources from the node.
+        let erased = attributeNames.filter { $0 == "shutdown" || wasLost && FailureAttribute.parse($0) != nil }
+        let removals =
+            erases
+            ? [.delete(XMLElement("transient_attributes", ["id": node.stateID]), in: .section(.status))]
+            : erased.map { NodeStates.removeAttribute($0, of: node) }
+        return [.modify(state, in: .section(.status))] + removals + keepShutdownRequest()
+    }
+
+    /// Records that the node is confirmed to be down, and erases its history and attributes.
+    func fenced() -> [CIBOperation] {
+        let state = element(isConnected: false, isFenced: true, erases: true, origin: "fencing_confirmed")
+        return [.replace(state, in: .section(.status), allowsCreation: true)] + keepShutdownRequest()
+    }
+
+    /// Writes the `shutdown` attribute back if the node has one. Without it, a new transition would assign resources to
+    /// the node again, and they would wait until every member has failed to connect.
+    ///
+    /// The DC removes the attribute later (`completedShutdowns`), but only since protocol version 2.
+    private func keepShutdownRequest() -> [CIBOperation] {
+        guard cluster.protocolVersion >= 2, let time = cluster.document.transientAttribute("shutdown", of: node) else {
+            return []
+        }
+        return [NodeStates.setAttribute("shutdown", to: time, of: node)]
+    }
+
+    /// Returns the CIB operations that remove the `shutdown` attribute of all disconnected remote nodes, so that the
+    /// cluster tries to connect again. The DC applies them when it has nothing else to do, which means that the nodes'
+    /// resources have been started elsewhere.
+    static func completedShutdowns(in cluster: ClusterView) -> [CIBOperation] {
+        let document = cluster.document
+        return document.remoteNodes.filter { node in
+            // `in_ccm` is not enough: it stays true if the connection ended with the member that hosted it.
+            document.transientAttribute("shutdown", of: node) != nil
+                && !cluster.members.contains {
+                    document.history(of: node.stateID, on: $0.node)?.showsActiveResource ?? false
+                }
+        }.map { NodeStates.removeAttribute("shutdown", of: $0) }
+    }
+
+    private var attributeNames: [String] {
+        let sets = cluster.document.nodeState(of: node)?.child("transient_attributes")?.children ?? []
+        return sets.flatMap(\.children).compactMap { $0["name"] }
+    }
+
+    private func element(isConnected: Bool, isFenced: Bool? = nil, erases: Bool, origin: String) -> XMLElement {
+        var state = XMLElement(
+            "node_state",
+            [
+                "remote_node": "true", "id": node.stateID, "uname": node.stateID,
+                "in_ccm": isConnected ? "true" : "false", "crm-debug-origin": origin,
+                "node_fenced": isFenced.map { $0 ? "1" : "0" },
+            ])
+        if erases { state.attributeGeneration = (cluster.document.nodeState(of: node)?.attributeGeneration ?? 0) &+ 1 }
+        return state
+    }
+}
+
+extension XMLElement {
+    /// How often the transient attributes in this `node_state` of a remote node have been erased.
+    var attributeGeneration: UInt64 {
+        get { self["attribute_generation"].flatMap { UInt64($0) } ?? 0 }
+        set { self["attribute_generation"] = String(newValue) }
+    }
+
+    /// Whether the last operation in this `lrm_resource` left the resource running.
+    fileprivate var showsActiveResource: Bool {
+        guard let last = children.first(where: { $0.id == "\(id ?? "")_last_0" }) else { return false }
+        // The codes are "running" and "promoted", and their degraded forms.
+        return !["stop", "migrate_to"].contains(last["operation"])
+            && ["0", "8", "190", "191"].contains(last["rc-code"])
+    }
+}
+
+extension CIBDocument {
+    /// The remote nodes in the status section.
+    var remoteNodes: [NodeStateID] {
+        status.children("node_state").filter { $0["remote_node"] == "true" }.compactMap(\.id).map { NodeStateID($0) }
+    }
+
+    /// Whether the status section has a remote node with this name.
+    func knowsRemoteNode(_ name: String) -> Bool { nodeState(of: NodeStateID(name))?["remote_node"] == "true" }
+}
+
+extension TransitionGraph.Action {
+    /// The IDs of the nodes that are down once this action has completed, from its `downed` element in the transition
+    /// graph.
+    var downedNodes: [String] { extra.filter { $0.name == "downed" }.flatMap(\.children).compactMap(\.id) }
+}
