@@ -8,11 +8,7 @@ need ip unshare nsenter corosync pacemakerd /usr/sbin/crm /usr/lib/ocf/resource.
 
 # The nodes see the host's files with Lockstep on top, and without the host's own cluster configuration.
 plain=$scratch/plain layer=$scratch/named
-mkdir -p "$plain"/{usr/local/bin,etc/corosync,var/lib}
-LOCKSTEP_BIN=$bin DESTDIR=$plain "$top/packaging/install" node >/dev/null
-for path in etc/corosync/corosync.conf etc/corosync/authkey var/lib/lockstep; do
-    [ ! -e "/$path" ] || mknod "$plain/$path" c 0 0
-done
+layer=$plain make_layer node
 # The nodes do not run systemd, so this script handles the one systemctl command that the page uses.
 cat >"$plain/usr/local/bin/systemctl" <<'SYSTEMCTL'
 #!/bin/bash
@@ -36,8 +32,6 @@ machine_on() {
     in_node "$1" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
 }
 machine_off() { clusterctl power-off "$1"; }
-# typed NODE COMMAND: runs the command in a shell on the node.
-typed() { in_container "$1" env -u LOCKSTEP_ROOT HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "cd /root; $2"; }
 
 online() { typed "$1" "crm_mon -1" | grep -q "Online: \[ $2 \]"; }
 runs() { typed "$1" "crm_mon -1" | grep -q 'srv.*Started'; }

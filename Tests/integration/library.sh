@@ -205,6 +205,26 @@ start_container() {
 # in_container NODE COMMAND...: runs a command in all namespaces of the node's container.
 in_container() { nsenter -t "$(clusterctl init "$1")" -m -u -i -n -p -- "${@:2}"; }
 
+# typed NODE COMMAND: runs the command in a shell on the node.
+typed() { in_container "$1" env -u LOCKSTEP_ROOT HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "cd /root; $2"; }
+
+# make_layer [PART...]: creates the directory $layer for `clusterctl boot-overlay`. It adds these parts of packaging/install (default: node
+# and names) to the host's files, and hides the host's own cluster configuration.
+# shellcheck disable=SC2120
+make_layer() {
+    local path
+    [ $# -gt 0 ] || set -- node names
+    layer=${layer:-$scratch/layer}
+    mkdir -p "$layer"/{usr/local/bin,etc/corosync,var/lib}
+    LOCKSTEP_BIN=$bin DESTDIR=$layer "$top/packaging/install" "$@" >/dev/null
+    for path in etc/corosync/corosync.conf etc/corosync/authkey var/lib/lockstep; do
+        [ ! -e "/$path" ] || mknod "$layer/$path" c 0 0
+    done
+}
+
+# succeeds NODE COMMAND: like `typed`, but fails the test if the command fails. The output is left in $scratch/output.
+succeeds() { typed "$1" "$2" >"$scratch/output" 2>&1 || fail "'$2' failed on $1: $(cat "$scratch/output")"; }
+
 # start_stack NODE: starts Debian's Pacemaker on top of lockstepd's messaging layer, in a container.
 start_stack() {
     local node=$1 directory=$scratch/$1

@@ -59,7 +59,34 @@ extension ClusterSettings {
         case .setName(let name): editor.set("cluster_name", in: "totem", to: name)
         case .setKey: return text
         }
-        let (nodes, votes) = change.growth(of: present)
+        return try finish(editor, from: present, growth: change.growth(of: present))
+    }
+
+    /// Returns the text of a corosync.conf(5) with a different quorum device. `two_node`, `expected_votes` and
+    /// `config_version` are updated to match. The rest of the file is preserved.
+    ///
+    /// - Parameter quorumDevice: the lines of the new `quorum.device` section, or `nil` for no device.
+    /// - Throws: if the result would be an invalid configuration.
+    package static func text(
+        _ text: String, file: String, quorumDevice: [String]?
+    ) throws(ClusterFileFailure) -> String {
+        let present = try parsed(text, file: file)
+        var editor = try ConfigurationEditor(text, file: file)
+        editor.set("two_node", in: "quorum", to: nil)
+        editor.setSubsection("device", in: "quorum", to: quorumDevice)
+        // Count the device's votes without `expected_votes`, which is not valid for the new device yet.
+        var draft = editor
+        draft.set("expected_votes", in: "quorum", to: nil)
+        let votes = try parsed(draft.text, file: file).deviceVotes - present.deviceVotes
+        return try finish(editor, from: present, growth: (nodes: 0, votes: votes))
+    }
+
+    /// Updates the settings that depend on the number of nodes and votes, and returns the validated text.
+    private static func finish(
+        _ editor: ConfigurationEditor, from present: ClusterSettings, growth: (nodes: Int, votes: Int)
+    ) throws(ClusterFileFailure) -> String {
+        var editor = editor
+        let (nodes, votes) = growth
         if present.quorum.provider != nil, present.quorum.tieBreaker == .none {
             let isPair = present.nodes.count + nodes == 2 && present.expectedVotes + votes == 2
             editor.set("two_node", in: "quorum", to: isPair ? "1" : nil)
@@ -71,7 +98,7 @@ extension ClusterSettings {
             editor.set("config_version", in: "totem", to: String(present.totem.configVersion + 1))
         }
         let result = editor.text
-        _ = try parsed(result, file: file)
+        _ = try parsed(result, file: present.file)
         return result
     }
 
@@ -190,6 +217,17 @@ private struct ConfigurationEditor {
     mutating func removeSection(at line: Int) {
         guard let section = sections.first(where: { $0.lines.lowerBound + 1 == line }) else { return }
         for line in section.lines { lines[line] = nil }
+    }
+
+    /// Replaces a subsection of the top-level section `parent`, or removes it if `content` is `nil`.
+    mutating func setSubsection(_ name: String, in parent: String, to content: [String]?) {
+        guard let parent = section(parent) else { return }
+        for old in sections where old.name == name && old.depth == 1 && parent.lines.overlaps(old.lines) {
+            removeSection(at: old.lines.lowerBound + 1)
+        }
+        guard let content else { return }
+        append(
+            "    \(name) {\n" + content.map { "        \($0)\n" }.joined() + "    }", to: parent.lines.upperBound - 1)
     }
 
     /// Sets an entry in a section, or removes it if `value` is `nil`.

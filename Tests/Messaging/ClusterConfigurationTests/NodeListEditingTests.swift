@@ -93,6 +93,16 @@ import Testing
         #expect(try change(named, .setKey([1])) == named)
     }
 
+    @Test(arguments: [false, true]) func aQuorumDeviceReplacesTwoNode(hasExpectedVotes: Bool) throws {
+        var pair = try add("beta", 2, to: Self.one)
+        if hasExpectedVotes { pair = pair.replacing("    two_node", with: "    expected_votes: 2\n    two_node") }
+        let device = ["model: net", "votes: 1", "net {", "host: third", "algorithm: ffsplit", "}"]
+        let added = try ClusterSettings.text(pair, file: "c", quorumDevice: device)
+        #expect(try settings(added).expectedVotes == 3 && !settings(added).quorum.isTwoNode)
+        let removed = try ClusterSettings.text(added, file: "c", quorumDevice: nil)
+        #expect(removed == pair.replacing("version: 5", with: "version: 7"))
+    }
+
     @Test func everyLinkNeedsAnAddress() throws {
         let text = Self.one.replacing(
             "ring0_addr: 10.0.0.1", with: "ring0_addr: 10.0.0.1\n        ring2_addr: 10.0.2.1")

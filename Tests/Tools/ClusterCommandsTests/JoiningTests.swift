@@ -113,7 +113,7 @@ import ToolReports
         #expect(outcome.errors.contains("is already the cluster node"), "\(outcome.errors)")
     }
 
-    @Test(arguments: ["init -M", "init -A 10.0.0.9", "join -w /dev/watchdog", "remove --qdevice n2"])
+    @Test(arguments: ["init -M", "init -A 10.0.0.9", "join -w /dev/watchdog"])
     func whatIsNotDoneIsNeverIgnored(_ line: String) throws {
         let outcome = try run("cluster " + line, on: TestCluster())
         #expect(outcome.status == ExitCode.unavailable.rawValue)

@@ -9,12 +9,16 @@ package let corosyncLevel = CommandLevel(
     "corosync", [], "Manage corosync.conf and the messaging layer",
     [
         Command(
-            "status", "Show the link or quorum status", usage: ["[ring|quorum]"], words: [.choice(["ring", "quorum"])]
+            "status", "Show the status of the links, quorum or the quorum device",
+            usage: ["[ring|quorum|qdevice|qnetd]"],
+            words: [.choice(["ring", "quorum", "qdevice", "qnetd"])]
         ) {
             session, arguments in
+            if arguments.word(0) == "qdevice" { return try showQdeviceStatus(session) }
+            if arguments.word(0) == "qnetd" { return try showQnetdStatus(session) }
             let tools = ["ring": ("corosync-cfgtool", "-s"), "quorum": ("corosync-quorumtool", "-s")]
             guard let (program, option) = tools[arguments.word(0) ?? "ring"] else {
-                throw CommandFailure.usage("corosync status: expected ring or quorum")
+                throw CommandFailure.usage("corosync status: expected ring, quorum, qdevice or qnetd")
             }
             try session.run([program, option])
         },

@@ -74,6 +74,11 @@ let renameCommand = Command(
     try changeFiles(.setName(name), session)
     try session.run(["configure", "property", "cluster-name=\(name)"])
     session.console.note("renamed the cluster to \"\(name)\"")
+    guard try LocalCorosyncConfiguration(session).settings.quorum.device != nil else { return }
+    session.console.warning(
+        "the quorum device's certificates are valid only for the old name. To replace them, run: "
+            + "\(session.programName) cluster remove --qdevice, then \(session.programName) cluster init qdevice --qnetd-hostname HOST"
+    )
 }
 
 /// `cluster key`: replaces the cluster's authentication key.

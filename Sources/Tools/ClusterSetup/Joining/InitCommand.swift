@@ -8,13 +8,18 @@ internal import ToolReports
 
 /// `cluster init`: makes this host the first node of a new cluster.
 let initCommand = Command(
-    "init", "Create a new cluster with this host as its first node", usage: ["[OPTIONS]"],
+    "init", "Create a new cluster with this host as its first node",
+    usage: ["[OPTIONS]", "qdevice --qnetd-hostname HOST [OPTIONS]"],
     details: """
         Detects this host's name and address, writes corosync.conf and an authentication key, starts the daemon, and
         prints the command to run on the next node. A host that already belongs to a cluster is not changed.
           cluster init
           cluster init --name pair -i eth0 -i eth1
           cluster init -N beta
+
+        With "qdevice", adds a quorum device to the running cluster instead. It sets up corosync-qnetd on HOST and
+        corosync-qdevice on all nodes over SSH, with TLS certificates. Resources keep running.
+          cluster init qdevice --qnetd-hostname third
         """,
     options: quietAndYesOptions + [CommandOption("name", "n", value: "NAME", "Cluster name (default: hacluster)")]
         + addressOptions + [
@@ -22,12 +27,19 @@ let initCommand = Command(
             CommandOption("node", "N", value: "HOST", "Also add HOST to the cluster over SSH (may be repeated)"),
             CommandOption("unicast", "u", "Ignored: unicast is always used"),
             CommandOption("no-overwrite-sshkey", "Ignored: SSH keys are never changed"),
-        ] + unsupportedOptions.map(\.option)
+        ] + QuorumDeviceOptions.all + unsupportedOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(unsupportedOptions, of: "init")
-    if let stage = arguments.word(0) {
+    if arguments.words == ["qdevice"] { return try addQuorumDevice(session, arguments) }
+    if let stage = arguments.words.last {
         throw CommandFailure.usage(
             "cluster init: stages such as \"\(stage)\" are not supported; the command performs all steps at once")
+    }
+    if let option = QuorumDeviceOptions.all.first(where: { arguments.has($0.long) }) {
+        throw CommandFailure.usage(
+            "cluster init: --\(option.long) requires a running cluster",
+            advice: "Once all nodes have joined, run: \(session.programName) cluster init qdevice --qnetd-hostname HOST"
+        )
     }
     try beginCluster(session, arguments)
     let hosts = arguments.all("node")
@@ -44,7 +56,8 @@ private let unsupportedOptions = [
     UnsupportedOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }"),
     UnsupportedOption(
         "enable-sbd", "S",
-        "In corosync.conf, set: resources { watchdog_device: /dev/watchdog  watchdog_fencing: yes }"),
+        "With three or more nodes, set watchdog_device and watchdog_fencing in section 'resources' of corosync.conf. "
+            + "Two nodes are too few for that; they need a third host: crm fencing setup witness HOST"),
     UnsupportedOption(
         "sbd-device", "s", value: "DEVICE", "Afterwards, run: crm configure primitive fence stonith:fence_sbd"),
     UnsupportedOption(
@@ -52,9 +65,6 @@ private let unsupportedOptions = [
         "Create the file system yourself, and mount it with ocf:heartbeat:Filesystem."),
     UnsupportedOption("cluster-lvm2", "C", "Manage volumes with ocf:heartbeat:LVM-activate."),
     UnsupportedOption("mount-point", "m", value: "PLACE", "Mount file systems with ocf:heartbeat:Filesystem."),
-    UnsupportedOption(
-        "qnetd-hostname", nil, value: "HOST",
-        "Add quorum { device { … } } to corosync.conf, and run corosync-qdevice."),
 ]
 
 private func beginCluster(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {

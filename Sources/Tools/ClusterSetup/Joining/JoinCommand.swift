@@ -212,13 +212,8 @@ func addOverSSH(_ host: String, _ session: Session) throws(CommandFailure) {
 func shellOutput(
     on host: String, _ command: String, mayPrompt: Bool = true, input: String? = nil
 ) throws(CommandFailure) -> String {
-    guard !host.hasPrefix("-"), !host.contains(where: { $0.isWhitespace || $0 == "'" }) else {
-        throw .usage("\"\(host)\" is not a valid host name")
-    }
-    let target = host.contains("@") ? host : "root@\(host)"
     let options = mayPrompt ? [] : ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=3"]
-    var ssh = Subprocess("ssh", options + [target, command])
-    ssh.searchesPath = true
+    var ssh = try sshProcess(to: host, options: options, command)
     if let input { ssh.input = .bytes(Array("\(input)\n".utf8)) }
     if !mayPrompt { (ssh.input, ssh.errorOutput) = (.null, .null) }
     let termination: Subprocess.Termination
@@ -227,7 +222,20 @@ func shellOutput(
     guard termination == .exited(0) else {
         throw CommandFailure(
             .failure, "command failed on \(host): \(command)",
-            advice: "Check that you can log in without a password: ssh \(target)")
+            advice: "Check that you can log in without a password: ssh \(sshDestination(host))")
     }
     return String(decoding: output, as: UTF8.self)
 }
+
+/// Returns the SSH process that runs `command` on `host`, without starting it.
+func sshProcess(to host: String, options: [String], _ command: String) throws(CommandFailure) -> Subprocess {
+    guard !host.hasPrefix("-"), !host.contains(where: { $0.isWhitespace || $0 == "'" }) else {
+        throw .usage("\"\(host)\" is not a valid host name")
+    }
+    var ssh = Subprocess("ssh", options + [sshDestination(host), command])
+    ssh.searchesPath = true
+    return ssh
+}
+
+/// Returns `USER@HOST`. The user is root unless `host` already names one.
+func sshDestination(_ host: String) -> String { host.contains("@") ? host : "root@\(host)" }

@@ -10,7 +10,7 @@ internal import ToolReports
 
 /// `cluster remove`: permanently removes a node.
 let removeCommand = Command(
-    "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE", "--force"],
+    "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE", "--force", "--qdevice"],
     details: """
         If the node is running, its resources are moved away and it is stopped. Then it is removed from the
         configuration of all nodes. This also works for a node that is down or unreachable. To discard the cluster
@@ -18,20 +18,20 @@ let removeCommand = Command(
         again or create a new cluster.
         """,
     options: quietAndYesOptions + [
-        CommandOption("cluster-node", "c", value: "NODE", "Node to remove (same as the NODE argument)")
-    ] + unsupportedOptions.map(\.option), words: [.node]
+        CommandOption("cluster-node", "c", value: "NODE", "Node to remove (same as the NODE argument)"),
+        CommandOption("qdevice", "Remove the quorum device instead of a node, over SSH"),
+    ], words: [.node]
 ) { session, arguments in
-    try arguments.refuse(unsupportedOptions, of: "remove")
-    try session.refuseConfirmWithin(of: "the removal of a node")
     let names = arguments.words + arguments.all("cluster-node")
+    if arguments.has("qdevice") {
+        guard names.isEmpty else { throw CommandFailure.usage("cluster remove: specify either nodes or --qdevice") }
+        return try removeQuorumDevice(session, isQuiet: arguments.has("quiet"))
+    }
+    try session.refuseConfirmWithin(of: "the removal of a node")
     if names.isEmpty, session.options.forces { return try discardConfiguration(session) }
     guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: no node specified") }
     for name in names { try remove(name, session, isQuiet: arguments.has("quiet")) }
 }
-
-private let unsupportedOptions = [
-    UnsupportedOption("qdevice", nil, "Remove the \"device\" section from corosync.conf.")
-]
 
 private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(CommandFailure) {
     let program = session.programName
