@@ -61,6 +61,14 @@ package struct AgentOutcome: Sendable, Equatable {
         return complaint.map { String(Self.withoutTime($0)) }
     }
 
+    /// The warnings that a fence agent logged, without their timestamps and with runs of spaces collapsed.
+    package var warnings: [String] {
+        errorOutput.split(whereSeparator: \.isNewline).filter {
+            $0.split(separator: " ").prefix(3).contains("WARNING:")
+        }
+        .map { Self.withoutTime($0).split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+    }
+
     /// Removes a Python logging prefix such as `2026-12-23 20:59:33,604 ERROR: ` from a line.
     private static func withoutTime(_ line: Substring) -> Substring {
         let words = line.split(separator: " ", maxSplits: 3)

@@ -33,6 +33,12 @@ import ToolReports
             again.contains("every node already has a fence device") && again.contains("crm fencing setup --for-real"))
     }
 
+    @Test func theAgentsWarningsAreShownOnce() throws {
+        let outcome = try run(
+            "fencing setup fence_test username=guest n1:ip=10.0.9.1 n2:ip=10.0.9.2", on: TestCluster())
+        #expect(outcome.status == 0 && outcome.errors.ranges(of: "fence_test warns: few rights\n").count == 1)
+    }
+
     @Test func aPersonIsAsked() throws {
         let cluster = try TestCluster()
         let outcome = try run(

@@ -63,7 +63,7 @@ private func configureMissingDevices(
 ) throws(CommandFailure) {
     var setup = FencingSetup(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
     try setup.chooseAgent()
-    let devices = try setup.devices()
+    let devices = try setup.devices().map(session.addingSBDTimeouts)
     try setup.requireDistinctTargets(devices, beside: others)
     for device in devices { try setup.check(device) }
     try session.requireConsent(
@@ -156,6 +156,7 @@ private struct FencingSetup {
         guard let agent = answers.agent else {
             let watchdog = traits.watchdog.map {
                 " This node has a watchdog (\($0)). With three or more nodes, you can set watchdog_fencing in corosync.conf instead."
+                    + " With two nodes, run: \(session.programName) fencing setup witness HOST"
             }
             throw CommandFailure(
                 .usage, "could not detect a fence device (no BMC, known hypervisor or SBD disk found)",
@@ -285,6 +286,7 @@ private struct FencingSetup {
         let outcome = answer.map {
             AgentOutcome(.exited($0.status), errorOutput: String(decoding: $0.text, as: UTF8.self))
         }
+        for warning in outcome?.warnings ?? [] { session.once("\(device.agent) warns: \(warning)", console.warning) }
         switch answer?.status {
         case 0: console.note("the fence device of \(device.node) reports that \(device.node) is powered on")
         case 2:

@@ -159,6 +159,10 @@ final class TestAgents: AgentSource {
                 "2026-01-01 00:00:00,000 ERROR: Connection refused\n\n2026-01-01 00:00:00,001 ERROR: Please use '-h' for usage\n"
             return ProgramOutput(status: 1, text: Array(words.utf8))
         }
+        if agent.standard == .stonith, parameters.contains(where: { $0 == ("username", "guest") }) {
+            return ProgramOutput(
+                status: 0, text: Array("2026-01-01 00:00:00,000 WARNING: few   rights\nStatus: ON\n".utf8))
+        }
         return operate(agent, action, variables: parameters.map { ("OCF_RESKEY_" + $0.name, $0.value) })
     }
 
