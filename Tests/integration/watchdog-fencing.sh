@@ -38,11 +38,12 @@ done
 wait_for 20 "all nodes online" all_online
 if on n1 configure property stonith-watchdog-timeout=3s 2>"$scratch/refusal"; then fail "an unsafe timeout was accepted"; fi
 grep -q "The minimum is 4s" "$scratch/refusal" || fail "the refusal does not name the minimum: $(cat "$scratch/refusal")"
-on n1 configure load update - >/dev/null <<'LINES'
+on n1 configure load update - >/dev/null 2>"$scratch/warnings" <<'LINES'
 property stonith-watchdog-timeout=5s
 primitive d ocf:lockstep:Dummy
 location home d 100: n3
 LINES
+if grep "no fence device" "$scratch/warnings"; then fail "the load warns that nothing will be started"; fi
 wait_for 10 "d on n3" runs_on n1 d n3
 
 ip link set "${bridge}v3" nomaster

@@ -1,6 +1,8 @@
+internal import ClusterTypes
 internal import XMLTree
 
-/// Detects that no resources can start because fencing is enabled but no fence device is configured.
+/// Detects that no resources can start because fencing is enabled but neither a fence device nor a watchdog is
+/// configured.
 enum FencingCheck {
     static func problems(in configuration: XMLElement) -> [CIBProblem] {
         let options = configuration.child("crm_config")?.children("cluster_property_set").flatMap {
@@ -9,6 +11,9 @@ enum FencingCheck {
         let enabled =
             options?.first { $0["name"] == "fencing-enabled" } ?? options?.first { $0["name"] == "stonith-enabled" }
         guard !["false", "no", "off", "n", "0"].contains(enabled?["value"]?.lowercased() ?? "true") else { return [] }
+        // With `watchdog_fencing`, the cluster sets this option, and starts resources without a fence device.
+        let watchdog = options?.first { $0["name"] == "have-watchdog" }?["value"]
+        guard watchdog.flatMap({ Bool(flagText: $0) }) != true else { return [] }
         var hasResource = false
         var hasDevice = false
         configuration.child("resources")?.forEachDescendant { element in

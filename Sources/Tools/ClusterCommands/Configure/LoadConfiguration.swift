@@ -18,10 +18,16 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
         let named = try draft.load(bytes, from: source, session)
         if words[0] == "replace" { draft.restoreOrder() }
-        guard words[0] == "push" else { return }
-        for object in present where !named.contains(object.id) && !named.contains(object.element.name) {
+        for object in present
+        where words[0] == "push" && !named.contains(object.id) && !named.contains(object.element.name) {
             // The object may already have been deleted as a dependent of another one.
             if draft.object(object.id) != nil { _ = try draft.delete(object.id) }
+        }
+        // The cluster would set this option again at once. Without it, the checks would report that fencing is missing.
+        if ConfigurationDraft(draft.base).clusterOption("have-watchdog") == "true",
+            draft.clusterOption("have-watchdog") == nil
+        {
+            try draft.add(try parseStatement(["property", "have-watchdog=true"]))
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
@@ -21,9 +22,23 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
     var view = StatusView()
     view.sections = .fencing
     let say = { (line: String) in console.print(console.isTerminal ? wrapped(line, to: console.width) : line) }
-    for name in try session.fencedNodes([], status) {
+    let nodes = try session.fencedNodes([], status)
+    let settings = try? LocalCorosyncConfiguration(session).settings
+    var lacksMajority = false
+    for name in nodes {
         console.print(console.styled(name, .bold))
-        let ways = fencing.ways(toFence: name)
+        var ways = fencing.ways(toFence: name)
+        if ways.joined().contains(FencingConfiguration.watchdog),
+            settings?.votes(of: nodes.filter { $0 != name }, among: nodes).isMajority == false
+        {
+            ways.removeAll { $0.contains(FencingConfiguration.watchdog) }
+            if ways.isEmpty {
+                lacksMajority = true
+                let reason = "its watchdog does not count, because the other nodes are not a majority"
+                say("  " + console.styled("cannot be fenced: \(reason)", .red))
+                continue
+            }
+        }
         for (index, way) in ways.enumerated() {
             let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
             say("  \(index == 0 ? "fenced by" : "fallback:") \(devices)")
@@ -42,7 +57,13 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
             say("  last: " + FencingReport([last], view, .local).line(last))
         }
     }
-    if let advice = try StatusWarnings(session).advice(on: fencing, status) { console.note(advice) }
+    if lacksMajority {
+        console.note(
+            "watchdog_fencing requires three nodes, or two nodes and a third host. To add that host, run: "
+                + "\(session.programName) fencing setup witness HOST")
+    } else if let advice = try StatusWarnings(session).advice(on: fencing, status) {
+        console.note(advice)
+    }
 }
 
 private func device(_ fencing: FencingConfiguration, _ id: String, _ status: ClusterStatus) -> String {
