@@ -5,6 +5,7 @@ DESTDIR ?=
 SEEDS ?= 300
 DEVICE_SEEDS ?= 100
 WATCHDOG_SEEDS ?= 40
+WITNESS_SEEDS ?= 100
 AIS_SEEDS ?= 100
 MESSAGING_SEEDS ?= 300
 DECODER_SEEDS ?= 500
@@ -40,9 +41,10 @@ check-compiler:
 	@command -v $(SWIFT) >/dev/null || { echo "swift is not on the PATH: install Swift 6.3 or newer"; exit 69; }
 	@echo "Building (the first time takes a few minutes) ..."
 
-programs: check-compiler ## build the release binaries that a node needs: lockstepd and lockstep
+programs: check-compiler ## build the release binaries: lockstepd, lockstep and lockstep-witness
 	@$(BUILD) --product lockstepd
 	@$(BUILD) --product lockstep
+	@$(BUILD) --product lockstep-witness
 
 libraries: ## build the C client libraries in .build/libraries; this needs no Swift
 	@tools/packages build
@@ -62,11 +64,14 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, chaos
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
-	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 AIS_SEEDS=2000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/reintroduced-bugs/run
+	@$(BIN)/lockstep-witness-model large rules
+	@Tests/witness-guards/run
 	@Tests/integration/run --group long
 	@ROUNDS=50 Tests/integration/run lock-failures
+	@ROUNDS=100 Tests/integration/run witness-failures
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@for nodes in 2 3 5; do Tests/chaos/run --scenario overload --nodes $$nodes --times 10 || exit; done
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
@@ -104,6 +109,7 @@ simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(DEVICE_SEEDS) --hard --quorum-device
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --hard --watchdog
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog --quorum-device
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WITNESS_SEEDS) --hard --witness
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(AIS_SEEDS) --hard --ais
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging --seeds 1..$(MESSAGING_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
@@ -135,6 +141,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/outages/run
+	@Benchmarks/witness/run
 	@Benchmarks/resources/run
 	@Benchmarks/tools/run
 	@Benchmarks/messaging/run
@@ -142,7 +149,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@Benchmarks/scheduler/run --short
 
 install: programs libraries ## install under DESTDIR and PREFIX (/usr/local); COMPAT=no omits crm, crm_mon, etc.
-	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install node libraries $(if $(filter no,$(COMPAT)),,names)
+	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install node libraries witness $(if $(filter no,$(COMPAT)),,names)
 
 uninstall: programs libraries ## remove the installed files, but keep the configuration and state
 	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install remove

@@ -44,6 +44,7 @@ let package = Package(
     products: [
         .executable(name: "lockstepd", targets: ["lockstepd"]),
         .executable(name: "lockstep", targets: ["lockstep"]),
+        .executable(name: "lockstep-witness", targets: ["lockstep-witness"]),
         .executable(name: "lockstep-simulator", targets: ["lockstep-simulator"]),
         .executable(name: "lockstep-cib-generator", targets: ["lockstep-cib-generator"]),
     ],
@@ -98,9 +99,29 @@ let package = Package(
                 tests("Totem", ["ClusterTypes"], resources: ["Transcripts"]),
                 library("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 tests("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
+                library("WitnessProtocol", ["ClusterTypes"]),
+                library(
+                    "WitnessAccess",
+                    [
+                        "ClusterConfiguration", "ClusterTypes", "EventLoop", "NetworkAddresses", "PacketCryptography",
+                        "SystemAccess", "WitnessProtocol",
+                    ]),
+                tests(
+                    "WitnessAccess",
+                    [
+                        "ClusterConfiguration", "ClusterTypes", "EventLoop", "NetworkAddresses", "SystemAccess",
+                        "WitnessProtocol",
+                    ]),
+                .executableTarget(
+                    name: "lockstep-witness",
+                    dependencies: [
+                        "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop", "NetworkAddresses",
+                        "SystemAccess", "WitnessAccess", "WitnessProtocol",
+                    ], swiftSettings: strict),
                 library("Messaging", ["ClusterConfiguration", "ClusterTypes", "Totem"]),
                 tests("Messaging", ["ClusterConfiguration", "ClusterTypes", "Totem"]),
-                library("LocalServices", ["ClusterConfiguration", "ClusterTypes", "Messaging", "Totem"]),
+                library(
+                    "LocalServices", ["ClusterConfiguration", "ClusterTypes", "Messaging", "Totem", "WitnessProtocol"]),
                 tests("LocalServices", ["ClusterConfiguration", "ClusterTypes", "Messaging", "Totem"]),
                 library("VoteSimulation", ["ClusterConfiguration", "ClusterTypes", "Messaging"]),
                 tests("VoteSimulation", ["ClusterConfiguration", "ClusterTypes", "Messaging"]),
@@ -263,10 +284,11 @@ let package = Package(
                         "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISRoutes", "AISTypes", "APIMessages",
                         "BZip2", "CIB", "ClientRights", "CLinux", "ClusterConfiguration", "ClusterStore",
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
-                        "Fencing", "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices",
-                        "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution",
-                        "RemoteTransport", "Replication", "ResourceManager", "ResourceWatching", "Scheduler",
-                        "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
+                        "Fencing", "JSONText", "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC",
+                        "LocalServices", "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices",
+                        "RemoteExecution", "RemoteTransport", "Replication", "ResourceManager", "ResourceWatching",
+                        "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "WitnessAccess",
+                        "WitnessProtocol", "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",
@@ -414,7 +436,7 @@ let package = Package(
                     dependencies: [
                         "ClusterConfiguration", "ClusterSession", "ClusterShell", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationConversion", "CorosyncIPC", "CorosyncTools", "Demonstration", "PacemakerTools",
-                        "SimulateCommand", "ToolReports",
+                        "SimulateCommand", "SystemAccess", "ToolReports",
                     ],
                     swiftSettings: strict, linkerSettings: quickStart),
             ]),
@@ -429,9 +451,13 @@ let package = Package(
                         "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor", "Fencing",
                         "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
                         "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
-                        "XMLTree",
+                        "WitnessProtocol", "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),
+                library("WitnessModel", ["ClusterTypes", "WitnessProtocol"]),
+                tests("WitnessModel", []),
+                .executableTarget(
+                    name: "lockstep-witness-model", dependencies: ["WitnessModel"], swiftSettings: strict),
                 library("CIBGenerator", ["ClusterTypes", "Scheduler", "XMLTree"]),
                 library(
                     "SchedulerComparison",

@@ -35,9 +35,10 @@ CIB = """<cib admin_epoch="1" epoch="1" num_updates="0" validate-with="pacemaker
 class Pair(Cluster):
     """The commands differ between the stacks, and so do the daemons; everything else is the same."""
 
-    def __init__(self, layer, cib=CIB):
+    def __init__(self, layer, cib=CIB, settings=None, **options):
         stack = "pacemaker" if os.path.basename(layer.path) == "pacemaker" else "lockstep"
-        super().__init__(stack, os.path.dirname(layer.path), layer, settings={"quorum.two_node": 1, "quorum.wait_for_all": 0}, cib=cib)
+        settings = settings or {"quorum.two_node": 1, "quorum.wait_for_all": 0}
+        super().__init__(stack, os.path.dirname(layer.path), layer, settings=settings, cib=cib, **options)
 
     def expect(self, what, seconds, condition, interval=0.002):
         if not wait_until(seconds, condition, interval):
@@ -82,10 +83,10 @@ def add_options(parser):
     parser.add_argument("--build", action="append", default=[], metavar="NAME=DIRECTORY", help="also measure another build of Lockstep")
 
 
-def run_benchmark(options, benchmark, programs=None):
+def run_benchmark(options, benchmark, programs=None, parts=("node",)):
     """Calls `benchmark(options, layers)` in a sandbox, with a layer for each side to measure. The first side is the reference.
 
-    `programs` maps C sources below Benchmarks to their paths on the nodes.
+    `programs` maps C sources below Benchmarks to their paths on the nodes. `parts` are those of packaging/install.
     """
     builds = {} if options.only == "pacemaker" else dict([("lockstep", BINARIES), *(build.split("=", 1) for build in options.build)])
     has_pacemaker = options.only != "lockstep"
@@ -94,7 +95,7 @@ def run_benchmark(options, benchmark, programs=None):
         layers = {name: Layer(f"{workspace}/{name}") for name in [*builds, *["pacemaker"] * has_pacemaker]}
         for name, layer in layers.items():
             if name in builds:
-                layer.install_lockstep("node", binaries=builds[name])
+                layer.install_lockstep(*parts, binaries=builds[name])
             layer.add(f"{REPOSITORY}/Benchmarks/fence_instant", "/usr/sbin/fence_lockstep_bench")
             for source, target in (programs or {}).items():
                 layer.compile(f"{REPOSITORY}/Benchmarks/{source}", target)

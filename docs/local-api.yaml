@@ -313,6 +313,28 @@ paths:
                 basis: { $ref: "#/components/schemas/NodeListDigest" }
                 key: { type: string, description: 128 to 4096 bytes in hexadecimal }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
+  /v1/cluster/witness:
+    post:
+      summary: Test and configure a witness on both members, or remove it (root and `hacluster` only)
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [basis, witness]
+              properties:
+                basis: { $ref: "#/components/schemas/NodeListDigest" }
+                witness:
+                  description: "`false` removes the witness"
+                  oneOf:
+                    - { type: boolean, enum: [false] }
+                    - type: object
+                      required: [lines, key]
+                      properties:
+                        lines: { type: array, items: { type: string }, description: The lines of the section }
+                        key: { type: string, description: "32 bytes in hexadecimal, or empty for a directory" }
+      responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/secrets:
     post:
       summary: Store a parameter value as a secret on all nodes; the CIB refers to it as `lrm://` (root and `hacluster` only)
@@ -585,6 +607,16 @@ components:
               node: { type: string }
               failures: { type: integer, description: How many times in a row it has failed soon after starting }
               next_attempt_in_ms: { type: integer }
+        witness:
+          type: object
+          description: Present if the cluster has a witness (docs/witness.md)
+          required: [standing, problems]
+          properties:
+            standing: { type: string, enum: [paired, undecided, won, peer-down, lost] }
+            problems:
+              type: object
+              additionalProperties: { type: string }
+              description: Why members cannot rely on the witness, by node name
         clocks:
           type: object
           additionalProperties: { type: integer }

@@ -7,7 +7,7 @@ import Testing
     static let cores: Set<String> = [
         "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
         "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages",
-        "JSONText",
+        "JSONText", "WitnessProtocol",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
         "ResourceManager", "Scheduler", "Supervision", "Totem",
         "TransitionGraph",
@@ -128,6 +128,13 @@ import Testing
                 #expect(before.contains { $0.contains("//") }, "\(file.testDescription):\(number + 1) needs a comment")
             }
         }
+    }
+
+    @Test func allProgramsHaveTheSameVersion() {
+        let files = ["Daemon.swift", "ToolVersion.swift", "WitnessCommand.swift"]
+        let lines = Self.sources.filter { files.contains($0.name) }.flatMap(\.lines)
+        let versions = lines.filter { $0.contains("ersion = \"") }.map { $0.split(separator: "\"").last }
+        #expect(versions.count == 3 && Set(versions).count == 1)
     }
 
     @Test func filesStaySmall() {

@@ -22,15 +22,18 @@ class Cluster:
     """A context manager that powers on the nodes n1, n2, and so on, and removes everything at the end. Use it inside a sandbox.
 
     `settings` go into corosync.conf, `cib` is the initial CIB, `environment` is that of the daemons and /etc/default/pacemaker, and
-    `sbd` is None, "disk" or "diskless". The directory `shared` is /run/lab on every node.
+    `sbd` is None, "disk" or "diskless". `outsiders` names further machines on the network, which are not cluster nodes and get the next
+    addresses. The directory `shared` is /run/lab on every node.
     """
 
-    def __init__(self, stack, workspace, layer, count=2, links=1, settings=None, cib=None, environment=None, sbd=None):
+    def __init__(self, stack, workspace, layer, count=2, links=1, settings=None, cib=None, environment=None, sbd=None, outsiders=()):
         name = f"net{next(_numbers)}"
         self.stack, self.layer, self.environment = stack, layer, environment or {}
         self.directory, self.shared = f"{workspace}/{name}", f"{workspace}/{name}/shared"
-        self.network = Network(name, {f"n{number}": number for number in range(1, count + 1)}, [f"10.77.{link}" for link in range(links)])
-        self.nodes = {node: Container(node, f"{self.directory}/{node}", self.network) for node in self.network.hosts}
+        hosts = [*(f"n{number}" for number in range(1, count + 1)), *outsiders]
+        self.network = Network(name, {host: number for number, host in enumerate(hosts, 1)}, [f"10.77.{link}" for link in range(links)])
+        self.nodes = {host: Container(host, f"{self.directory}/{host}", self.network) for host in hosts}
+        self.outsiders = {host: self.nodes.pop(host) for host in outsiders}
         self._daemons, self._lock, self._is_closed = {}, threading.RLock(), False
         for directory in ("answers", "done", "environment", *(f"state/{node}" for node in self.nodes)):
             os.makedirs(f"{self.shared}/{directory}")
@@ -39,9 +42,9 @@ class Cluster:
         run("chmod", "-R", "a+rwX", self.shared)
         self._sbd = sbd and SBD(self.shared, has_disk=sbd == "disk")
         logging = {"logging.to_logfile": "no", "logging.to_syslog": "no", "logging.to_stderr": "yes"}
-        key = os.urandom(256)
+        key, addresses = os.urandom(256), {node: self.network.addresses[node] for node in self.nodes}
         for node in self.nodes.values():
-            corosync_conf.write(f"{node.directory}/etc/files/corosync", self.network.addresses, logging | (settings or {}), key)
+            corosync_conf.write(f"{node.directory}/etc/files/corosync", addresses, logging | (settings or {}), key)
             self._write_initial_files(node.directory, cib)
         self._power_switch = threading.Thread(target=self._operate_power_switch, daemon=True)
 
@@ -59,6 +62,8 @@ class Cluster:
         self._power_switch.start()
         for name in self.nodes:
             self.power_on(name)
+        for machine in self.outsiders.values():
+            machine.boot_overlay(self.layer.path, self.shared)
         return self
 
     def __exit__(self, *_):
@@ -66,6 +71,8 @@ class Cluster:
         self._power_switch.join()
         for name in self.nodes:
             self.power_off(name)
+        for machine in self.outsiders.values():
+            machine.power_off()
         if self._sbd:
             self._sbd.close()
         self.network.remove()

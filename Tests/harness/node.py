@@ -65,6 +65,7 @@ class Container(Node):
     """A node with its own file system, host name and process IDs. `pid` is its init process, or None while it is powered off."""
 
     pid = None
+    _background = ()
 
     def boot_overlay(self, layer, shared):
         """Powers the node on with the host's files, a `Layer` on top, and `shared` mounted at /run/lab. No daemon is started."""
@@ -96,9 +97,12 @@ class Container(Node):
         """Kills the init process, which takes all others with it, and removes the node from the network."""
         if self.pid:
             send_signal([self.pid], signal.SIGKILL)
+            # nsenter stops when its child is stopped, and the container cannot end until it has reaped that child.
+            for process in self._background:
+                process.send_signal(signal.SIGCONT)
             if not wait_until(60, lambda: not self.is_up(), 0.005):
                 raise RuntimeError(f"the processes of {self.name} did not exit")
-        self.pid = None
+        self.pid, self._background = None, ()
         self.network.detach(self.name)
 
     @property
@@ -110,7 +114,8 @@ class Container(Node):
 
     def start(self, *words, environment=None, is_piped=False):
         """Starts a background process inside the container."""
-        return _start(self._enter(words), None if is_piped else self.log, _environment("root") | (environment or {}))
+        self._background += (_start(self._enter(words), None if is_piped else self.log, _environment("root") | (environment or {})),)
+        return self._background[-1]
 
     def run(self, *words, text="", user=None, limit=90, environment=None):
         """Runs a command inside the container with `text` as its input. The exit status is 124 after `limit` seconds (None: no limit)."""

@@ -61,6 +61,7 @@ mkdir "$disks/new/packages"
 cp "$made"/lockstep*.deb "$disks/new/root/"
 cp "$made"/lockstep_*.deb "$disks/new/packages/node.deb"
 cp "$made"/lockstep-compat_*.deb "$disks/new/packages/names.deb"
+cp "$made"/lockstep-witness_*.deb "$disks/new/packages/witness.deb"
 dpkg-deb -R "$disks/new/packages/node.deb" "$scratch/later"
 sed -i 's/^Version: .*/&.1/' "$scratch/later/DEBIAN/control"
 dpkg-deb -Znone -b "$scratch/later" "$disks/new/packages/later.deb" >/dev/null
@@ -68,7 +69,7 @@ chroot "$disks/new" sh -c 'cd /root && apt-get install -y --download-only ./lock
     >"$scratch/download.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/download.log")"
 
 # No file may belong to another package, so that lockstep can be installed alongside Pacemaker and Corosync in any order.
-for package in "$made"/{lockstep_,liblockstep}*.deb; do
+for package in "$made"/{lockstep_,lockstep-witness_,liblockstep}*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar t | sed -n 's|^\.\(/.*[^/]\)$|\1|p'
 done >"$scratch/files"
 taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^\(lib\)\?lockstep') || true
@@ -279,6 +280,16 @@ install purge lockstep lockstep-compat >"$scratch/purge.log" 2>&1 || fail "not p
 files >"$scratch/after"
 left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journal\|lib/apt\|lib/dpkg\|lib/systemd\)/\|^/etc/[a-z]*-$') || true
 [ -z "$left" ] || fail "left behind: $left"
+
+# The witness needs no other package of ours, starts by itself, and can read what root registers.
+install install /packages/witness.deb >"$scratch/install.log" 2>&1 || fail "cannot install the witness: $(cat "$scratch/install.log")"
+is_serving() { inside journalctl -u lockstep-witness | grep -q 'on UDP port 7631'; }
+wait_for 20 "the witness to start" is_serving
+[ "$(inside systemctl is-enabled lockstep-witness)" = enabled ] || fail "the witness is not enabled"
+printf '%064d\n' 1 | inside lockstep-witness add pair >/dev/null
+[ "$(inside stat -c %U /var/lib/lockstep-witness/pair/key)" = lockstep-witness ] || fail "the witness cannot read its key"
+install purge lockstep-witness >"$scratch/purge.log" 2>&1 || fail "cannot purge the witness: $(cat "$scratch/purge.log")"
+inside test ! -e /var/lib/lockstep-witness || fail "the witness's keys were left behind"
 
 # 3. An sbd that is enabled for Corosync starts and stops with lockstepd, with and without lockstep-compat, and resets a node whose daemon has
 # died. There is no real watchdog here.

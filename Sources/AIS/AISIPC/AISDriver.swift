@@ -87,6 +87,7 @@ package final class AISDriver {
             guard let events = activation.receive(event) else { return }
             node = AISNode(settings)
             callbacks.activated()
+            callbacks.send([.witness(.applicationsConnected)])
             for event in events { node?.receive(event, at: now, wallTime: wallTime) }
         } else {
             node?.receive(event, at: now, wallTime: wallTime)

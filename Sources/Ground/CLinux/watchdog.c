@@ -13,6 +13,11 @@ int lockstep_watchdog_identify(int device, char *name) {
     return 0;
 }
 
+int lockstep_watchdog_survives_close(int device) {
+    struct watchdog_info info;
+    return ioctl(device, WDIOC_GETSUPPORT, &info) == 0 && (info.options & WDIOF_MAGICCLOSE) != 0;
+}
+
 int lockstep_watchdog_set_timeout(int device, int seconds) { return ioctl(device, WDIOC_SETTIMEOUT, &seconds); }
 
 int lockstep_watchdog_timeout(int device) {

@@ -11,6 +11,30 @@ package struct ClusterFileChange: Sendable, Equatable {
         case setName(String)
         /// Replaces the cluster key. The new key has 128 to 4096 bytes.
         case setKey([UInt8])
+        /// Writes the `witness` section and its key, or removes both. Since protocol version 2.
+        case setWitness(Witness?)
+    }
+
+    /// The contents of a `witness` section, with the key. See docs/witness.md.
+    package struct Witness: Sendable, Equatable, CustomStringConvertible {
+        /// The section's lines, such as `address: 10.0.0.3`.
+        package var lines: [String]
+        /// The 32 bytes that the cluster shares with a witness server. Empty for a directory.
+        package var key: [UInt8]
+
+        package init(lines: [String], key: [UInt8]) {
+            self.lines = lines
+            self.key = key
+        }
+
+        /// The lines without the key, which must not appear in any message.
+        package var description: String { lines.joined(separator: ", ") }
+
+        /// Whether the key has a valid length, and no line can end the section or begin another.
+        package var isWellFormed: Bool {
+            [0, 32].contains(key.count) && (1...16).contains(lines.count)
+                && !lines.joined().contains { $0.isNewline || "{}#".contains($0) }
+        }
     }
 
     package var step: Step
@@ -27,7 +51,7 @@ package struct ClusterFileChange: Sendable, Equatable {
     package var node: NamedNode? {
         switch step {
         case .add(let node, _), .remove(let node), .setAddresses(let node, _): node
-        case .setName, .setKey: nil
+        case .setName, .setKey, .setWitness: nil
         }
     }
 }

@@ -59,4 +59,6 @@ package enum FailureDetectionEvent: Sendable, Equatable {
     case paused(NodePause)
     /// A node is no longer a member. `cause` says how that was determined, as in "its daemon is not running".
     case departed(NodeID, cause: String)
+    /// Why this node cannot rely on the witness, as in "its watchdog does not work"; `nil` if it can again.
+    case witnessProblem(String?)
 }

@@ -32,6 +32,8 @@ package enum MessagingRequest: Sendable, Equatable {
     case multicast(GroupName, [UInt8])
     /// Reports that a suspected node is down. This has no effect if the suspicion has ended in the meantime.
     case reportFailure(Suspicion, FailureEvidence)
+    /// Ignored unless the cluster has a witness.
+    case witness(WitnessHint)
 }
 
 package enum MessageLimits {
@@ -100,6 +102,8 @@ package struct QuorumView: Sendable, Equatable {
     package var expectedDeviceVotes = 0
     /// Whether quorum is withheld until all nodes have been seen at the same time (`wait_for_all`).
     package var isWaitingForAll: Bool
+    /// What the witness allows this node to do, or `nil` if the cluster has no witness.
+    package var witness: WitnessStanding?
 
     package init(
         isQuorate: Bool, ring: RingID, members: [NodeID], votes: Int, expectedVotes: Int, quorum: Int,

@@ -40,6 +40,8 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     /// An unclean node counts as fenced after twice the watchdog timeout, even if a quorum device can delay its reset
     /// for longer.
     case shortenWatchdogWait = "shorten-watchdog-wait"
+    /// The witness accepts every write, whatever its record holds.
+    case acceptEveryClaim = "accept-every-claim"
     /// Disks acknowledge writes of the CIB but lose them in the next crash.
     case forgetDocuments = "forget-documents"
     /// The scheduler blocks while its node's disk is frozen.

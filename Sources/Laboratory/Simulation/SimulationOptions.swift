@@ -31,6 +31,8 @@ package struct SimulationOptions: Sendable {
     /// Whether the cluster uses watchdog fencing instead of a fence device. If it also has a quorum device, the
     /// simulator then makes that device stall and lose contact with its server at times.
     package var hasWatchdogs = false
+    /// Simulates a pair with a witness in the `cluster` scope. Some of the runs have a fence device as well.
+    package var hasWitness = false
     /// Whether applications use locks, checkpoints and queues in the `cluster` scope.
     package var usesAIS = false
     package var selfTest: CheckerSelfTest?
@@ -46,6 +48,8 @@ package struct SimulationOptions: Sendable {
     package var trace: (@Sendable (String) -> Void)?
 
     package init(seed: UInt64) { self.seed = seed }
+
+    var reliesOnWatchdogs: Bool { hasWatchdogs || hasWitness }
 }
 
 /// The result and statistics of a simulation.

@@ -111,7 +111,8 @@ package struct Fencer: Sendable {
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
     /// sending a message.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
-        let effects = handle(event, now, wallTime)
+        var effects = handle(event, now, wallTime)
+        if resets.isPeerDown { effects += coordinator.peerWasReset(context(now, wallTime)) }
         let activity = EvidenceCollector.Activity(
             isFencing: !targets.isEmpty || runner.isFencing, busyDevices: runner.busyDevices)
         // A query that is in the way must be killed before another agent starts.

@@ -66,6 +66,25 @@ struct FencingCoordinator: Sendable {
         return [.cancel(.answer(id))] + nextEffects(operations[index], context)
     }
 
+    /// Completes the fencing of the other node of a pair, because the witness has established that it runs no
+    /// resources. This does not wait for a fence device, which may have lost power together with the node.
+    ///
+    /// This node is alone, so no other copy of the operations needs to be told.
+    mutating func peerWasReset(_ context: FencerContext) -> [Effect] {
+        var effects: [Effect] = []
+        for index in operations.indices {
+            let request = operations[index].request
+            guard let step = operations[index].openStep, request.action != .on, context.members.count == 1,
+                request.purpose == .safety || step.device == FencingConfiguration.watchdog,
+                request.target != nodeName, context.configuration.hasWatchdog(request.target),
+                context.configuration.nodes.contains(where: { $0.name == request.target && $0.number != nil })
+            else { continue }
+            operations[index].targetWasReset()
+            effects += [.cancel(.answer(step.id))] + nextEffects(operations[index], context)
+        }
+        return effects
+    }
+
     mutating func membersChanged(controller: String, _ context: FencerContext) -> [Effect] {
         self.controller = controller
         for member in context.members {

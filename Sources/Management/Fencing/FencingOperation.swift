@@ -155,6 +155,13 @@ package struct FencingOperation: Sendable, Equatable {
         )
     }
 
+    /// Ends the operation successfully, because the target's watchdog has reset it.
+    mutating func targetWasReset() {
+        (stage, lastExecutor, usedDevices, wasTried) = (
+            .ended(.succeeded), coordinator, [FencingConfiguration.watchdog], true
+        )
+    }
+
     /// Records that the coordinator's request to run `step` on the node `executor` has been delivered to all members.
     mutating func stepDelivered(_ step: FencingStep, _ executor: String) {
         guard case .calling(let expected, _, _) = stage, step.id.number >= expected.id.number else { return }

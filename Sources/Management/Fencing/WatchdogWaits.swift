@@ -10,6 +10,8 @@ package struct WatchdogLimits: Sendable, Equatable {
     /// The minimum time to wait for a lost node's watchdog to reset it, counted from the moment a membership forms
     /// without that node. A lower `stonith-watchdog-timeout` cannot shorten this wait.
     package var shortestWait: Duration
+    /// Whether a witness decides when a lost node has been reset. `stonith-watchdog-timeout` then only enables that.
+    package var hasWitness = false
 
     package init(timeout: Duration, shortestSetting: Duration, shortestWait: Duration) {
         self.timeout = timeout
@@ -26,12 +28,15 @@ package struct FencingPartition: Sendable, Equatable {
     /// Whether this partition has so many votes that no other can be quorate. Only then is a lost node certain to stop
     /// pinging its watchdog.
     let hasMajority: Bool
+    let witness: WitnessStanding?
 
     package init(_ view: QuorumView, names: [String]) {
         ring = view.ring
         nodes = names
         // With `two_node`, even a minority of the votes is quorate.
-        hasMajority = view.votes * 2 > view.expectedVotes && view.expectedVotes - view.votes < view.quorum
+        let hasMostVotes = view.votes * 2 > view.expectedVotes && view.expectedVotes - view.votes < view.quorum
+        hasMajority = view.witness.map { $0 != .lost } ?? hasMostVotes
+        witness = view.witness
     }
 }
 
@@ -45,6 +50,9 @@ struct WatchdogWaits: Sendable {
     private var steps: [FencingStep] = []
 
     var hasMajority: Bool { partition?.hasMajority ?? false }
+
+    /// Whether a witness has established that the other node of this pair runs no resources.
+    var isPeerDown: Bool { partition?.witness == .peerDown }
 
     mutating func begin(_ step: FencingStep) -> [Fencer.Effect] {
         guard hasMajority else { return [Self.giveUp(step)] }
@@ -63,6 +71,10 @@ struct WatchdogWaits: Sendable {
 
     mutating func timerFired(_ id: FencingStep.ID, _ context: FencerContext) -> [Fencer.Effect] {
         guard let index = steps.firstIndex(where: { $0.id == id }) else { return [] }
+        // With a witness, the time alone proves nothing.
+        if partition?.witness == .undecided || partition?.witness == .won {
+            return [.arm(.reset(id), after: steps[index].timeout)]
+        }
         return [.reportStep(id, result(of: steps.remove(at: index), context))]
     }
 

@@ -116,7 +116,7 @@ extension ResourceManagerNode {
         let previous = settings.nodes
         perform(configuration.setNodes(nodes, document: document))
         guard settings.nodes != previous else { return }
-        tellReplica(.othersAreDown(membership.othersAreDown(in: cluster)))
+        tellReplica(.othersAreDown(isOnlyCIB))
         perform(configuration.logNodeListChange(from: previous, document: document))
         // A node that becomes the active DC later does this then.
         if controller.isActive, isSettledDC { change(document.corrections(of: settings.nodes)) }

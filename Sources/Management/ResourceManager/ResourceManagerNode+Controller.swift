@@ -11,7 +11,8 @@ extension ResourceManagerNode {
         let context = Controller.Context(
             settings: settings, document: document, options: configuration.options,
             dependencies: configuration.dependencies, inFlight: transitions.inFlight,
-            backoff: fencing.fencer.backoff, now: now, wallTime: wallTime, isSettled: isSettledDC,
+            backoff: fencing.fencer.backoff, now: now, wallTime: wallTime,
+            isSettled: isSettledDC && !quorum.awaitsWitness,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
             memberCount: membership.members.count, hasPacemakerNodes: !pacemaker.nodes.isEmpty,
             fencingTargets: fencing.fencer.targets)

@@ -18,7 +18,7 @@ extension ResourceManagerNode {
             if membership.needsHistories(in: cluster) { operations.addHistory(to: &hello, in: cluster) }
             send(.hello(hello))
         }
-        tellReplica(.viewChanged(view, othersAreDown: membership.othersAreDown(in: cluster)))
+        tellReplica(.viewChanged(view, othersAreDown: isOnlyCIB))
         updateQuorum()
     }
 
@@ -26,7 +26,7 @@ extension ResourceManagerNode {
         perform(configuration.learnName(hello.name, of: sender.node))
         health.setProcessors(Int(hello.processors), of: cluster.name(of: sender.node))
         attributes.merge(hello, from: sender.node)
-        detection.merge(hello)
+        detection.merge(hello, from: sender.node)
         if fencing.register(hello.registered) { evaluateRules() }
         guard let change = membership.helloDelivered(hello, from: sender) else { return }
         attributes.membershipEstablished()
@@ -84,10 +84,27 @@ extension ResourceManagerNode {
         let previous = quorum.view
         perform(quorum.update(in: cluster))
         guard let view = quorum.view, view != previous else { return }
+        if view.witness != previous?.witness { tellReplica(.othersAreDown(isOnlyCIB)) }
         tellReplica(.quorumChanged(view))
         beginServingIfQuorate()
         tellFencer(.partitionChanged(FencingPartition(view, names: view.members.map { cluster.name(of: $0) })))
         if view.isQuorate != (previous?.isQuorate ?? false) { perform(QuorumTracker.announce(view, in: cluster)) }
+        if previous?.witness == .undecided { control(.reconsider(reason: "the witness has answered", isUrgent: true)) }
+    }
+
+    /// Whether no other partition can change the CIB, or start later from a CIB that lacks this partition's changes.
+    var isOnlyCIB: Bool { quorum.mayChangeCIBAlone && membership.othersAreDown(in: cluster) }
+
+    mutating func sendWitnessHints() {
+        if let ring = quorum.view?.ring { perform(detection.announceWitnessProblem(in: ring, cluster)) }
+        // A node that is alone must have probed and stopped its resources itself before it may report them as stopped.
+        let isIdle = activity == .idle && (quorum.view?.witness == .paired || controller.announced == .idle)
+        // For a moment after a new ring has formed, the replica still describes the previous one. The announcement
+        // above ends that moment even if the group has not changed.
+        let isDurable = replica.isDurable && quorum.isGroupCurrent
+        for hint in quorum.witnessHints(isDurable: isDurable, isIdle: isIdle, in: cluster) {
+            emit(.messaging(.witness(hint)))
+        }
     }
 
     /// Marks this node as part of a working cluster once it is synchronised and has quorum. This decides which node
@@ -133,9 +150,8 @@ extension ResourceManagerNode {
             fencing.fencer.nodesKnownToBeDown.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
         if let fenced {
             membership.nodeWasFenced(fenced)
-            let othersAreDown = membership.othersAreDown(in: cluster)
-            tellReplica(.othersAreDown(othersAreDown))
-            if othersAreDown {
+            tellReplica(.othersAreDown(isOnlyCIB))
+            if membership.othersAreDown(in: cluster) {
                 quorum.endInitialWait()
                 updateQuorum()
             }

@@ -19,6 +19,7 @@ extension ResourceManagerNode {
             updateQuorum()
         case .messageDelivered(let message):
             guard message.group == .resourceManager else { return }
+            quorum.messageDelivered()
             perform(channel.receive(message.payload, from: message.sender, at: now))
         case .pacemakerNodesChanged(let nodes): perform(pacemaker.runs(on: nodes, in: cluster))
         case .packetsUnreadable(let node): health.packetsWereUnreadable(from: node, at: now)
@@ -98,6 +99,7 @@ extension ResourceManagerNode {
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
         case .clock(let time): health.setClock(time, of: sender.node, at: now)
         case .paused(let pause): detection.record(pause, at: now)
+        case .witnessProblem(let problem): detection.setWitnessProblem(problem, of: sender.node)
         case .attribute(let order): updateAttribute(order, from: sender)
         case .attributeNoted(let note, let number):
             attributes.add(note)
@@ -115,6 +117,9 @@ extension ResourceManagerNode {
         case .changeFiles(let order): perform(clusterFiles.delivered(order, in: cluster))
         case .changedFiles(let order, let refusal):
             perform(clusterFiles.answered(order, refusal: refusal, by: cluster.named(sender.node)))
+        case .fencingWanted(let request, isConfirmation: true) where cluster.node(named: request.target) != nil:
+            if let view = quorum.view, view.witness != nil { emit(.messaging(.witness(.peerConfirmedDown(view.ring)))) }
+            perform(fencing.receive(message, in: cluster))
         case .fencingWanted, .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten:
             perform(fencing.receive(message, in: cluster))
         }

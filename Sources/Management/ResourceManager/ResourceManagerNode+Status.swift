@@ -32,6 +32,9 @@ extension ResourceManagerNode {
         status.diskFailures = diskFailures
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
+        status.witness = quorum.view?.witness.map {
+            .init(standing: $0, problems: detection.witnessProblems(in: cluster))
+        }
         status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)
         return status
     }
@@ -46,6 +49,9 @@ extension ResourceManagerNode {
         status.fencing.removeAll { access[$0.target] == .none }
         status.pauses.removeAll { access[$0.node] == .none }
         status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
+        for (node, _) in status.witness?.problems ?? [:] where access[node] == .none {
+            status.witness?.problems[node] = nil
+        }
         status.diskFailures.removeAll { access[$0.node] == .none }
         return status
     }
@@ -57,7 +63,7 @@ extension ResourceManagerNode {
         }
     }
 
-    private var activity: ControllerActivity {
+    var activity: ControllerActivity {
         if controller.isActive, isSettledDC, let own = controller.announced, own != .idle { return own }
         guard isSettled else { return .computing }
         let hasUndeliveredRequest = channel.hasUndelivered {

@@ -64,6 +64,7 @@ package struct ResourceManagerNode: Sendable {
         self.now = now
         self.wallTime = wallTime
         handle(event)
+        if quorum.view?.witness != nil { sendWitnessHints() }
         if requests.hasWatches {
             // Each request is checked again, because the ACLs may have changed while it waited.
             for watch in requests.removeWatches(ifNot: document.version) {
@@ -131,6 +132,7 @@ package struct ResourceManagerNode: Sendable {
             guard configuration.setWatchdogLimits(limits) else { return }
             evaluateRules()
             perform(configuration.watchdog?.logEntry ?? [])
+            if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
         case .shutdownRequested: perform([.beginShutdown])

@@ -56,6 +56,9 @@ extension ClusterSettings {
             for entry in try present.entries(addresses, of: node) {
                 editor.set(entry.key, inSectionAt: found.line, to: entry.value)
             }
+        case .setWitness(let witness):
+            guard witness?.isWellFormed != false else { throw ClusterFileFailure("the witness section is malformed") }
+            editor.setSection("witness", to: witness?.lines)
         case .setName(let name): editor.set("cluster_name", in: "totem", to: name)
         case .setKey: return text
         }
@@ -148,7 +151,7 @@ extension ClusterFileChange {
     fileprivate func growth(of present: ClusterSettings) -> (nodes: Int, votes: Int) {
         switch step {
         case .add: (1, 1)
-        case .setAddresses, .setName, .setKey: (0, 0)
+        case .setAddresses, .setName, .setKey, .setWitness: (0, 0)
         case .remove(let node): (-1, -(present.node(node.id)?.votes ?? 1))
         }
     }
@@ -191,6 +194,13 @@ private struct ConfigurationEditor {
     var text: String { lines.compactMap { $0 }.joined(separator: "\n") }
 
     private func section(_ name: String) -> Section? { sections.last { $0.name == name && $0.depth == 0 } }
+
+    /// Replaces a top-level section, or removes it if `content` is `nil`.
+    mutating func setSection(_ name: String, to content: [String]?) {
+        for old in sections where old.name == name && old.depth == 0 { removeSection(at: old.lines.lowerBound + 1) }
+        guard let content, let last = lines.lastIndex(where: { $0?.isEmpty == false }) else { return }
+        append("\(name) {\n" + content.map { "    \($0)\n" }.joined() + "}", to: last)
+    }
 
     /// Adds a `node` section to the nodelist, after the section that starts at `line` (counted from 1). If no section
     /// starts there, the node goes at the top of the nodelist.

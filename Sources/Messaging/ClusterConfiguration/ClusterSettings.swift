@@ -12,6 +12,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var system = SystemSettings()
     package var resources = SelfMonitoringSettings()
     package var lockstep = LockstepSettings()
+    package var witness: WitnessSettings?
 
     package init(file: String) { self.file = file }
 

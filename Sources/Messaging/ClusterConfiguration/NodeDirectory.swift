@@ -24,6 +24,8 @@ package struct NodeDirectory: Sendable, Equatable {
     /// The path of the key that the cluster shares with its Pacemaker Remote nodes. It must not be the same key as
     /// `authKey`, or a remote node could join the cluster as a full member.
     package var remoteKey: String { place("etc/pacemaker/authkey", system: "/etc/pacemaker/authkey") }
+    /// The path of the key that the cluster shares with its witness server.
+    package var witnessKey: String { place("etc/witness.key", system: "/etc/corosync/witness.key") }
     /// The directory for persistent state, accessible only to its owner.
     package var state: String { place("var/lib/lockstep", system: "/var/lib/lockstep") }
     /// The directory for the CIB and its history.
@@ -53,6 +55,16 @@ package struct NodeDirectory: Sendable, Equatable {
     /// The sysrq trigger file, which resets the node when written to. With `--root`, this is a regular file instead, so
     /// writing to it resets nothing.
     package var sysrqTriggerPath: String { root == nil ? "/proc/sysrq-trigger" : run + "/sysrq-trigger" }
+    /// A file that exists while the watchdog is armed for fencing. It is in the run directory, so a reboot removes it.
+    package var armedWatchdogMarker: String { run + "/watchdog-armed" }
+    /// Returns the path of the watchdog `device` of the `witness` section. With `--root`, the path is below the root, so
+    /// that a test cluster cannot arm the host's watchdog.
+    package func witnessWatchdog(_ device: String) -> String { (root ?? "") + device }
+    /// Returns the directory in which the kernel describes a watchdog device. With `--root`, it is below the root.
+    package func watchdogAttributes(_ device: String) -> String {
+        let name = device.split(separator: "/").last ?? ""
+        return (root ?? "") + "/sys/class/watchdog/" + (name == "watchdog" ? "watchdog0" : String(name))
+    }
     package var logs: String { place("var/log", system: "/var/log/lockstep") }
     package var logFile: String { logs + "/lockstep.log" }
     /// The path of the cluster's event log (the timeline), which has one event per line. Older events are in the same

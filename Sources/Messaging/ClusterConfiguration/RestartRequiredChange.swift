@@ -41,6 +41,10 @@ extension ClusterSettings {
         keep("lockstep.messaging", \.lockstep.messaging)
         keep("lockstep.resource_manager", \.lockstep.runsResourceManager)
         keep("lockstep.group", \.lockstep.group)
+        // These settings conflict with a witness, and the file's new values for them are not in effect yet.
+        if resources.watchdogDevice != nil || lockstep.messaging == .corosync || !lockstep.runsResourceManager {
+            keep("witness.id", \.witness)
+        }
         return refusals
     }
 }

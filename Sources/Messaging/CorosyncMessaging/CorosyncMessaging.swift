@@ -178,7 +178,7 @@ package final class CorosyncMessaging {
         case .join(let group): return try connection.join(group)
         case .leave(let group): return try connection.leave(group)
         case .multicast(_, var payload): return try connection.multicast(&payload)
-        case .reportFailure: return .done  // Corosync suspects no nodes, so there is never anything to report.
+        case .reportFailure, .witness: return .done  // Corosync has neither suspicions nor a witness.
         }
     }
 

@@ -33,6 +33,7 @@ package struct MessagingDaemon: Sendable {
         case systemRead(SystemResource, Double?)
         /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
+        case witness(WitnessEvent)
     }
 
     /// A configuration that was reloaded at runtime.
@@ -75,6 +76,7 @@ package struct MessagingDaemon: Sendable {
     package private(set) var configurationMap: CmapService
     private var configuration: CfgService
     private var resources: SelfMonitoringServices
+    private var witness: WitnessService
     private var clientStatistics = ClientStatistics()
     /// A buffer for the messaging layer's effects, reused between events to avoid allocations.
     private var nodeEffects: [MessagingNode.Effect] = []
@@ -88,8 +90,9 @@ package struct MessagingDaemon: Sendable {
     ///   - lease: decides when the watchdog may be pinged; `nil` if `watchdog_fencing` is off.
     package init(
         _ node: MessagingNode, localNode: NodeID, daemonProcessID: UInt32,
-        map: ConfigurationMap = ConfigurationMap(), lease: WatchdogLease? = nil
+        map: ConfigurationMap = ConfigurationMap(), lease: WatchdogLease? = nil, witness: WitnessStart = WitnessStart()
     ) {
+        self.witness = WitnessService(localNode: localNode, witness)
         self.node = node
         resources = SelfMonitoringServices(lease: lease)
         configurationMap = CmapService(localNode: localNode, map: map)
@@ -124,16 +127,26 @@ package struct MessagingDaemon: Sendable {
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .messaging(let event):
-            if case .started = event { resources.start(&configurationMap, at: now, into: &asked) }
+            if case .started = event {
+                resources.start(&configurationMap, at: now, into: &asked)
+                witness.start(at: now, into: &asked)
+            }
             process(event, at: now, into: &effects)
         case .inProcessClientRequested(let requests, let processID):
             for case .reportFailure(let suspicion, let evidence) in requests {
                 asked.append(.messaging(.failureProved(suspicion, evidence)))
             }
+            for case .witness(let hint) in requests {
+                witness.received(hint, node)
+                advanceWitness(at: now)
+            }
             asked += GroupRequest.joining(requests, of: processID).map { .messaging(.groupRequested($0)) }
         case .clientConnected(let client): connect(client)
         case .clientRequested(let requests, let client): answer(requests, client)
         case .clientDisconnected(let client): disconnect(client)
+        case .timerFired(.witness):
+            witness.tick(into: &asked)
+            advanceWitness(at: now)
         case .timerFired(let timer):
             // A lone node has no circulating token to renew the lease.
             renewLease(at: now)
@@ -142,6 +155,12 @@ package struct MessagingDaemon: Sendable {
             }
         case .systemRead(let resource, let reading):
             resources.read(resource, reading, &configurationMap, at: now, into: &asked)
+        case .witness(let event):
+            witness.received(event, node, at: now, into: &asked)
+            witness.advance(node, at: now, into: &asked)
+        case .watchdog(let outcome) where witness.isConfigured:
+            witness.received(outcome, at: now, into: &asked)
+            advanceWitness(at: now)
         case .watchdog(let outcome): resources.received(outcome, &configurationMap, at: now, into: &asked)
         case .linkChanged: configurationMap.linkChanged(into: &asked)
         case .transportObserved(let transport): notify(.statisticsGathered(transport, clientStatistics), at: now)
@@ -222,6 +241,7 @@ package struct MessagingDaemon: Sendable {
         swap(&nodeEffects, &self.nodeEffects)
         work(&node, &nodeEffects)
         renewLease(at: now)
+        advanceWitness(at: now)
         for effect in nodeEffects {
             switch effect {
             case .deliver(let event, let processID) where !node.isClient(processID):
@@ -249,6 +269,10 @@ package struct MessagingDaemon: Sendable {
         }
         nodeEffects.removeAll(keepingCapacity: true)
         swap(&nodeEffects, &self.nodeEffects)
+    }
+
+    private mutating func advanceWitness(at now: Instant) {
+        if witness.isConfigured { witness.advance(node, at: now, into: &asked) }
     }
 
     private mutating func renewLease(at now: Instant) {

@@ -43,6 +43,7 @@ extension MessagingNode {
         case quorumDeviceRequested(QuorumDeviceRequest)
         /// The quorum settings were reloaded.
         case quorumRulesChanged(QuorumRules)
+        case witnessUpdated(WitnessUpdate)
         /// Asks this node to leave the ring. It may first have to notify the other nodes; a second request skips that
         /// wait. Once `hasLeft` is true, nothing more is sent or delivered.
         case leaveRequested

@@ -73,6 +73,9 @@ package struct MessagingNode: Sendable {
         return ring.lastConfirmed(membership.ring, at: now)
     }
 
+    /// What the token proves about the other node of a two-node cluster.
+    package var pairing: RingPairing { ring.pairing }
+
     /// Returns whether a process is an in-process client, such as the resource manager.
     package func isClient(_ processID: UInt32) -> Bool { clients.contains(processID) }
 
@@ -131,6 +134,8 @@ package struct MessagingNode: Sendable {
             perform(quorum.deviceRequested(request), lane: lane, at: now, into: &effects)
         case .quorumRulesChanged(let rules):
             perform(quorum.rulesChanged(rules), lane: .application, at: now, into: &effects)
+        case .witnessUpdated(let update):
+            perform(quorum.witnessUpdated(update), lane: .application, at: now, into: &effects)
         case .leaveRequested: leave(at: now, into: &effects)
         case .newRingRequested: ring.begin(.newRingRequested, at: now, into: &pending)
         case .administered(let message):
@@ -308,21 +313,7 @@ extension MessagingNode {
     }
 
     private mutating func announce(_ view: QuorumView, into effects: inout [Effect]) {
-        if view.isQuorate != announcedQuorum?.isQuorate {
-            let votes = "\(view.votes) of \(view.expectedVotes) votes, \(view.quorum) needed"
-            let report: MessagingReport =
-                if view.isQuorate {
-                    .init(.notice, "this partition has quorum: \(votes)")
-                } else if quorum.isWaitingForAll {
-                    .init(
-                        .notice,
-                        "this partition has no quorum yet: waiting for all nodes to join (wait_for_all; \(votes)). If a node "
-                            + "is permanently down, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
-                } else {
-                    .init(.warning, "this partition has no quorum: \(votes)")
-                }
-            effects.append(.report(report))
-        }
+        if view.isQuorate != announcedQuorum?.isQuorate { effects.append(.report(quorum.report(of: view))) }
         announcedQuorum = view
         effects.append(.quorumChanged(view))
         for client in clients { effects.append(.deliver(.quorumChanged(view), processID: client)) }

@@ -43,6 +43,13 @@ package final class PacketCipher {
         decryption = try Self.context(cipher, key, encrypts: false)
     }
 
+    /// Sets up HMAC-SHA256 without encryption.
+    package init(authenticatingWith key: [UInt8]) throws(CryptographyFailure) {
+        code = try Self.code(.sha256, key)
+        digestSize = CryptoSettings.Hash.sha256.digestLength
+        (encryption, decryption, saltSize, blockSize) = (nil, nil, 0, 0)
+    }
+
     deinit {
         EVP_CIPHER_CTX_free(encryption)
         EVP_CIPHER_CTX_free(decryption)

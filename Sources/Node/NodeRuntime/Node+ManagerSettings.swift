@@ -48,16 +48,23 @@ extension Node {
 }
 
 extension NodeSettings {
-    /// The timeouts for watchdog fencing, or `nil` if `watchdog_fencing` is off. Also `nil` with Corosync as the
+    /// The timeouts for watchdog fencing, or `nil` without `watchdog_fencing` or a witness. Also `nil` with Corosync as the
     /// messaging layer, because only the built-in one supports watchdog fencing.
     var watchdogLimits: WatchdogLimits? {
+        if let times = cluster.witnessTimeouts {
+            var limits = WatchdogLimits(
+                timeout: times.watchdog, shortestSetting: times.watchdog * 2, shortestWait: times.takeover)
+            limits.hasWitness = true
+            return limits
+        }
         guard transport != nil, let times = cluster.watchdogFencingTimeouts else { return nil }
         return WatchdogLimits(
             timeout: times.timeout, shortestSetting: times.shortestSetting, shortestWait: times.shortestWait)
     }
 
-    /// The path of a file that exists while the watchdog is armed for fencing, or `nil` without `watchdog_fencing`.
-    ///
-    /// The file is in the run directory, so a reboot removes it.
-    var armedWatchdogMarker: String? { cluster.resources.fencesByWatchdog ? directory.run + "/watchdog-armed" : nil }
+    /// Whether the other nodes rely on this node's watchdog.
+    var fencesByWatchdog: Bool { cluster.resources.fencesByWatchdog || cluster.witness != nil }
+
+    /// The path of a file that exists while the watchdog is armed, or `nil` if no other node relies on it.
+    var armedWatchdogMarker: String? { fencesByWatchdog ? directory.armedWatchdogMarker : nil }
 }

@@ -68,6 +68,9 @@ extension Node {
         configurationDisk.submit { [settings] in
             do {
                 let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
+                if case .setWitness(let witness?) = order.change.step {
+                    try WitnessInstallation(settings).install(witness, in: content, isDryRun: order.isDryRun)
+                }
                 if order.isDryRun {
                     // Checks that the file could be written.
                     try File.replace(
@@ -75,6 +78,7 @@ extension Node {
                     unlink(path + ".rehearsal")
                 } else {
                     try File.replace(path, with: content, permissions: .preserved(orNew: 0o400, isSecret: isKey))
+                    if order.change.step == .setWitness(nil) { try WitnessInstallation(settings).remove() }
                 }
                 reply.post(nil)
             } catch { reply.post("\(error)") }

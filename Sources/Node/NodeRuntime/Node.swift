@@ -29,6 +29,7 @@ internal import TLSSessions
 /// | manager   | the resource manager and the scheduler's worker process                   |
 /// | agents    | agent processes, their output and their timeouts                          |
 /// | watchdog  | the watchdog device, if one is configured                                 |
+/// | witness   | requests to the witness, if one is configured                             |
 /// | ring disk | the stored ring sequence number                                           |
 /// | remote    | connections to remote nodes; a second thread resolves their names         |
 /// | CIB disk  | the stored CIB                                                            |
@@ -365,7 +366,7 @@ final class Node {
         isEnding = true
         stopAgents?()
         manager?.post(.stop)
-        messaging?.stop(failure != nil && settings.cluster.resources.fencesByWatchdog)
+        messaging?.stop(failure == nil)
         loop.schedule(after: Self.endLimit) { [unowned self] in abandon("the shutdown is taking too long") }
     }
 

@@ -16,6 +16,8 @@ struct ClusterMetrics {
     let outages: [Outage]
     /// The constraints in the CIB.
     let constraints: [XMLElement]
+    /// The nodes that cannot rely on the witness, or `nil` if there is no witness.
+    var witnessProblems: Set<String>?
 
     var text: String {
         var metrics = MetricsText()
@@ -23,6 +25,13 @@ struct ClusterMetrics {
         addResources(&metrics)
         addMessaging(&metrics)
         addRecoveries(&metrics)
+        if let witnessProblems {
+            metrics.begin(
+                "lockstep_witness_healthy", .gauge, "Whether the node can rely on the witness and its watchdog")
+            for node in status.nodes where node.kind == .member && node.isOnline {
+                metrics.add("lockstep_witness_healthy", ["node": node.name], !witnessProblems.contains(node.name))
+            }
+        }
         metrics.finish()
         return metrics.text
     }

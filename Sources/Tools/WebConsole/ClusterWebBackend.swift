@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
@@ -231,7 +232,8 @@ final class ClusterWebBackend: WebBackend {
             let text = try ClusterMetrics(
                 status: session.status(of: document, withDetails: true), messaging: messaging(),
                 outages: timeline.outages(),
-                constraints: document.configuration.child("constraints")?.children ?? []
+                constraints: document.configuration.child("constraints")?.children ?? [],
+                witnessProblems: session.connection().activity()?.witness.map { Set($0.problems.keys) }
             ).text
             let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")

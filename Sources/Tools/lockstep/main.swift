@@ -85,6 +85,9 @@ let hosted = [
         let directory = NodeDirectory(root: root())
         return runKeygenTool($0, program: programName("corosync-keygen"), defaultPath: directory.authKey)
     },
+    HostedProgram("witness", "Run or manage a witness server (package lockstep-witness)") {
+        runWitnessProgram(arguments: $0)
+    },
     HostedProgram(
         "demo", "Demonstrate a failover in a temporary two-node cluster",
         options: [

@@ -32,4 +32,16 @@ import Testing
         }
         #expect(isNoticed)
     }
+
+    @Test(arguments: [CheckerSelfTest.jamWatchdog, .acceptEveryClaim])
+    func aBrokenWatchdogOrWitnessOfAPairIsNoticed(lie: CheckerSelfTest) {
+        let isNoticed = (UInt64(1)...100).contains { seed in
+            var options = SimulationOptions(seed: seed)
+            (options.scope, options.hasWitness, options.selfTest, options.stopAtCheck) = (
+                .cluster, true, lie, .fencedMeansOff
+            )
+            return !simulate(options).violations.isEmpty
+        }
+        #expect(isNoticed)
+    }
 }

@@ -24,7 +24,8 @@ private let operations: [CIBOperation] = [
 private let fileChanges: [ClusterFileChange] = [
     .init(.add(node, addresses: ["10.0.0.2"]), basis: 7), .init(.remove(node), basis: 7),
     .init(.setAddresses(node, ["10.0.0.3"]), basis: 7), .init(.setName("web"), basis: 7),
-    .init(.setKey(Array(repeating: 9, count: 128)), basis: 7),
+    .init(.setKey(Array(repeating: 9, count: 128)), basis: 7), .init(.setWitness(nil), basis: 7),
+    .init(.setWitness(.init(lines: ["address: w", "id: a"], key: Array(repeating: 9, count: 32))), basis: 7),
 ]
 
 private let requests: [ClientRequest] = [

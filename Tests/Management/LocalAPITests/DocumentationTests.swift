@@ -28,7 +28,7 @@ import Testing
 
     @Test func everyDocumentedPlaceExists() throws {
         let places = try documentedPlaces()
-        #expect(places.count == 26)
+        #expect(places.count == 27)
         for (method, path) in places {
             let target = path.split(separator: "/").map { $0.hasPrefix("{") ? "x" : $0 }.joined(separator: "/")
             do throws(RouteFailure) {

@@ -20,12 +20,17 @@ enum MessageSamples {
     private static var addedInVersion2: [ManagerMessage] {
         var hello = fullHello
         hello.proofs = [.init(node: NodeID(2), text: "off")]
+        hello.witnessProblem = "no reply"
         let counted = managerMessages.compactMap { message -> ManagerMessage? in
             guard case .reported(var report) = message else { return nil }
             report.isCounted = true
             return .reported(report)
         }
         return [.hello(hello), .paused(NodePause(NodeID(2), .stall, .milliseconds(2500)))] + counted + remoteAttributes
+            + [
+                .witnessProblem("no reply"), .witnessProblem(nil), .changeFiles(order(.setWitness(nil))),
+                .changeFiles(order(.setWitness(.init(lines: ["id: pair"], key: [1, 2])))),
+            ]
     }
 
     private static var remoteAttributes: [ManagerMessage] {

@@ -16,7 +16,8 @@ def overload(trial):
     pairs = {pair for name in cluster.names for pair in both_ways([name], [other for other in cluster.names if other != name])}
     hogs = [subprocess.Popen(["timeout", str(SECONDS + 10), "sh", "-c", "while :; do :; done"]) for _ in range(2 * os.cpu_count())]
     try:
-        with cluster.network.dropping(sorted(pairs), percent=20):
+        # A lost ARP request blocks all packets for a second, which would make a pause longer than the token timeout.
+        with cluster.network.dropping(sorted(pairs), percent=20, passes_arp=True):
             while time.monotonic() < began + SECONDS:
                 machine = cluster.machines[cluster.rng.choice(cluster.names)]
                 seconds = cluster.rng.choice([LONGEST_PAUSE, cluster.rng.uniform(0.1, LONGEST_PAUSE)])

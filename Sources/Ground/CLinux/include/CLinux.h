@@ -14,6 +14,7 @@
 #include "lockstep_shared_memory.h"
 #include "lockstep_spawn.h"
 #include "lockstep_watchdog.h"
+#include "lockstep_witness.h"
 
 /// Returns a descriptor that becomes readable when the process exits, or -1 with errno. See pidfd_open(2).
 int lockstep_pidfd_open(pid_t pid);

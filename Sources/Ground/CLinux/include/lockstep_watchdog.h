@@ -7,6 +7,9 @@
 /// Gets the device's name. Returns -1 with errno if the file is not a watchdog. WDIOC_GETSUPPORT.
 int lockstep_watchdog_identify(int device, char *_Nonnull name);
 
+/// Returns whether the device keeps running when its process dies. WDIOF_MAGICCLOSE.
+int lockstep_watchdog_survives_close(int device);
+
 /// Sets the timeout in seconds. Returns -1 with errno if the device refuses. WDIOC_SETTIMEOUT.
 int lockstep_watchdog_set_timeout(int device, int seconds);
 

@@ -126,7 +126,7 @@ final class AISSimulation {
     }
 
     private func schedule(on node: Int, after delay: Duration, _ step: @escaping () -> Void) {
-        cluster.schedule(.aisDaemon(node: node, incarnation: cluster.nodes[node].incarnation, step), after: delay)
+        cluster.schedule(.daemonStep(node: node, incarnation: cluster.nodes[node].incarnation, step), after: delay)
     }
 
     private func run(_ node: Int) {

@@ -93,6 +93,7 @@ extension SimulatedCluster {
                 groundTruth.ringFormed(of: view.members, on: nodes[node].id, at: now)
                 fencingChecker.ringFormed(on: nodes[node].id, at: now)
                 if view.isQuorate { watchdogChecker.becameQuorate(nodes[node].id) }
+                checkWitness(view, on: node)
                 note(view, on: nodes[node].id)
             }
             return

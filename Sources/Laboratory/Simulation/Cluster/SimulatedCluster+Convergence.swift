@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import Fencing
 internal import LocalServices
 internal import Messaging
 
@@ -17,7 +18,7 @@ extension SimulatedCluster {
     func converge() {
         let start = now
         // A watchdog that is about to expire may still reset a node.
-        let bound = token * 12 + .seconds(2) + (watchdogFencingTimeouts?.timeout ?? .zero) * 2
+        let bound = token * 12 + .seconds(2) + (watchdogLimits?.timeout ?? .zero) * 2
         advance(by: .milliseconds(20), atMost: bound) { isAgreed }
         guard isAgreed else {
             violations.append(.init(.convergence, at: now, "no common ring \(bound) after repair: \(disagreement)"))

@@ -5,6 +5,7 @@ internal import Fencing
 internal import Messaging
 internal import ResourceManager
 internal import Totem
+internal import WitnessProtocol
 
 // The faults of hard runs: badly timed failures and administrator actions. See `FaultProfile`.
 extension SimulatedCluster {
@@ -114,6 +115,7 @@ extension SimulatedCluster {
         nodes[node].storedRingSequence = UInt64(nodes[node].incarnation) % RingSettings.newNodeSequences.upperBound
         nodes[node].storedExpectedVotes = 0
         nodes[node].hasNewDisk = true
+        witness?.memories[node] = WitnessMemory()
         let absence = token * 3 + adversary.duration(in: .milliseconds(100)...(.seconds(2)))
         let isolation = adversary.chance(0.7) ? adversary.duration(in: token...token * 2 + .seconds(2)) : .zero
         if isolation > .zero { isolate(node, absence + isolation) }

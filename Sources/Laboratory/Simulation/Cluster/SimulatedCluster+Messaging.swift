@@ -41,6 +41,7 @@ extension SimulatedCluster {
         case .cancel(let timer): nodes[node].timers[.service(timer)] = nil
         case .report(let report): trace(node, "logs \(report)")
         case .daemon(.watchdog(let request)): operateWatchdog(request, on: node)
+        case .daemon(.witness(let task)): perform(task, on: node)
         case .daemon(.reload):
             schedule(.configurationRead(node: node, incarnation: nodes[node].incarnation), after: .milliseconds(5))
         case .daemon, .messaging, .respond, .sendEvent, .sendEvents, .disconnect, .holdRequests, .shareBuffer,

@@ -19,7 +19,7 @@ extension SimulatedCluster {
         nodes[node].messaging = MessagingDaemon(
             MessagingNode(ring: ringSettings(node), quorum: quorumRules(node)), localNode: nodes[node].id,
             daemonProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
-            lease: watchdogLease(node))
+            lease: watchdogLease(node), witness: witnessStart(node))
         qnetd?.clients[node].restart()
         nodes[node].messaging?.observeRing()
         nodes[node].withheld = WithheldObservation()

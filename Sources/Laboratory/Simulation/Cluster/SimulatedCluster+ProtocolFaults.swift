@@ -94,7 +94,7 @@ extension SimulatedCluster {
     /// - Returns: whether the other members still recovered resources.
     func surviveFaultyMembers() -> Bool {
         // A hung daemon's own exit, which its watchdog depends on, is not simulated.
-        if protocolFaults.hangsManagers, !options.hasWatchdogs, !surviveHungMember() { return false }
+        if protocolFaults.hangsManagers, !options.reliesOnWatchdogs, !surviveHungMember() { return false }
         return !protocolFaults.triesIncompatibleNode || surviveIncompatibleMember()
     }
 

@@ -41,7 +41,13 @@ extension SimulatedCluster {
     }
 
     var watchdogLimits: WatchdogLimits? {
-        watchdogFencingTimeouts.map { times in
+        if witness != nil, case let times = SimulatedWitness.timeouts {
+            var limits = WatchdogLimits(
+                timeout: times.watchdog, shortestSetting: times.watchdog * 2, shortestWait: times.takeover)
+            limits.hasWitness = true
+            return limits
+        }
+        return watchdogFencingTimeouts.map { times in
             WatchdogLimits(
                 timeout: times.timeout, shortestSetting: times.shortestSetting,
                 shortestWait: options.selfTest == .shortenWatchdogWait ? times.timeout * 2 : times.shortestWait)
@@ -49,7 +55,7 @@ extension SimulatedCluster {
     }
 
     func operateWatchdog(_ request: WatchdogRequest, on node: Int) {
-        guard let timeout = watchdogFencingTimeouts?.timeout else { return }
+        guard let timeout = watchdogLimits?.timeout else { return }
         if request == .disarm {
             nodes[node].watchdog.generation = nil
             return watchdogChecker.ended(nodes[node].id)
@@ -57,7 +63,7 @@ extension SimulatedCluster {
         let generation = nextGeneration()
         nodes[node].watchdog.generation = generation
         schedule(.watchdogExpires(node: node, generation: generation), after: nodes[node].simulatedDuration(timeout))
-        if request != .ping { feedDaemon(node, .watchdog(.armed(timeout: timeout))) }
+        if case .open = request { feedDaemon(node, .watchdog(.armed(timeout: timeout))) }
     }
 
     func watchdogExpires(_ node: Int, generation: UInt32) {
@@ -69,7 +75,7 @@ extension SimulatedCluster {
     /// Notifies the checker when a resource manager starts waiting for a watchdog, and when it counts the target as
     /// fenced.
     func watchFencing(_ event: ClusterEvent, on node: Int) {
-        guard watchdogFencingTimeouts != nil else { return }
+        guard options.hasWatchdogs else { return }
         func id(_ target: String) -> NodeID? { nodes.indices.first { name($0) == target }.map { nodes[$0].id } }
         switch event.kind {
         case .fencingStarted(let target, _, _, let executor) where executor == name(node):
@@ -88,7 +94,8 @@ extension SimulatedCluster {
     ///
     /// - Returns: the time until the next fault, or `nil` if no fault was injected.
     func injectLongIsolation() -> Duration? {
-        guard let wait = watchdogFencingTimeouts?.shortestWait, generator.chance(0.4) else { return nil }
+        guard let wait = watchdogFencingTimeouts?.shortestWait ?? watchdogLimits?.shortestWait, generator.chance(0.4)
+        else { return nil }
         outcome.faultCount += 1
         let node = generator.below(nodes.count)
         let duration = generator.duration(in: wait / 2...wait * 3 / 2)

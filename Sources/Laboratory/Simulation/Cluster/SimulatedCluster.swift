@@ -63,6 +63,7 @@ final class SimulatedCluster {
     let votes: SimulatedVotes
     /// The simulated qnetd server, or `nil` if the cluster has no quorum device.
     var qnetd: SimulatedQnetd?
+    var witness: SimulatedWitness?
     let firstSequence: UInt32
     /// Whether unnecessary retransmissions are checked, which is the case in all scopes except `cluster`.
     let checksRetransmissions: Bool
@@ -72,7 +73,8 @@ final class SimulatedCluster {
     init(_ options: SimulationOptions) {
         self.options = options
         var generator = SeededGenerator(seed: options.seed)
-        let drawnNodes = options.nodeCount ?? 2 + generator.below(4)
+        let drawnNodes = options.hasWitness ? 2 : options.nodeCount ?? 2 + generator.below(4)
+        if options.hasWitness { witness = SimulatedWitness(seed: options.seed) }
         // A quorum device needs an even number of nodes, so that the cluster can split evenly. Two nodes can use
         // watchdog fencing only with a quorum device.
         let fewest = options.hasWatchdogs && !options.hasQuorumDevice ? 3 : 2
@@ -86,7 +88,7 @@ final class SimulatedCluster {
         protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
         // With watchdogs, the token timeout must be long enough for a stalled quorum device to outlast two watchdog
         // timeouts, but short enough to simulate quickly.
-        let tokens = options.hasWatchdogs ? [300] : [150, 300, 1000]
+        let tokens = options.hasWatchdogs ? [300] : options.hasWitness ? [300, 1000] : [150, 300, 1000]
         let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
         // The `wide-area` scope uses the default token timeout and `token_coefficient`.
         token = options.scope == .wideArea ? .milliseconds(1000 + 650 * (count - 2)) : drawnToken
@@ -101,7 +103,7 @@ final class SimulatedCluster {
         watchdogFencingTimeouts = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
         let drawnFaultTime =
             Duration.milliseconds(4000 + generator.below(6000)) + faultProfile.time
-            + (watchdogFencingTimeouts?.shortestWait ?? .zero) * 2
+            + (watchdogFencingTimeouts?.shortestWait ?? .zero) * 2 + (options.hasWitness ? .seconds(15) : .zero)
         faultTime = options.faultTime ?? (options.scope == .wideArea ? .seconds(3600) : drawnFaultTime)
         waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
         // In half of the runs, the 32-bit sequence numbers wrap around.
@@ -174,7 +176,7 @@ final class SimulatedCluster {
             // One partition may then have the device's vote before another has noticed losing it.
             outcome.violations.removeAll { $0.promise == .oneQuorum }
         }
-        if options.hasWatchdogs {
+        if options.reliesOnWatchdogs {
             // Watchdog fencing of a running member works by making that member exit.
             outcome.violations.removeAll { $0.promise == .noEndByItself }
         }
@@ -270,7 +272,7 @@ final class SimulatedCluster {
                 return
             }
             handleManagerEvent(node, incarnation, happening)
-        case .aisDaemon(let node, let incarnation, let step):
+        case .daemonStep(let node, let incarnation, let step):
             if isAlive(node, incarnation), !isPaused(node, event) { step() }
         case .application(let step): step()
         case .operatorActs: actAsOperator()
@@ -288,6 +290,7 @@ final class SimulatedCluster {
         case .watchdogExpires(let node, let generation): watchdogExpires(node, generation: generation)
         case .faultIsDue:
             guard isInFaultPhase else { return }
+            disturbWitness()
             if let calm = injectLongIsolation() { return schedule(.faultIsDue, after: calm) }
             injectRandomFault()
             scheduleFault()

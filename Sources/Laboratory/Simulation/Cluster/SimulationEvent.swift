@@ -18,9 +18,9 @@ enum SimulationEvent {
     /// An event for a node's resource manager. The case is indirect because its large payload would otherwise make
     /// every queued event that large.
     indirect case manager(node: Int, incarnation: UInt32, ManagerEvent)
-    /// A step of the AIS services on a node. It waits while the daemon is suspended, and is dropped if that has exited.
-    case aisDaemon(node: Int, incarnation: UInt32, () -> Void)
-    /// A step of an application that uses the AIS services.
+    /// A step of a node's daemon. It waits while the daemon is suspended, and is dropped if that has exited.
+    case daemonStep(node: Int, incarnation: UInt32, () -> Void)
+    /// A step of the witness, or of an application that uses the AIS services.
     case application(() -> Void)
     case operatorActs
     case busyOperatorActs(number: Int)

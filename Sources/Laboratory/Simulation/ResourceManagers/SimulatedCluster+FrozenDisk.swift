@@ -28,7 +28,9 @@ extension SimulatedCluster {
         var chance = SeededGenerator(seed: options.seed ^ 0x6672_6F7A_656E)
         guard options.selfTest == .waitForDisk || faultProfile.isPresent && chance.chance(0.15) else { return true }
         // The scenario relies on the fence device to power the lost node on again.
-        if options.hasWatchdogs { return true }
+        if options.reliesOnWatchdogs { return true }
+        // A daemon cannot start without its disk, so a shutdown left over from the fault phase must not follow.
+        if nodes.contains(where: \.isAskedToStop) { return true }
         let node = chance.below(nodes.count)
         // Simulated minutes are expensive, so most freezes last only as long as the checks.
         let thawTime = now + (chance.chance(0.1) ? .seconds(150) : .zero)

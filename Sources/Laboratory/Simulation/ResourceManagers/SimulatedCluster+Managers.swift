@@ -172,6 +172,11 @@ extension SimulatedCluster {
             violations.append(.init(.noEndByItself, at: now, "the daemon on \(nodes[node].id) exited: \(reason)"))
         }
         if reason == .shutDown { ais?.leave(node) }
+        if reason == .shutDown, witness != nil { handOver(node) } else { endDaemon(node, reason) }
+    }
+
+    /// Ends a daemon whose resource manager has exited, and starts it again later.
+    func endDaemon(_ node: Int, _ reason: ExitReason) {
         if faultProfile.isPresent { feed(node, .leaveRequested) }
         if reason == .shutDown { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)

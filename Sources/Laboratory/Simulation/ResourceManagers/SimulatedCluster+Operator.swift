@@ -23,9 +23,9 @@ extension SimulatedCluster {
         let text = """
             <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">\
             <configuration><crm_config><cluster_property_set id="cib-bootstrap-options">\
-            <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.hasWatchdogs ? watchdog : "")\
+            <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.reliesOnWatchdogs ? watchdog : "")\
             </cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
-            <resources>\(options.hasWatchdogs ? "" : device)\
+            <resources>\(witness?.hasFenceDevice ?? !options.hasWatchdogs ? device : "")\
             \(primitives.joined())</resources><constraints/></configuration><status/></cib>
             """
         return try? CIBDocument(parsing: Array(text.utf8))
@@ -73,7 +73,7 @@ extension SimulatedCluster {
             if isDurable {
                 // Without `wait_for_all`, either node of a two-node cluster can run alone, unaware of the other's
                 // changes.
-                if nodes.count > 2 || (waitsForAll && !options.isMild) || qnetd != nil {
+                if nodes.count > 2 || (waitsForAll && !options.isMild) || qnetd != nil || witness != nil {
                     cibChecker.changeAcknowledged("change-\(request)", at: now)
                 }
             } else if diskFailures.isEmpty, mustBeDurable(by: node) {
@@ -124,8 +124,8 @@ extension SimulatedCluster {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
-        guard surviveFrozenDisk() else { return }
-        if let outage = faultProfile.outage, !options.hasWatchdogs, !surviveOutage(outage) { return }
+        guard surviveLossWithWitness(), surviveFrozenDisk() else { return }
+        if let outage = faultProfile.outage, !options.reliesOnWatchdogs, !surviveOutage(outage) { return }
         guard surviveFaultyMembers() else { return }
         isSending = false
         // A slow fence device may still fence a node.

@@ -19,6 +19,7 @@ package struct SimulatorArguments: Sendable, Equatable {
     package var lossPercent = 5
     package var hasQuorumDevice = false
     package var hasWatchdogs = false
+    package var hasWitness = false
     package var usesAIS = false
     package var selfTest: CheckerSelfTest?
     /// Whether to run the model checker (`MergeExploration`) for two and three nodes instead of seeds.
@@ -53,6 +54,7 @@ package struct SimulatorArguments: Sendable, Equatable {
           --quorum-device     simulate 2 or 4 nodes with a quorum device
           --watchdog          cluster scope: use watchdog fencing instead of a fence
                               device; a quorum device, if any, then also stalls
+          --witness           cluster scope: simulate a pair with a witness
           --ais               cluster scope: applications use AIS locks, checkpoints
                               and queues
           --loss PERCENT      wide-area scope: set the packet loss (default 5)
@@ -97,6 +99,7 @@ package struct SimulatorArguments: Sendable, Equatable {
                 resourceCounts = Int(counts.lowerBound)...Int(counts.upperBound)
             case "--quorum-device": hasQuorumDevice = true
             case "--watchdog": hasWatchdogs = true
+            case "--witness": hasWitness = true
             case "--ais": usesAIS = true
             case "--loss": lossPercent = Int(try Self.number(option, &rest, in: 0...90))
             case "--scope": scope = try Self.choice(option, &rest)

@@ -106,6 +106,7 @@ package enum SimulatorTool {
         options.allowsHostileUsers = arguments.allowsHostileUsers
         options.hasQuorumDevice = arguments.hasQuorumDevice
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
+        options.hasWitness = arguments.hasWitness && options.scope == .cluster
         options.usesAIS = arguments.usesAIS && options.scope == .cluster
         options.isMild = arguments.isMild || (listed != nil && options.isMild)
         return options
@@ -123,6 +124,7 @@ package enum SimulatorTool {
         if let counts = options.resourceCounts { command += " --resources \(counts.lowerBound)..\(counts.upperBound)" }
         if options.hasQuorumDevice { command += " --quorum-device" }
         if options.usesAIS { command += " --ais" }
+        if options.hasWitness { command += " --witness" }
         if options.hasWatchdogs { command += " --watchdog" }
         if let lie = options.selfTest { command += " --self-test \(lie.rawValue)" }
         if !options.allowsHostileUsers { command += " --no-hostile-users" }

@@ -23,9 +23,9 @@ enum ClusterFileBody {
             kind == .add ? .add(node, addresses: addresses) : .setAddresses(node, addresses), basis: basis)
     }
 
-    /// Parses the body of a request that changes the cluster's name or key.
+    /// Parses the body of a request that changes the cluster's name, key or witness.
     ///
-    /// - Parameter part: The setting to change: `name` or `key`.
+    /// - Parameter part: The setting to change: `name`, `key` or `witness`.
     static func change(_ body: [UInt8], ofCluster part: String) throws(RouteFailure) -> ClusterFileChange {
         let json = try JSON(requestBody: body)
         switch part {
@@ -39,8 +39,23 @@ enum ClusterFileBody {
                 throw .invalid("\"key\": expected 128 to 4096 bytes in hexadecimal")
             }
             return ClusterFileChange(.setKey(key), basis: try basis(json))
-        default: throw .invalid("unknown cluster setting \"\(part)\": expected name or key")
+        case "witness": return ClusterFileChange(.setWitness(try witness(json["witness"])), basis: try basis(json))
+        default: throw .invalid("unknown cluster setting \"\(part)\": expected name, key or witness")
         }
+    }
+
+    private static func witness(_ json: JSON?) throws(RouteFailure) -> ClusterFileChange.Witness? {
+        if json?.bool == false { return nil }
+        if let lines = json?["lines"]?.array, let key = json?["key"]?.string.flatMap(HexText.bytes) {
+            let witness = ClusterFileChange.Witness(lines: lines.compactMap(\.string), key: key)
+            if witness.isWellFormed, witness.lines.count == lines.count { return witness }
+        }
+        throw .invalid(
+            "\"witness\": expected false, or the section's \"lines\" and a \"key\" of 0 or 32 bytes in hexadecimal")
+    }
+
+    private static func json(_ witness: ClusterFileChange.Witness) -> JSON {
+        .object(["lines": .array(witness.lines.map(JSON.string)), "key": .string(HexText.text(witness.key))])
     }
 
     /// Encodes a change as an HTTP request. Returns the last segment of the request's path (`verb`) and its JSON body.
@@ -52,6 +67,7 @@ enum ClusterFileBody {
             case .setAddresses(_, let addresses): ("addresses", "addresses", .array(addresses.map(JSON.string)))
             case .setName(let name): ("name", "name", .string(name))
             case .setKey(let key): ("key", "key", .string(HexText.text(key)))
+            case .setWitness(let witness): ("witness", "witness", witness.map(json) ?? .bool(false))
             }
         let id = change.node.map { JSON.integer(Int64($0.id.rawValue)) }
         return (verb, .object(["basis": .string(String(change.basis, radix: 16)), "id": id, name: value]))

@@ -61,7 +61,7 @@ package struct NodeStatus: Sendable, Equatable {
     }
 
     /// The node that reported this status.
-    package var localNode: NamedNode
+    package let localNode: NamedNode
     package var phase: Phase
     /// The nodes whose resource manager has joined the cluster, sorted by node ID.
     package var memberNodes: [NamedNode]
@@ -76,6 +76,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var tokenTimeout: Duration?
     package var pauses: [Pause] = []
     package var delayedRestarts: [DelayedRestart] = []
+    /// `nil` if the cluster has no witness.
+    package var witness: Witness?
     /// The members that cannot write the CIB at present.
     package var diskFailures: [DiskFailure] = []
     /// The names of the nodes that cannot join because they use a different cluster key.
@@ -122,5 +124,19 @@ package struct NodeStatus: Sendable, Equatable {
         self.pendingActions = pendingActions
         self.fencing = fencing
         self.cibVersion = cibVersion
+    }
+}
+
+extension NodeStatus {
+    /// The state of a two-node cluster's witness.
+    package struct Witness: Sendable, Equatable {
+        package var standing: WitnessStanding
+        /// Why members cannot rely on the witness, by node name. Each text can follow the word "because".
+        package var problems: [String: String]
+
+        package init(standing: WitnessStanding, problems: [String: String] = [:]) {
+            self.standing = standing
+            self.problems = problems
+        }
     }
 }

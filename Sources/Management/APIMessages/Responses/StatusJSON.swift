@@ -36,7 +36,7 @@ extension NodeStatus {
             "clocks": .object(
                 clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "token_ms": tokenTimeout.map { .integer($0.milliseconds) }, "pauses": .array(pauses.map(\.json)),
-            "delayed_restarts": .array(delayedRestarts.map(\.json)),
+            "delayed_restarts": .array(delayedRestarts.map(\.json)), "witness": witness?.json,
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
             "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
             "cib": .string(cibVersion.description),
@@ -76,6 +76,7 @@ extension NodeStatus {
         tokenTimeout = json["token_ms"]?.integer.map { .milliseconds($0) }
         pauses = (json["pauses"]?.array ?? []).compactMap(Pause.init)
         delayedRestarts = (json["delayed_restarts"]?.array ?? []).compactMap(DelayedRestart.init)
+        witness = json["witness"].flatMap(Witness.init)
         diskFailures = DiskFailure.all(in: json)
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }
@@ -117,6 +118,19 @@ extension NodeStatus.DelayedRestart {
         self.init(
             resource: resource, node: node, failures: json.count("failures"),
             wait: .milliseconds(json.count("next_attempt_in_ms")))
+    }
+}
+
+extension NodeStatus.Witness {
+    fileprivate var json: JSON {
+        let members = problems.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }
+        return .object(["standing": .string(standing.rawValue), "problems": .object(members)])
+    }
+
+    fileprivate init?(_ json: JSON) {
+        guard let standing = json["standing"]?.string.flatMap(WitnessStanding.init) else { return nil }
+        self.init(standing: standing)
+        if case .object(let nodes) = json["problems"] { for node in nodes { problems[node.name] = node.value.string } }
     }
 }
 

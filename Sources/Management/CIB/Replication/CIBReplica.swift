@@ -279,7 +279,7 @@ extension CIBReplica {
 
     /// Whether this partition is primary and every member has written the CIB's new generation number (`CIBLineage`) to
     /// disk. No older copy of the CIB can then win against this one when partitions merge.
-    private var isDurable: Bool { nextLineage == nil && isPrimary && diskWrites.isLineageOnAllDisks }
+    package var isDurable: Bool { nextLineage == nil && isPrimary && diskWrites.isLineageOnAllDisks }
 
     /// Moves the CIB to a new generation number (`CIBLineage`): first reserves the number, and adopts it once every
     /// member has the reservation on disk. This happens if the partition is primary, or to catch up with another

@@ -12,7 +12,7 @@ package struct ClusterFileRequest: Sendable, Equatable {
 }
 
 extension ClusterFileRequest {
-    private enum StepKind: UInt8 { case remove, add, setAddresses, setName, setKey }
+    private enum StepKind: UInt8 { case remove, add, setAddresses, setName, setKey, setWitness, removeWitness }
 
     func write(to writer: inout ByteWriter) {
         writer.write(change.basis)
@@ -26,6 +26,11 @@ extension ClusterFileRequest {
         case .setKey(let key):
             writer.write(StepKind.setKey.rawValue)
             writer.writeList(key) { $0.write($1) }
+        case .setWitness(let witness?):
+            writer.write(StepKind.setWitness.rawValue)
+            writer.writeList(witness.lines) { $0.write($1) }
+            writer.writeList(witness.key) { $0.write($1) }
+        case .setWitness(nil): writer.write(StepKind.removeWitness.rawValue)
         }
         writer.write(asker.rawValue)
         writer.write(number)
@@ -56,6 +61,11 @@ extension ClusterFileRequest {
         switch kind {
         case .setName: return .setName(try reader.readText())
         case .setKey: return .setKey(try reader.readList { (reader) throws(DecodingFailure) in try reader.read() })
+        case .removeWitness: return .setWitness(nil)
+        case .setWitness:
+            let lines = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
+            let key = try reader.readList { (reader) throws(DecodingFailure) in try reader.read(UInt8.self) }
+            return .setWitness(.init(lines: lines, key: key))
         case .add, .remove, .setAddresses:
             let id = NodeID(try reader.read(UInt32.self))
             let node = NamedNode(id: id, name: try reader.readText())

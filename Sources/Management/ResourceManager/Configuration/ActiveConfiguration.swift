@@ -63,10 +63,13 @@ struct ActiveConfiguration: Sendable {
     ///
     /// The minimum time to wait for a lost node's watchdog never decreases while the daemon runs, because the lost node
     /// may still be using the old timeouts.
-    mutating func setWatchdogLimits(_ limits: WatchdogLimits) -> Bool {
-        guard let previous = settings.watchdog else { return false }
+    /// A witness is exempt, because the nodes agree on its timeouts before they use them.
+    mutating func setWatchdogLimits(_ limits: WatchdogLimits?) -> Bool {
+        let previous = settings.watchdog
         settings.watchdog = limits
-        settings.watchdog?.shortestWait = max(limits.shortestWait, previous.shortestWait)
+        if let previous, let limits, !limits.hasWitness {
+            settings.watchdog?.shortestWait = max(limits.shortestWait, previous.shortestWait)
+        }
         return settings.watchdog != previous
     }
 

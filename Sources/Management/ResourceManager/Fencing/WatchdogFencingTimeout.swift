@@ -18,12 +18,16 @@ struct WatchdogFencingTimeout {
     }
 
     /// The time after which a lost node counts as fenced by its watchdog.
-    var wait: Duration { max(configured, limits.shortestWait) }
+    var wait: Duration { limits.hasWitness ? limits.shortestWait : max(configured, limits.shortestWait) }
 
     /// A log message that states the watchdog fencing timeout in effect. It is a warning if the configured value is too
     /// short.
     var logEntry: [ComponentEffect] {
         let effect = "a lost node counts as fenced by its watchdog after \(wait.timeText)"
+        if limits.hasWitness, configured > .zero {
+            let advice = "To wait longer, raise watchdog_timeout in the witness section of corosync.conf"
+            return [.log(.warning, "with a witness, stonith-watchdog-timeout sets no time: \(effect). \(advice)")]
+        }
         guard configured > .zero, configured < limits.shortestSetting else { return [.log(.info, effect)] }
         let problem = "stonith-watchdog-timeout=\(configured.timeText) is too short and is not used"
         return [.log(.warning, "\(problem): \(effect). \(limits.advice)")]

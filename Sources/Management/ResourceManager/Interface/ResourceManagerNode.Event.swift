@@ -43,7 +43,7 @@ extension ResourceManagerNode {
         case nodesConfigured([NamedNode])
         /// corosync.conf was reloaded on a node with `watchdog_fencing`. The payload is the watchdog timeouts that now
         /// apply.
-        case watchdogConfigured(WatchdogLimits)
+        case watchdogConfigured(WatchdogLimits?)
         /// The one-minute load average. It is reported about twice a minute.
         case loadMeasured(Double)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then

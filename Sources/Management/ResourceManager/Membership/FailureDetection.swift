@@ -2,8 +2,8 @@ internal import APIMessages
 import ClusterTypes
 import Fencing
 
-/// Connects the messaging layer's failure detection to the fencer, and keeps its results: why nodes left, and the
-/// longest pauses that nodes have survived.
+/// Connects the messaging layer's failure detection to the fencer, and keeps its results: why nodes left, the
+/// longest pauses that nodes have survived, and their problems with the witness.
 struct FailureDetection: Sendable {
     /// A fence device's evidence that a node is down, in words. The node that obtained it tells the other members.
     struct Proof: Sendable, Equatable {
@@ -23,6 +23,11 @@ struct FailureDetection: Sendable {
     private var proofs: [Proof] = []
     /// The recent pauses, oldest first. A pause is dropped once its node has had a longer one of the same kind.
     private var pauses: [(pause: NodePause, at: Instant)] = []
+    private var ownWitnessProblem: String?
+    /// The ring in which this node has announced `ownWitnessProblem`.
+    private var announcedRing: RingID?
+    /// Why each node cannot rely on the witness, as it last reported.
+    private var witnessProblems: [NodeID: String] = [:]
 
     /// Handles a report from the messaging layer.
     mutating func handle(_ event: FailureDetectionEvent, in cluster: ClusterView) -> [ComponentEffect] {
@@ -33,6 +38,10 @@ struct FailureDetection: Sendable {
         case .suspicionChanged(let suspicion): return [.fencer(.suspicionChanged(suspicion))]
         case .paused(let pause):
             return record(pause, at: cluster.now) && cluster.protocolVersion >= 2 ? [.send(.paused(pause))] : []
+        case .witnessProblem(let problem):
+            ownWitnessProblem = problem
+            announcedRing = nil
+            return []
         case .departed(let node, let cause):
             causes[node] = cause
             proofs.removeAll { $0.node == node && $0.text != cause }
@@ -50,9 +59,13 @@ struct FailureDetection: Sendable {
     // MARK: - Why nodes left
 
     /// Adds the evidence that the messaging layer has accepted.
-    func addState(to hello: inout Hello) { hello.proofs = proofs.filter { causes[$0.node] == $0.text } }
+    func addState(to hello: inout Hello) {
+        hello.proofs = proofs.filter { causes[$0.node] == $0.text }
+        hello.witnessProblem = ownWitnessProblem
+    }
 
-    mutating func merge(_ hello: Hello) {
+    mutating func merge(_ hello: Hello, from sender: NodeID) {
+        witnessProblems[sender] = hello.witnessProblem
         for proof in hello.proofs where causes[proof.node] != nil { causes[proof.node] = proof.text }
     }
 
@@ -60,6 +73,25 @@ struct FailureDetection: Sendable {
     mutating func takeCauses() -> [NodeID: String] {
         defer { (causes, proofs) = ([:], []) }
         return causes
+    }
+
+    // MARK: - The witness
+
+    /// Tells the members this node's problem, or that it has none, once in every ring and after every change.
+    mutating func announceWitnessProblem(in ring: RingID, _ cluster: ClusterView) -> [ComponentEffect] {
+        guard announcedRing != ring, cluster.isSettled, cluster.protocolVersion >= 2 else { return [] }
+        announcedRing = ring
+        return [.send(.witnessProblem(ownWitnessProblem))]
+    }
+
+    mutating func setWitnessProblem(_ problem: String?, of node: NodeID) { witnessProblems[node] = problem }
+
+    /// Returns why members cannot rely on the witness, by node name.
+    func witnessProblems(in cluster: ClusterView) -> [String: String] {
+        var problems: [String: String] = [:]
+        for member in cluster.members { problems[cluster.name(of: member.node)] = witnessProblems[member.node] }
+        problems[cluster.settings.nodeName] = ownWitnessProblem
+        return problems
     }
 
     // MARK: - Pauses

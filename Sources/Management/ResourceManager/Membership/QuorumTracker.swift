@@ -8,12 +8,35 @@ struct QuorumTracker: Sendable {
     private(set) var view: QuorumView?
     private var ringView: QuorumView?
     private var initialSync = InitialSyncGate()
+    /// Whether the process group's changes for the current ring, which follow its quorum state, have all arrived.
+    private(set) var isGroupCurrent = false
+    private var hints = WitnessHints()
     /// Whether this node has had quorum at any time since it started.
     private var hasHadQuorum = false
 
     var isQuorate: Bool { view?.isQuorate ?? false }
 
-    mutating func ringChanged(_ view: QuorumView) { ringView = view }
+    /// Whether this node is alone and must leave its resources as they are until the witness has answered.
+    var awaitsWitness: Bool { view?.witness == .undecided }
+
+    /// Whether the witness, if there is one, knows that this node may have the only current CIB. Until it does, the
+    /// peer could later start alone without the changes that this node makes.
+    var mayChangeCIBAlone: Bool { view?.witness?.hasWon ?? true }
+
+    mutating func ringChanged(_ view: QuorumView) {
+        if view.ring != ringView?.ring { isGroupCurrent = false }
+        ringView = view
+        if view.witness == nil { hints = WitnessHints() }
+        if view.witness?.hasWon == true { initialSync.endWait() }
+    }
+
+    /// Call this for every group message. A ring's messages come after its group changes, of which there may be none.
+    mutating func messageDelivered() { isGroupCurrent = true }
+
+    /// Returns what the messaging layer does not know yet; see `WitnessHints.update`.
+    mutating func witnessHints(isDurable: Bool, isIdle: Bool, in cluster: ClusterView) -> [WitnessHint] {
+        view.map { hints.update($0, isDurable: isDurable, isIdle: isIdle, in: cluster) } ?? []
+    }
 
     /// Ends the startup wait, during which this node is treated as having no quorum because its CIB may be outdated.
     /// Call this when the members have compared their CIBs, or when all absent nodes are known to be down.

@@ -50,6 +50,7 @@ extension ManagerMessage {
         case .paused:
             let (node, isStall) = (try NodeID(from: &reader), try reader.readFlag())
             return .paused(NodePause(node, isStall ? .stall : .silence, try reader.readDuration()))
+        case .witnessProblem: return .witnessProblem(try reader.readOptionalText())
         case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)
@@ -134,6 +135,7 @@ extension Hello {
         remoteAttributes = try reader.readList { (reader) throws(DecodingFailure) in
             try AttributeStore.RemoteEntry(from: &reader)
         }
+        witnessProblem = try reader.readOptionalText()
     }
 }
 

@@ -43,6 +43,9 @@ extension ManagerMessage {
             writer.write(pause.node.rawValue)
             writer.write(pause.kind == .stall)
             writer.write(pause.duration)
+        case .witnessProblem(let problem):
+            writer.write(Kind.witnessProblem.rawValue)
+            writer.write(problem)
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -104,7 +107,7 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
-        case paused
+        case paused, witnessProblem
     }
 }
 
@@ -131,6 +134,7 @@ extension Hello {
             writer.write(proof.text)
         }
         writer.writeList(remoteAttributes) { writer, entry in entry.write(to: &writer) }
+        writer.write(witnessProblem)
     }
 }
 

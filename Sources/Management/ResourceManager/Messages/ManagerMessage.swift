@@ -28,6 +28,8 @@ enum ManagerMessage: Sendable, Equatable {
     case clock(WallTime)
     /// The longest recent pause of a node, as the sender measured it. Since protocol version 2.
     case paused(NodePause)
+    /// Why the sender cannot rely on the witness, or `nil` if it can again. Since protocol version 2.
+    case witnessProblem(String?)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
     /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is
@@ -87,6 +89,8 @@ struct Hello: Equatable {
     var proofs: [FailureDetection.Proof] = []
     /// The private and dampened attributes of all remote nodes. Since protocol version 2.
     var remoteAttributes: [AttributeStore.RemoteEntry] = []
+    /// As in `ManagerMessage.witnessProblem`.
+    var witnessProblem: String?
 }
 
 /// A change of a private or dampened attribute.

@@ -20,6 +20,7 @@ struct SettingsReader {
 
     static let topLevel = [
         "totem", "nodelist", "quorum", "logging", "lockstep", "uidgid", "system", "resources", "nozzle", "qb",
+        "witness",
     ]
 
     mutating func read(_ document: ConfigurationSection) -> ClusterSettings {
@@ -58,6 +59,7 @@ struct SettingsReader {
         checkNodes(settings)
         if let totem, !isCorosyncs { checkTimeouts(settings, in: totem) }
         if !isCorosyncs { checkQuorum(&settings, line: document.sections(named: "quorum").last?.line ?? 0) }
+        if let witness = single("witness", in: document) { settings.witness = readWitness(witness, settings) }
         return settings
     }
 

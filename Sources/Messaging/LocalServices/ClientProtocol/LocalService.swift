@@ -103,6 +103,8 @@ package enum ServiceTimer: Hashable, Sendable {
     case watchedResource(String)
     /// The watchdog is due to be pinged.
     case watchdogPing
+    /// The witness service is due to check its lease.
+    case witness
 }
 
 /// A request from a service to the surrounding daemon.
@@ -123,6 +125,7 @@ package enum DaemonRequest: Sendable, Equatable {
     case readSystem(SystemResource)
     /// Controls the watchdog. Any result arrives as `MessagingDaemon.Event.watchdog`.
     case watchdog(WatchdogRequest)
+    case witness(WitnessTask)
     /// Leaves the cluster cleanly, after moving resources to other nodes.
     case leave
     /// Exits immediately.

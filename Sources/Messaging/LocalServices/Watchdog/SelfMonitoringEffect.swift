@@ -1,5 +1,5 @@
 internal import ClusterConfiguration
-internal import ClusterTypes
+package import ClusterTypes
 internal import Messaging
 
 /// An action requested by the system monitors or the watchdog service. Effects are performed in order.
@@ -25,6 +25,8 @@ package enum WatchdogRequest: Sendable, Equatable {
     /// Changes the timeout. A `WatchdogOutcome` follows.
     case setTimeout(Duration)
     case ping
+    /// Pings the watchdog, unless the request has waited until this time.
+    case pingBefore(Instant)
     /// Disarms the watchdog. A `WatchdogOutcome` follows.
     case disarm
 }

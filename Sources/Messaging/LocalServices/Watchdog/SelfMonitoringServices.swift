@@ -46,7 +46,7 @@ struct SelfMonitoringServices: Sendable {
         case .systemMonitor(let resource): monitors.timerFired(resource, into: &effects)
         case .watchedResource(let prefix): watchdog.checkTimerFired(prefix, map.map, at: now, into: &effects)
         case .watchdogPing: watchdog.pingTimerFired(at: now, into: &effects)
-        case .statisticsAge, .statisticsTracking, .shutdownVote: return false
+        case .statisticsAge, .statisticsTracking, .shutdownVote, .witness: return false
         }
         perform(&map, into: &asked)
         return true

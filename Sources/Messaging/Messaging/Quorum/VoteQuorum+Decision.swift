@@ -83,7 +83,25 @@ extension VoteQuorum {
             expectedVotes: Int(expectedVotes), quorum: Int(quorum), isWaitingForAll: isWaitingForAll && !isQuorate)
         view.deviceVotes = Int(deviceVotes(among: voters))
         view.expectedDeviceVotes = Int(device.votes)
+        witness.apply(to: &view)
         return view
+    }
+
+    /// Returns the log message for gaining or losing quorum.
+    func report(of view: QuorumView) -> MessagingReport {
+        let votes = "\(view.votes) of \(view.expectedVotes) votes, \(view.quorum) needed"
+        return if view.witness != nil, view.witness != .paired {
+            .init(.notice, "this node is alone, and has \(view.isQuorate ? "quorum" : "no quorum")")
+        } else if view.isQuorate {
+            .init(.notice, "this partition has quorum: \(votes)")
+        } else if isWaitingForAll {
+            .init(
+                .notice,
+                "this partition has no quorum yet: waiting for all nodes to join (wait_for_all; \(votes)). If a node "
+                    + "is permanently down, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+        } else {
+            .init(.warning, "this partition has no quorum: \(votes)")
+        }
     }
 
     package var status: QuorumStatus {

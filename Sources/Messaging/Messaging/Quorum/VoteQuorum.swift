@@ -61,6 +61,7 @@ package struct VoteQuorum: Sendable {
     /// The members that have stayed together with this node since the previous ring, if that ring was quorate;
     /// otherwise empty. Only they count when `auto_tie_breaker` decides an even split.
     var quorateSurvivors: [NodeID] = []
+    var witness = WitnessVote()
     private var isFirst = true
     private var isLeaving = false
     private(set) var isSynchronising = false
@@ -90,6 +91,7 @@ package struct VoteQuorum: Sendable {
         // An interrupted synchronisation decides nothing, so the nodes still come from the partition before it.
         quorateSurvivors = isQuorate ? together : []
         isSynchronising = true
+        witness.synchronisationBegan()
         mayDecrease = false
         if members.count > 1 { isFirst = false }
         let hasLost = self.members.contains { !members.contains($0) }
@@ -106,7 +108,9 @@ package struct VoteQuorum: Sendable {
     }
 
     package func sendState() -> [Effect] {
-        let own: [Effect] = [.multicast(.nodeInfo(localInfo)), .multicast(deviceInfo)]
+        let own = [.nodeInfo(localInfo), deviceInfo, witness.state(of: localNode)].compactMap {
+            $0.map(Effect.multicast)
+        }
         return device.name.isEmpty ? own : own + [.multicast(.deviceRegistration(isOn: true, name: device.name))]
     }
 
@@ -139,6 +143,10 @@ package struct VoteQuorum: Sendable {
             if isWaitingForAll { effects.append(.report(.init(.notice, "node \(node) cancelled wait_for_all"))) }
             isWaitingForAll = false
             decideWhenComplete()
+        case .reconfigure(let parameter, _, let value) where WitnessVote.handles(parameter):
+            if let reply = witness.delivered(parameter, value, from: sender, on: localNode) {
+                effects.append(.multicast(reply))
+            }
         case .reconfigure: effects.append(.report(.init(.warning, "node \(sender) requested an unknown vote change")))
         case .deviceRegistration(let isOn, let name): deviceRegistrationReceived(isOn: isOn, name: name, by: sender)
         case .deviceRenaming(let name, let next): if device.name == name { device.name = next }

@@ -58,11 +58,11 @@ extension VoteQuorumMessage {
         case 1:
             let node = try reader.uint32()
             let value = try reader.uint32()
-            guard value <= Self.voteLimit else {
+            let parameter = try reader.take(4).first ?? 0
+            guard value <= Self.voteLimit || WitnessVote.handles(parameter) else {
                 throw .limitExceeded(field: "votes", value: UInt64(value), limit: UInt64(Self.voteLimit))
             }
-            let parameter = try reader.take(4)
-            self = .reconfigure(parameter: parameter.first ?? 0, node: NodeID(node), value: value)
+            self = .reconfigure(parameter: parameter, node: NodeID(node), value: value)
         case 2:
             let operation = try reader.uint32()
             self = .deviceRegistration(isOn: operation == 1, name: try reader.text(255))

@@ -113,6 +113,8 @@ package struct PackedRing: Sendable {
     /// ring is operational on this node.
     package func lastConfirmed(_ id: RingID, at now: Instant) -> Instant? { ring.lastConfirmed(id, at: now) }
 
+    package var pairing: RingPairing { RingPairing(ring) }
+
     package mutating func resetStatistics() { ring.resetStatistics() }
 
     /// Handles one event and appends the resulting effects in order.

@@ -24,7 +24,9 @@ extension RingProtocol {
     mutating func tokenReturned(into effects: inout [Effect]) {
         successorMonitor.tokenReturned(limit: overdueLimit, at: now)
         if let probed = successorMonitor.probed { heard(from: probed, into: &effects) }
-        if let (pause, ring) = successorMonitor.endedSilence.take(), ring == currentRing { effects.append(.detected(.paused(pause))) }
+        if let (pause, ring) = successorMonitor.endedSilence.take(), ring == currentRing {
+            effects.append(.detected(.paused(pause)))
+        }
     }
 
     /// Probes the successor with a ping and a copy of the token. The copy replaces a lost token. It also makes a host

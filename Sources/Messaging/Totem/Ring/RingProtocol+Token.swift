@@ -20,6 +20,7 @@ extension RingProtocol {
         token.noteIdleness(of: visiting, isQuiet: isQuiet, isRepresentative: isRepresentative, settings)
         if !token.isHeld { timers.clear(.tokenHold) }
         token.arrived(at: now)
+        if ringMembers.count > 1 { token.lastShared = .init(ring: currentRing.sequence, at: now) }
         let previousAllReceived = token.lastAllReceivedUpTo
         token.lastAllReceivedUpTo = visiting.allReceivedUpTo
         if state == .operational {

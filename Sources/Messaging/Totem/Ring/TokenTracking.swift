@@ -9,6 +9,8 @@ struct TokenTracking: Sendable, Equatable {
     var lastSeenAt = Instant.origin
     /// When the second most recent token arrived. Every member has forwarded the token since then.
     var previouslySeenAt = Instant.origin
+    /// See `RingPairing.lastShared`. It outlives the ring.
+    var lastShared: RingPairing.Visit?
     /// When this node last forwarded the token; `nil` once the token has returned, or while this node holds it.
     var forwardedAt: Instant?
     /// The shortest token rotation time measured in this ring, or `nil` before the first measurement. It serves as an
@@ -95,7 +97,9 @@ struct TokenTracking: Sendable, Equatable {
 
     /// Resets the state for a new ring. `first` is the `Token.visit` counter of that ring's first token.
     mutating func restart(before first: SequenceNumber, now: Instant) {
-        self = TokenTracking(lateAt: lateAt, forwarded: forwarded, forwardedTo: forwardedTo, sentCount: sentCount)
+        self = TokenTracking(
+            lastShared: lastShared, lateAt: lateAt, forwarded: forwarded, forwardedTo: forwardedTo, sentCount: sentCount
+        )
         lastVisit = first.previous
         lastSequence = first
         lastAllReceivedUpTo = first

@@ -1,5 +1,6 @@
 internal import CLinux
 internal import ClusterTypes
+internal import EventLoop
 internal import Glibc
 internal import LocalServices
 internal import SystemAccess
@@ -34,6 +35,7 @@ final class WatchdogDevice {
         case .open(let path, let timeout): open(path, timeout)
         case .setTimeout(let timeout): if descriptor >= 0 { setTimeout(timeout) }
         case .ping: if descriptor >= 0 { ping() }
+        case .pingBefore(let deadline): if descriptor >= 0, Instant.now() < deadline { ping() }
         case .disarm:
             disarm()
             answer(.disarmed)
@@ -58,6 +60,11 @@ final class WatchdogDevice {
         }
         var identity = [CChar](repeating: 0, count: Int(LOCKSTEP_WATCHDOG_NAME_SIZE))
         isDriver = lockstep_watchdog_identify(descriptor, &identity) == 0
+        if isDriver, marker != nil, lockstep_watchdog_survives_close(descriptor) == 0 {
+            disarm()
+            return answer(
+                .failed("the driver of \(path) stops the watchdog if lockstepd crashes; use another device or softdog"))
+        }
         if isDriver {
             let name = String(decoding: identity.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
             log.notice("watchdog \(path) (\(name)) will reset this host if lockstepd hangs or crashes")

@@ -136,7 +136,7 @@ final class ManagerDriver {
                     time: .now(), kind: .ringFormed(description: description, interruption: interruption)))
         case .configured(let nodes, let watchdog):
             process(.nodesConfigured(nodes))
-            if let watchdog { process(.watchdogConfigured(watchdog)) }
+            process(.watchdogConfigured(watchdog))
         case .livenessCheck(let answer): outlets.agents.post(.livenessCheck(answer))
         case .probed(let answer): answer()
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))

@@ -19,8 +19,22 @@ extension MessagingDriver {
         case .leave: outlets.nodeRequest(.leave)
         case .end(let reason): outlets.nodeRequest(.end(reason: reason))
         case .readSystem(let resource): process(.systemRead(resource, SystemLoad.now(resource)))
-        case .watchdog(let request): outlets.watchdog?(request)
+        case .watchdog(let request):
+            if let watchdog = outlets.watchdog { watchdog(request) } else { runningWitnessThreads()?.send(request) }
+        case .witness(.exchange(let number, let request, let witness)):
+            runningWitnessThreads()?.exchange(number, request, with: witness)
+        case .witness(.store(let number, let memory)): outlets.storeWitnessMemory(number, memory)
+        case .witness(.problemChanged(let problem)): outlets.deliver(.failureDetection(.witnessProblem(problem)))
+        // Leaving cannot begin while the effects of another event are being performed.
+        case .witness(.leave): loop.schedule(at: .origin) { [unowned self] in finishHandover() }
         }
+    }
+
+    private func runningWitnessThreads() -> WitnessThreads? {
+        do { if witnessThreads == nil { witnessThreads = try outlets.startWitnessThreads() } } catch {
+            outlets.nodeRequest(.end(reason: "cannot start the threads for the witness: \(error)"))
+        }
+        return witnessThreads
     }
 
     /// Makes the daemon exit if `outcome` shows that the watchdog could not be armed, or that its timeout is longer
@@ -111,6 +125,7 @@ extension MessagingDriver {
             if hasOtherKeys { keys = .known }
             let (rest, complaint) = adopt(reloaded)
             process(.reloaded(rest, requester: requester, complaint: complaint))
+            process(.witness(.configured(WitnessConfiguration(reloaded.cluster, localNode: localNode))))
         }
         // Announced after every reload, because a reload makes the other nodes restart their count.
         if keys == .known { process(.administered(.changeKeys(phase: 1))) }

@@ -15,66 +15,7 @@ internal import Totem
 /// Nothing here blocks. The disk and the log have their own threads, and the resource manager is reached only through
 /// mailboxes.
 final class MessagingDriver {
-    /// Messages from other threads.
-    enum Message: Sendable {
-        /// Opens the links and starts the protocol.
-        case start(TransportSettings)
-        /// A batch of requests from the resource manager or the AIS services.
-        case requests([MessagingRequest])
-        case checkAccess(user: UInt32, group: UInt32, @Sendable (Bool) -> Void)
-        case quorumChange(QuorumChange)
-        case quorumRulesChanged(QuorumRules)
-        case ringSequenceStored(UInt64)
-        /// A cluster-wide administrative request, such as a reload.
-        case administer(CfgMessage)
-        /// The result of a reload. `requester` identifies the waiting client, or is 0 if there is none.
-        case reloaded(Result<Reloaded, DaemonFailure>, requester: UInt64)
-        /// The result of changing settings at run time through the configuration map (cmap): the new settings, or `nil`
-        /// if the change was rejected.
-        case tuned(Reloaded?)
-        /// The result of a watchdog request.
-        case watchdog(WatchdogOutcome)
-        /// A liveness check: the driver calls this closure to show that its thread is responsive.
-        case livenessCheck(@Sendable () -> Void)
-        /// Stops messaging. `keepsWatchdog` leaves the watchdog armed, because resources may still be running and the
-        /// node must be reset.
-        case stop(keepsWatchdog: Bool)
-    }
-
-    /// A configuration that was loaded at run time.
-    struct Reloaded: Sendable {
-        var cluster: ClusterSettings
-        var transport: TransportSettings
-        var map: ConfigurationMap
-        /// The cmap keys that were changed in the new configuration, but keep their current values because the change
-        /// requires a restart.
-        var keptKeys: Set<String>
-    }
-
-    /// Callbacks to other threads.
-    struct Callbacks: Sendable {
-        /// Delivers membership changes and messages to the resource manager and the AIS services, in the agreed order.
-        var deliver: @Sendable (MessagingEvent) -> Void
-        /// Called for each new Totem ring. The string lists the ring's members and explains why any nodes left. The
-        /// duration is how long there was no working ring.
-        var ringFormed: @Sendable (String, Duration) -> Void
-        /// Writes the ring sequence number to disk. `.ringSequenceStored` arrives once it is durable.
-        var storeRingSequence: @Sendable (UInt64) -> Void
-        /// Writes the expected votes to disk, for use at the next start.
-        var storeExpectedVotes: @Sendable (UInt32) -> Void
-        /// Called when messaging cannot continue, for example because the links cannot be opened.
-        var failed: @Sendable (TransportFailure) -> Void
-        /// Passes a request from a client or another node to the main thread. The result of a reload arrives as
-        /// `.reloaded`.
-        var nodeRequest: @Sendable (NodeRequest) -> Void
-        /// Sends a request to the watchdog thread; `nil` if no watchdog is configured. The watchdog has its own thread
-        /// because some devices take seconds to ping.
-        var watchdog: (@Sendable (WatchdogRequest) -> Void)?
-        /// Called when the links have been closed. No other callback follows.
-        var stopped: @Sendable () -> Void
-    }
-
-    private let loop: EventLoop
+    let loop: EventLoop
     let log: Log
     let outlets: Callbacks
     var settings: ClusterSettings
@@ -96,8 +37,11 @@ final class MessagingDriver {
     private var deferredEvents: [MessagingDaemon.Event] = []
     private var isPerforming = false
     let watchdogTimeout: Duration
-    private var keepsWatchdog = false
-    private var isClosing = false
+    private var shutdown = Shutdown.none
+    /// Started when a witness is first used.
+    var witnessThreads: WitnessThreads?
+
+    private enum Shutdown { case none, handingOver, leaving, disarming }
 
     enum KeyState {
         case settled
@@ -143,7 +87,7 @@ final class MessagingDriver {
             node, localNode: localNode, daemonProcessID: roles.processID, map: map,
             lease: settings.watchdogFencingTimeouts.map {
                 WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed)
-            })
+            }, witness: WitnessStart(settings, localNode: localNode, stored))
     }
 
     func receive(_ message: Message) {
@@ -161,11 +105,15 @@ final class MessagingDriver {
         case .watchdog(let outcome):
             process(.watchdog(outcome))
             if settings.resources.fencesByWatchdog { requireWatchdog(outcome) }
-            if outcome == .disarmed, isClosing { closeLinks() }
+            if outcome == .disarmed, shutdown == .disarming { closeLinks() }
         case .livenessCheck(let answer): answer()
-        case .stop(let keepsWatchdog):
-            self.keepsWatchdog = keepsWatchdog
-            stop()
+        case .witness(let event): process(.witness(event))
+        case .stop(isClean: true):
+            shutdown = .handingOver
+            loop.schedule(after: Self.handoverLimit) { [unowned self] in finishHandover() }
+            process(.witness(.shutdownRequested))
+        case .stop(isClean: false):
+            stop(keepsWatchdog: settings.resources.fencesByWatchdog || witnessThreads != nil)
         }
     }
 
@@ -245,7 +193,7 @@ final class MessagingDriver {
         switch event {
         case .clientRequested, .messaging(.packetReceived): return
         case .messaging, .inProcessClientRequested, .clientConnected, .clientDisconnected, .timerFired, .linkChanged,
-            .transportObserved, .reloaded, .tuned, .bufferRead, .systemRead, .watchdog:
+            .transportObserved, .reloaded, .tuned, .bufferRead, .systemRead, .watchdog, .witness:
             clientServer?.flush()
         }
     }
@@ -361,30 +309,37 @@ final class MessagingDriver {
     /// The time allowed for the last packets to leave the transport's send queue.
     private static let flushTime: Duration = .milliseconds(50)
 
-    private func stop() {
+    /// The time allowed for handing the cluster over to the other node of a pair with a witness.
+    private static let handoverLimit: Duration = .seconds(2)
+
+    func finishHandover() { if shutdown == .handingOver { stop(keepsWatchdog: false) } }
+
+    private func stop(keepsWatchdog: Bool) {
+        shutdown = .leaving
         process(.leaveRequested)
         if daemon.node.hasLeft {
-            close()
+            close(keepsWatchdog: keepsWatchdog)
         } else {
             // The other nodes are being notified first, but they may no longer be running.
             loop.schedule(after: Self.flushTime) { [unowned self] in
                 if !daemon.node.hasLeft { process(.leaveRequested) }
-                close()
+                close(keepsWatchdog: keepsWatchdog)
             }
         }
     }
 
-    private func close() {
+    private func close(keepsWatchdog: Bool) {
         for timer in timers.values { loop.cancel(timer) }
         for timer in serviceTimers.values { loop.cancel(timer) }
         (timers, serviceTimers) = ([:], [:])
         clientServer?.close()
-        isClosing = true
-        if let watchdog = outlets.watchdog, !keepsWatchdog { watchdog(.disarm) } else { closeLinks() }
+        guard !keepsWatchdog, outlets.watchdog != nil || witnessThreads != nil else { return closeLinks() }
+        shutdown = .disarming
+        perform(.watchdog(.disarm))
     }
 
     private func closeLinks() {
-        isClosing = false
+        shutdown = .leaving
         loop.schedule(after: Self.flushTime) { [unowned self] in
             transport?.abandon()
             outlets.stopped()

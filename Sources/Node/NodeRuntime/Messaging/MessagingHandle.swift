@@ -17,7 +17,7 @@ struct MessagingHandle: Sendable {
     var tuned: @Sendable (MessagingDriver.Reloaded?) -> Void
     /// A liveness check: makes the messaging thread call the given closure.
     var call: @Sendable (@escaping @Sendable () -> Void) -> Void
-    /// Leaves the cluster; the main thread then receives `.messagingStopped`. With `keepsWatchdog`, the watchdog stays
-    /// armed.
-    var stop: @Sendable (_ keepsWatchdog: Bool) -> Void
+    /// Leaves the cluster; the main thread then receives `.messagingStopped`. Unless the shutdown `isClean`, a
+    /// watchdog that other nodes rely on stays armed.
+    var stop: @Sendable (_ isClean: Bool) -> Void
 }

@@ -27,7 +27,9 @@ final class MessagingThreads {
     ) throws -> Mailbox<RingStateStore.Request> {
         let loopWorker = try LoopWorker<RingStateStore.Request>()
         let mailbox = loopWorker.mailbox
-        files.serve(loopWorker, log: log) { messaging.post(.ringSequenceStored($0)) }
+        files.serve(
+            loopWorker, log: log, stored: { messaging.post(.ringSequenceStored($0)) },
+            remembered: { messaging.post(.witness(.memoryStored($0))) })
         threads.append(try LoopWorker.start(loopWorker, name: "ring disk"))
         return mailbox
     }
@@ -62,13 +64,16 @@ final class MessagingThreads {
                 deliver: deliver, ringFormed: ringFormed, storeRingSequence: { ringDisk.post(.ringSequence($0)) },
                 storeExpectedVotes: { ringDisk.post(.expectedVotes($0)) },
                 failed: { own.post(.messagingFailed($0.description)) }, nodeRequest: { own.post(.nodeRequest($0)) },
-                watchdog: try startWatchdog(messaging), stopped: { own.post(.messagingStopped) }))
+                watchdog: try startWatchdog(messaging), storeWitnessMemory: { ringDisk.post(.witness($0, $1)) },
+                startWitnessThreads: { [log, directory = settings.directory] in
+                    try WitnessThreads(directory: directory, log: log, messaging: messaging)
+                }, stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },
             sendAIS: { messaging.post(.requests($0)) },
             checkAccess: { messaging.post(.checkAccess(user: $0, group: $1, $2)) },
             reloaded: { messaging.post(.reloaded($0, requester: $1)) }, tuned: { messaging.post(.tuned($0)) },
-            call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop(keepsWatchdog: $0)) })
+            call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop(isClean: $0)) })
     }
 
     /// Starts a thread that uses the local Corosync daemon for messaging.

@@ -2,6 +2,7 @@ internal import EventLoop
 internal import Glibc
 internal import SystemAccess
 internal import Totem
+internal import WitnessProtocol
 
 /// The messaging state that persists across restarts.
 ///
@@ -14,15 +15,19 @@ struct RingStateStore {
         var expectedVotes: UInt32 = 0
         /// Whether the previous daemon left the watchdog armed and the node has not rebooted since.
         var isWatchdogArmed = false
+        var witness = WitnessMemory()
     }
 
     enum Request: Sendable {
         case ringSequence(UInt64)
         case expectedVotes(UInt32)
+        /// The numbers increase.
+        case witness(UInt64, WitnessMemory)
     }
 
     private let sequence: StoredNumber
     private let expectedVotes: StoredNumber
+    private let witness: StoredNumber
     private let retryInterval: Duration
 
     /// Creates a store without reading any files.
@@ -38,6 +43,9 @@ struct RingStateStore {
         expectedVotes = StoredNumber(
             path: "\(directory)/expected-votes", meaning: "the highest expected votes",
             remedy: "delete the file to use the expected votes from corosync.conf")
+        witness = StoredNumber(
+            path: "\(directory)/witness", meaning: "the state of the witness",
+            remedy: "delete the file, and start this node while the other node is running")
     }
 
     /// Reads the state that the previous daemon stored.
@@ -56,15 +64,20 @@ struct RingStateStore {
         return Stored(
             ringSequence: isUsable ? known : .random(in: RingSettings.newNodeSequences),
             expectedVotes: UInt32(clamping: try expectedVotes.load()),
-            isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
+            isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false,
+            witness: WitnessMemory(packed: try witness.load()))
     }
 
     /// Sets up a worker thread to write this store's files. Each request that the worker receives is written to disk,
-    /// and retried if that fails. `stored` is called with each ring sequence number once it is safely on disk.
-    func serve(_ loopWorker: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
+    /// and retried if that fails. `stored` is called with each ring sequence number once it is safely on disk,
+    /// and `remembered` likewise with the number of each state of the witness.
+    func serve(
+        _ loopWorker: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void,
+        remembered: @escaping @Sendable (UInt64) -> Void = { _ in }
+    ) {
         let (loop, mailbox) = (loopWorker.loop, loopWorker.mailbox)
         // A retry can run after a later request, and must not lower the stored number.
-        var durable: UInt64 = 0
+        var (durable, lastMemory): (UInt64, UInt64) = (0, 0)
         loopWorker.setReceiver { request in
             do throws(SystemCallFailure) {
                 switch request {
@@ -75,6 +88,11 @@ struct RingStateStore {
                     }
                     stored(number)
                 case .expectedVotes(let number): try expectedVotes.store(UInt64(number))
+                case .witness(let number, let memory):
+                    guard number >= lastMemory else { return }
+                    lastMemory = number
+                    try witness.store(memory.packed)
+                    remembered(number)
                 }
             } catch {
                 switch request {
@@ -82,10 +100,25 @@ struct RingStateStore {
                     log.error(
                         "cannot store the ring sequence number, which a starting node must do to join: \(error)")
                 case .expectedVotes: log.error("cannot store the expected votes: \(error)")
+                case .witness: log.error("cannot store the state of the witness: \(error)")
                 }
                 // The administrator may free disk space in the meantime.
                 loop.schedule(after: retryInterval) { mailbox.post(request) }
             }
         }
+    }
+}
+
+// One number, so that it is written atomically: the settings, 31 bits of the version, and the flag. At one version a
+// minute, those bits last for 4,000 years.
+extension WitnessMemory {
+    private static let highestVersion: UInt64 = 1 << 31 - 1
+
+    fileprivate init(packed: UInt64) {
+        self.init(version: packed >> 1 & Self.highestVersion, mayClaim: packed & 1 == 1, settings: UInt32(packed >> 32))
+    }
+
+    fileprivate var packed: UInt64 {
+        UInt64(settings) << 32 | min(version, Self.highestVersion) << 1 | (mayClaim ? 1 : 0)
     }
 }

@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
@@ -29,7 +30,8 @@ package let checkLevel = CommandLevel(
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
     let settings = try? LocalCorosyncConfiguration(session).settings
-    let trial = FailureSimulation(present, settings)
+    let problems = settings?.witness == nil ? nil : try session.connection().activity()?.witness?.problems
+    let trial = FailureSimulation(present, settings, witnessProblems: Set((problems ?? [:]).keys))
     let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
     for name in named where !trial.members.contains(name) {
         throw CommandFailure.noSuchObject(
@@ -38,6 +40,9 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     var losses = (named.isEmpty ? trial.members : named).map(FailoverPrediction.Loss.node)
     if arguments.words.isEmpty {
         losses += session.lostLinks(among: trial.members, settings)
+        if settings?.witness != nil, trial.members.count == 2 {
+            losses += [.witness(node: nil)] + trial.members.map { .witness(node: $0) }
+        }
         for device in trial.fencing.devices {
             losses += trial.nodes(thatNeed: device.id).map { .device(device.id, node: $0) }
         }
@@ -48,7 +53,10 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     var documents: [JSON] = []
     for loss in losses {
         let survival = trial.survival(of: loss)
-        if case .device = loss {} else { isSafe = isSafe && survival.isSafe }
+        switch loss {
+        case .device, .witness: break  // These matter only after a second failure.
+        case .node, .link: isSafe = isSafe && survival.isSafe
+        }
         if asJSON {
             documents.append(FailoverPredictionReport.json(survival))
         } else {

@@ -1,6 +1,7 @@
 internal import Agents
 internal import ClusterConfiguration
 internal import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import Explanation
 internal import Fencing
@@ -18,6 +19,8 @@ struct FailoverPrediction: Equatable {
         case link(Int, parts: [[String]])
         /// The failure of `node` while the fence device with the given ID is unavailable.
         case device(String, node: String)
+        /// The failure of the witness, alone or together with a node.
+        case witness(node: String?)
     }
 
     struct Service: Equatable {
@@ -61,6 +64,8 @@ struct FailureSimulation {
     let fencing: FencingConfiguration
     /// Whether `watchdog_fencing` resets nodes that lose quorum, regardless of `no-quorum-policy`.
     private var resetsWithoutQuorum = false
+    /// The nodes that can win through the witness, in the order in which they try; `nil` if there is no witness.
+    private var claimants: [String]?
     private let present: ClusterSnapshot
     private let before: [String: Places]
     /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
@@ -88,10 +93,19 @@ struct FailureSimulation {
 
     /// Creates a simulation that uses the quorum rules in `settings` (corosync.conf). If `settings` is `nil`, every
     /// partition is assumed to have quorum.
-    init(_ present: ClusterSnapshot, _ settings: ClusterSettings?) {
+    ///
+    /// - Parameter witnessProblems: The nodes that cannot rely on the witness.
+    init(_ present: ClusterSnapshot, _ settings: ClusterSettings?, witnessProblems: Set<String> = []) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
-        resetsWithoutQuorum = settings?.resources.fencesByWatchdog ?? false
+        resetsWithoutQuorum = settings?.resources.fencesByWatchdog == true || settings?.witness != nil
+        guard let settings, settings.witness != nil else { return }
+        let places = before.values
+        func rank(_ node: String) -> (Int, Int, Int) {
+            let id = Int(settings.node(named: node)?.id.rawValue ?? 0)
+            return (places.count { $0.promoted.contains(node) }, places.count { $0.all.contains(node) }, -id)
+        }
+        claimants = members.sorted { rank($0) > rank($1) }.filter { !witnessProblems.contains($0) }
     }
 
     func survival(of loss: FailoverPrediction.Loss) -> FailoverPrediction {
@@ -99,6 +113,10 @@ struct FailureSimulation {
         case .node(let node): return end(loss, [members.filter { $0 != node }], broken: [])
         case .device(let device, let node): return end(loss, [members.filter { $0 != node }], broken: [device])
         case .link(_, let parts): return end(loss, parts, broken: [])
+        case .witness(let node):
+            var without = self
+            without.claimants = []
+            return without.end(loss, [members.filter { $0 != node }], broken: [])
         }
     }
 
@@ -127,7 +145,12 @@ struct FailureSimulation {
     }
 
     private func part(_ nodes: [String], against rivals: [[String]], broken: Set<String>) -> Part {
-        let votes = votes(nodes, rivals)
+        var votes = votes(nodes, rivals)
+        if let claimants, nodes.count < members.count {
+            let hasWon =
+                claimants.first { nodes.contains($0) || rivals.joined().contains($0) }.map(nodes.contains) ?? false
+            votes = Votes(isQuorate: hasWon, isMajority: hasWon)
+        }
         let others = members.filter { !nodes.contains($0) }
         var input = present.input
         input.cib.lose(others, controller: nodes.first, keepsQuorum: votes.isQuorate)
@@ -161,6 +184,9 @@ struct FailureSimulation {
         guard let strongest, !survival.isSafe else { return survival }
         if !strongest.isQuorate, resetsWithoutQuorum || present.status.summary.options.quorumPolicy != "ignore" {
             survival.obstacle = parts.count > 1 ? "no partition has quorum" : "the remaining nodes have no quorum"
+            if claimants != nil {
+                survival.obstacle = "\(list(living.sorted(), last: "and")) cannot rely on the witness"
+            }
         } else if present.status.summary.options.isInMaintenance {
             survival.obstacle = "the cluster is in maintenance mode"
         } else if let node = strongest.notFenced.sorted().first {

@@ -17,6 +17,9 @@ struct FailoverPredictionReport {
                 return "\(title) nothing changes: the nodes can still communicate over another link."
             }
             return ([separation(title, parts, survival)] + details(survival)).joined(separator: "\n")
+        case .witness(nil):
+            return console.styled("If the witness fails,", .bold) + " nothing changes while no node or link fails."
+        case .witness(let node?): title = console.styled("If the witness and \(node) both fail,", .bold)
         case .device(let device, let node):
             title =
                 console.styled("If fence device \(device) fails,", .bold)
@@ -36,6 +39,7 @@ struct FailoverPredictionReport {
 
     private func because(_ survival: FailoverPrediction) -> String {
         if case .device = survival.loss { return "" }
+        if case .witness = survival.loss { return "" }
         return survival.obstacle.map { ", because \($0)" } ?? ""
     }
 
@@ -97,6 +101,8 @@ struct FailoverPredictionReport {
         switch survival.loss {
         case .node(let node): members = [.init("node", .string(node))]
         case .link(let number, _): members = [.init("link", .integer(Int64(number)))]
+        case .witness(let node):
+            members = [.init("witness", .bool(true))] + (node.map { [.init("node", .string($0))] } ?? [])
         case .device(let device, let node): members = [.init("device", .string(device)), .init("node", .string(node))]
         }
         members.append(.init("survives", .bool(survival.isSafe)))

@@ -17,6 +17,8 @@ extension ClusterSettings {
     /// - Parameter rivals: The other partitions that stay up. They matter because a quorum device votes for only one
     ///   partition.
     package func votes(of part: [String], among members: [String], against rivals: [[String]] = []) -> Votes {
+        // A working witness lets one node continue. `FailureSimulation` decides which.
+        if witness != nil { return Votes() }
         var simulation = VoteSimulation(self)
         for node in nodes where !members.contains(node.name) { _ = try? simulation.stop(node.id) }
         for node in nodes where members.contains(node.name) && !part.contains(node.name) {

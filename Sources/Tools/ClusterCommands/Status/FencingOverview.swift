@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
@@ -19,16 +20,18 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
             "fencing is disabled (stonith-enabled=false): resources are recovered without ensuring that the failed node is down"
         )
     }
+    for line in WitnessWarnings(session).witnessSummary() { console.printLines(line) }
     var view = StatusView()
     view.sections = .fencing
     let say = { (line: String) in console.print(console.isTerminal ? wrapped(line, to: console.width) : line) }
     let nodes = try session.fencedNodes([], status)
     let settings = try? LocalCorosyncConfiguration(session).settings
+    let activity = try session.connection().activity()
     var lacksMajority = false
     for name in nodes {
         console.print(console.styled(name, .bold))
         var ways = fencing.ways(toFence: name)
-        if ways.joined().contains(FencingConfiguration.watchdog),
+        if ways.joined().contains(FencingConfiguration.watchdog), activity?.witness == nil,
             settings?.votes(of: nodes.filter { $0 != name }, among: nodes).isMajority == false
         {
             ways.removeAll { $0.contains(FencingConfiguration.watchdog) }
@@ -43,6 +46,7 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
             let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
             say("  \(index == 0 ? "fenced by" : "fallback:") \(devices)")
         }
+        if let line = activity?.witnessState(of: name) { say("  " + line) }
         if let time = fencing.failedFencingTest(of: name) {
             say(
                 "  "

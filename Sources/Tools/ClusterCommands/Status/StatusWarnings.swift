@@ -27,6 +27,7 @@ package struct StatusWarnings {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += session.survivalWarnings(present) }
         }
+        lines += WitnessWarnings(session).witnessWarnings(present.status, activity).filter { !lines.contains($0) }
         lines += activity.diskFailures.map { disk in
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
@@ -84,7 +85,9 @@ package struct StatusWarnings {
             node.kind == .member && !activity.members.contains(node.name)
                 && !activity.nodesWithOtherKey.contains(node.name)
         }.map(\.name)
-        if activity.isWaitingForAll, !missing.isEmpty {
+        if activity.witness != nil {
+            obstacles += missing.compactMap { WitnessWarnings(session).witnessObstacle(activity, peer: $0) }
+        } else if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
             // The wait began when the daemon started, which is when its socket was created.
             let time = File.modificationTime(of: nodeDirectory.socket).map {
@@ -199,6 +202,9 @@ package struct StatusWarnings {
         }
         let bare = nodes.filter { fencing.testStatus(of: $0) == .impossible }
         guard !bare.isEmpty else { return nil }
+        if !status.summary.options.countsOnWatchdogs, (try? session.connection().activity())?.witness != nil {
+            return WitnessWarnings(session).unusedWitnessWarning
+        }
         return "No fence device can fence \(list(bare, last: "or")). If "
             + "\(bare.count == 1 ? "that node" : "one of them") fails, its resources will stay down. "
             + "To set up fencing, run: \(programName) fencing setup"
@@ -214,7 +220,10 @@ package struct StatusWarnings {
         if let danger = danger(in: fencing, status) { return danger }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
         let untested = nodes.filter { !fencing.testStatus(of: $0).isGood }
-        guard let first = untested.first, nodes.count > 1 else { return nil }
+        // While a node cannot rely on the witness, a test would stop both nodes.
+        guard let first = untested.first, nodes.count > 1, activity?.witness?.problems.isEmpty != false else {
+            return nil
+        }
         // Suggest another node, because a user who fences the local node cannot see the result.
         let other = untested.first { $0 != activity?.node }
         return "Fencing of \(list(untested, last: "and")) has not been tested with the current devices. To test it, "

@@ -9,7 +9,7 @@ package let fencingLevel = CommandLevel(
         Command("status", ["list"], "Show each node's fence devices and last test result", run: showFencing),
         Command(
             "setup", "Configure a fence device for each node",
-            usage: ["[AGENT] [NAME=VALUE …] [NODE:NAME=VALUE …]"],
+            usage: ["[AGENT] [NAME=VALUE …] [NODE:NAME=VALUE …]", "witness [USER@]HOST", "witness /DIRECTORY"],
             details: """
                 Detects how this node can be fenced, prompts for missing parameters, checks that each device responds,
                 and then configures a fence device for every node that has none. NAME=VALUE sets a parameter for all
@@ -18,12 +18,26 @@ package let fencingLevel = CommandLevel(
                 fencing by power-cycling each node.
                   fencing setup
                   fencing setup fence_ipmilan username=admin password=- n1:ip=10.0.9.1 n2:ip=10.0.9.2
+
+                Two nodes without a fence device can use a witness: a third host with the package lockstep-witness, or
+                a directory that both nodes mount from one. A node that loses the witness's decision stops its
+                resources, or is reset by its watchdog. Resources keep running during the setup.
+                  fencing setup witness 10.0.0.3
                 """,
             options: [
                 CommandOption("for-real", "Then power-cycle each node as a test, this node last"), yesOption,
                 returnOption,
+                CommandOption("manual", "Witness: print a command for HOST, and do not use SSH"),
+                CommandOption("port", value: "PORT", "Witness: the UDP port on which it listens (default: 7631)"),
+                CommandOption("watchdog", value: "DEVICE", "Witness: the nodes' watchdog (default: /dev/watchdog)"),
             ], words: [.agent, .anything],
             run: setUpFencing),
+        Command(
+            "remove", "Stop using the witness", usage: ["witness [[USER@]HOST]"],
+            details: """
+                Turns off fencing by watchdog, removes the witness section and its key from both nodes, and removes the
+                cluster from the witness over SSH. Specify USER@HOST if root cannot log in there. Resources keep running.
+                """, options: [yesOption], words: [.choice(["witness"]), .anything], run: removeWitness),
         Command(
             "test", "Query the fence devices, or test them by fencing a node", usage: ["[NODE …]"],
             details: """

@@ -46,9 +46,9 @@ struct SBDTimeouts: Equatable {
     }
 }
 
-extension Session {
+extension SBDTimeouts {
     /// Returns the device with the timeouts that its disks require if it uses `fence_sbd`, and unchanged otherwise.
-    func addingSBDTimeouts(to device: PlannedDevice) throws(CommandFailure) -> PlannedDevice {
+    static func added(to device: PlannedDevice, _ session: Session) throws(CommandFailure) -> PlannedDevice {
         func value(_ name: String) -> String? { device.parameters.first { $0.name == name }?.value }
         guard device.agent == "fence_sbd", let disks = value("devices") else { return device }
         let program = value("sbd_path") ?? "/usr/sbin/sbd"
@@ -65,7 +65,9 @@ extension Session {
         device.parameters += added
         if !added.isEmpty {
             let settings = added.map { "\($0.name)=\($0.value)" }.joined(separator: " ")
-            once("sbd takes \(timeouts.messageWait) s (msgwait) to fence a node; using \(settings)", console.note)
+            session.once(
+                "sbd takes \(timeouts.messageWait) s (msgwait) to fence a node; using \(settings)", session.console.note
+            )
         }
         return device
     }

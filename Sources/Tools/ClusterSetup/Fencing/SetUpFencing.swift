@@ -13,6 +13,12 @@ internal import ToolReports
 func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "setting up fencing")
     try session.refuseConfirmWithin(of: "\"fencing setup\"")
+    if arguments.word(0) == "witness" {
+        return try setUpWitness(Array(arguments.words.dropFirst()), session, arguments)
+    }
+    for option in ["manual", "port", "watchdog"] where arguments.has(option) {
+        throw CommandFailure.usage("--\(option) applies only to: \(session.programName) fencing setup witness HOST")
+    }
     guard !arguments.has("for-real") || arguments.has("yes") || session.console.isTerminal else {
         throw CommandFailure.usage(
             "fencing setup --for-real power-cycles nodes and needs confirmation, but there is no terminal",
@@ -21,11 +27,15 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
     let (status, fencing) = (present.status, present.fencing())
     let nodes = try session.fencedNodes([], status)
-    let bare = nodes.filter { fencing.ways(toFence: $0).isEmpty }
+    let hasWitness = try session.connection().activity()?.witness != nil
+    // Naming an agent adds devices to a witness.
+    let ignored = hasWitness && !arguments.words.isEmpty ? [FencingConfiguration.watchdog] : nil
+    let bare = nodes.filter { fencing.ways(toFence: $0).allSatisfy { $0 == ignored } }
     if bare.isEmpty {
         session.console.note("every node already has a fence device")
     } else {
-        try configureMissingDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
+        try configureMissingDevices(
+            to: bare, beside: fencing.devices, isPair: nodes.count == 2 && !hasWitness, session, arguments)
     }
     try offerFencingTests(session, arguments)
 }
@@ -60,10 +70,21 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
 
 private func configureMissingDevices(
     to nodes: [String], beside others: [FencingDevice], isPair: Bool, _ session: Session, _ arguments: Arguments
-) throws(CommandFailure) {
+) throws {
+    if isPair, arguments.words.isEmpty {
+        session.console.note(
+            "two nodes can use a third host instead of a fence device. "
+                + (session.console.isTerminal
+                    ? "For that, enter \"witness\" as the agent"
+                    : "For that, run: \(session.programName) fencing setup witness HOST"))
+    }
     var setup = FencingSetup(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
     try setup.chooseAgent()
-    let devices = try setup.devices().map(session.addingSBDTimeouts)
+    if setup.answers.agent == "witness" {
+        session.console.write("Witness host or directory: ")
+        return try setUpWitness([trimmed(session.console.readLine() ?? "")], session, arguments)
+    }
+    let devices = try setup.devices().map { try SBDTimeouts.added(to: $0, session) }
     try setup.requireDistinctTargets(devices, beside: others)
     for device in devices { try setup.check(device) }
     try session.requireConsent(
@@ -153,6 +174,7 @@ private struct FencingSetup {
             answers.agent = try ask("Fence agent", usual: first?.agent) ?? first?.agent
             if answers.agent == first?.agent { for (name, value) in first?.answers ?? [:] { answers[name] = value } }
         }
+        if answers.agent == "witness" { return }
         guard let agent = answers.agent else {
             let watchdog = traits.watchdog.map {
                 " This node has a watchdog (\($0)). With three or more nodes, you can set watchdog_fencing in corosync.conf instead."

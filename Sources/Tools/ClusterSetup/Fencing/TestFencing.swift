@@ -32,8 +32,9 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
         return
     }
     guard let activity = try session.connection().activity() else { return }
-    var problems = 0
+    var problems = activity.witness?.problems.count { nodes.contains($0.key) } ?? 0
     for node in nodes {
+        if let line = activity.witnessState(of: node) { session.console.printLines("\(node): \(line)", hanging: 2) }
         problems += try ask(Set(fencing.ways(toFence: node).joined()).sorted(), of: node, activity.members, session)
     }
     guard problems == 0 else {
@@ -200,6 +201,12 @@ struct FencingTest {
             count > 2
             && settings?.votes(of: activity.members.filter { $0 != node }, among: activity.members).isQuorate != true
         if !session.options.forces {
+            if let (other, problem) = activity.witness?.problems.first(where: { $0.key != node }) {
+                throw CommandFailure(
+                    .unsafe,
+                    "without \(node), \(other) would stop too: it cannot rely on the witness, because \(problem)",
+                    advice: "Fix that first, or use --force.")
+            }
             if losesQuorum {
                 throw CommandFailure(
                     .unsafe, "without \(node), the remaining nodes would lose quorum and stop all resources",

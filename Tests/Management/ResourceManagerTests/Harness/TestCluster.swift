@@ -370,7 +370,7 @@ final class TestCluster {
             schedule(.zero, number, .agentFinished(run, AgentOutcome(.terminated)))
         case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
         case .unwatchResource(let resource): nodes[index].watched.remove(resource)
-        case .messaging(.reportFailure): break
+        case .messaging(.reportFailure), .messaging(.witness): break
         case .computeSchedule(let id, let snapshot, let time):
             scheduleCount += 1
             schedule(scheduleDuration, number, .scheduleComputed(id, scheduler(snapshot, time)))

@@ -22,7 +22,7 @@ struct WatchdogHarness {
     var device: (WatchdogRequest) -> WatchdogOutcome? = { request in
         switch request {
         case .open(_, let timeout), .setTimeout(let timeout): .armed(timeout: timeout)
-        case .ping: nil
+        case .ping, .pingBefore: nil
         case .disarm: .disarmed
         }
     }

@@ -236,7 +236,7 @@ import Testing
             switch request {
             case .open: .armed(timeout: .seconds(6))
             case .ping: .disarmed
-            case .setTimeout, .disarm: nil
+            case .setTimeout, .pingBefore, .disarm: nil
             }
         }
         world.start()

@@ -1,0 +1,32 @@
+// The part of the messaging interface that concerns the witness of a two-node cluster. See docs/witness.md.
+
+/// What a node of a cluster with a witness may do.
+package enum WitnessStanding: String, Sendable, Hashable {
+    /// Both nodes are in the ring.
+    case paired
+    /// This node is alone, and is waiting for the witness. It must leave its resources as they are.
+    case undecided
+    /// This node is alone and may continue, but its peer may still be running resources.
+    case won
+    /// This node is alone and may continue, and its peer runs no resources.
+    case peerDown = "peer-down"
+    /// This node is alone and must not run resources, so it has no quorum.
+    case lost
+
+    /// Whether this node is the only one that can act for the cluster.
+    package var hasWon: Bool { self == .won || self == .peerDown }
+}
+
+/// What the resource manager and the AIS services tell the messaging layer of a node that has a witness.
+package enum WitnessHint: Sendable, Equatable {
+    /// Both members of this ring have the same CIB on disk.
+    case synchronised(RingID)
+    /// Whether this node should win a network partition, because it runs the more important resources.
+    case preferred(Bool)
+    /// This node has lost, and has stopped all its resources. It is the only member of this ring.
+    case resourcesStopped(RingID)
+    /// An administrator has confirmed that the peer is down. This node is the only member of this ring.
+    case peerConfirmedDown(RingID)
+    /// Applications have begun to use the AIS services. From now on, only a reset is certain to stop them.
+    case applicationsConnected
+}

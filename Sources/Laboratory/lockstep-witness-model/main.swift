@@ -1,0 +1,4 @@
+import Glibc
+import WitnessModel
+
+exit(WitnessModelTool.run(arguments: Array(CommandLine.arguments.dropFirst())))

@@ -1,0 +1,52 @@
+import CIB
+import ClusterTypes
+import Scheduler
+import XMLTree
+
+/// Tells the messaging layer of a pair with a witness what only the resource manager knows. See docs/witness.md.
+struct WitnessHints: Sendable {
+    private var synchronisedRing: RingID?
+    private var isPreferred: Bool?
+    /// The CIB version and the standing for which the resources were last examined.
+    private var examined: (version: CIBVersion, standing: WitnessStanding)?
+
+    /// Returns the hints that have become true. Call it after every event if the cluster has a witness.
+    ///
+    /// - Parameters:
+    ///   - isDurable: Whether all members have the same CIB on disk.
+    ///   - isIdle: Whether the DC has nothing left to do.
+    mutating func update(_ view: QuorumView, isDurable: Bool, isIdle: Bool, in cluster: ClusterView) -> [WitnessHint] {
+        guard let standing = view.witness, cluster.isSettled, cluster.members.count == view.members.count else {
+            return []
+        }
+        var hints: [WitnessHint] = []
+        if standing == .paired, isDurable, synchronisedRing != view.ring {
+            synchronisedRing = view.ring
+            hints.append(.synchronised(view.ring))
+        }
+        guard isIdle, standing == .paired || standing == .lost,
+            examined.map({ $0 != (cluster.document.version, standing) }) ?? true
+        else { return hints }
+        examined = (cluster.document.version, standing)
+        let resources = readClusterStatus(cluster.schedulerInput).instances.filter {
+            $0.definition["class"] != "stonith"
+        }
+        if standing == .lost {
+            let isStopped = Self.weight(of: cluster.settings.nodeName, resources) == (0, 0)
+            return isStopped && cluster.options.staysStoppedWithoutQuorum ? [.resourcesStopped(view.ring)] : []
+        }
+        guard let peer = view.members.first(where: { $0 != cluster.settings.node }) else { return hints }
+        let (own, other) = (
+            Self.weight(of: cluster.settings.nodeName, resources), Self.weight(of: cluster.name(of: peer), resources)
+        )
+        let isPreferred = own == other ? cluster.settings.node < peer : own > other
+        defer { self.isPreferred = isPreferred }
+        return isPreferred == self.isPreferred ? hints : hints + [.preferred(isPreferred)]
+    }
+
+    /// Counts the promoted resources and all active resources of a node, including failed ones.
+    private static func weight(of node: String, _ resources: [ResourceCondition]) -> (promoted: Int, active: Int) {
+        let active = resources.filter { $0.places.contains { $0.node == node } }
+        return (active.count { $0.role == .promoted }, active.count)
+    }
+}

@@ -1,0 +1,17 @@
+internal import Glibc
+internal import SystemAccess
+
+/// Replaces this process with `lockstep-witness`. Returns an exit status only if that fails.
+func runWitnessProgram(arguments: [String]) -> Int32 {
+    let own = realpath("/proc/self/exe", nil)
+    defer { free(own) }
+    let path = own.map { String(cString: $0) } ?? ""
+    let beside = path.lastIndex(of: "/").map { [String(path[..<$0]), path[..<$0] + "/../sbin"] } ?? []
+    let program = (beside + ["/usr/sbin"]).map { $0 + "/lockstep-witness" }.first { access($0, X_OK) == 0 }
+    let failure = Subprocess.execute(program ?? "lockstep-witness", arguments)
+    let problem =
+        failure.code == ENOENT
+        ? "the witness server is not installed on this host. Install the package lockstep-witness." : "\(failure)"
+    writeAll(STDERR_FILENO, Array("lockstep witness: \(problem)\n".utf8))
+    return EX_UNAVAILABLE
+}
