@@ -6,6 +6,7 @@ internal import Messaging
 internal import ResourceManager
 internal import Totem
 internal import WitnessProtocol
+internal import XMLTree
 
 // The faults of hard runs: badly timed failures and administrator actions. See `FaultProfile`.
 extension SimulatedCluster {
@@ -127,6 +128,8 @@ extension SimulatedCluster {
     /// the disks of a majority are replaced faster than they resynchronize, even a correct cluster loses changes, so
     /// the simulator avoids that.
     private func canReplaceDisk(_ node: Int) -> Bool {
+        // A pair with a witness can stay apart for so long that the other node has not recovered from its own new disk.
+        if witness != nil, nodes[1 - node].storedDocument?.section(.resources)?.children.first == nil { return false }
         let atStake = cibChecker.acknowledgedChanges.union(CIBChecker.content(of: nodes[node].storedDocument))
         let others = nodes.indices.filter { $0 != node }.map { CIBChecker.content(of: nodes[$0].storedDocument) }
         return atStake.allSatisfy { change in others.count { !$0.contains(change) } < nodes.count / 2 }

@@ -53,9 +53,10 @@ extension SimulatedCluster {
             status = status == 2 ? 0 : 2
             trace(node, "the fence device misreports the power of \(target)")
         }
-        // A false "off" can get a node that is merely slow excluded and fenced, but must never break safety.
+        // A false "off" can get a node that is merely slow excluded and fenced, and its accuser too, but must
+        // never break safety.
         if status == 2, nodes[subject].isUp {
-            groundTruth.disturbed(nodes[subject].id, for: max(delay, token), at: now)
+            for each in [subject, node] { groundTruth.disturbed(nodes[each].id, for: max(delay, token), at: now) }
         }
         let powerCycle = nodes[node].machine.powerCycle
         scheduleForManager(node, .agentDone(run, .query, ending: .exited(status), powerCycle: powerCycle), after: delay)
