@@ -82,6 +82,12 @@ class Trial:
         return self.network.dropping(both_ways(["n1"], ["n2"]))
 
     def documented_situations(self):
+        self.begin("a power loss after the token timeout was changed")
+        for node in self.cluster.nodes.values():
+            node.run("sh", "-c", "sed -i 's/token: 1000/token: 990/' /etc/corosync/corosync.conf; pkill -HUP -ox lockstepd")
+        time.sleep(3)
+        self.cluster.power_off("n2")
+        self.expect("the resource on n1", lambda: self.runs_on("n1"))
         self.begin("a partition")
         with self.partitioned():
             self.expect("n2 to continue alone", lambda: "OFFLINE: [ n1 ]" in self.lockstep("n2", "status"))

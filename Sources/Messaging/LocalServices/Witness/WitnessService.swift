@@ -68,7 +68,8 @@ struct WitnessService: Sendable {
         } else if session != nil || isPaired {
             exchange.abandon()
             start(at: now, into: &effects)
-            if session == nil { effects.append(.messaging(.witnessUpdated(.standing(nil)))) }
+            // This also makes the resource manager repeat its hints, which a new session does not have.
+            effects.append(.messaging(.witnessUpdated(.standing(nil))))
             let text = session.map { "using the witness \($0.configuration.settings.location)" }
             effects.append(.report(.init(.notice, text ?? "the witness is no longer used")))
         }
