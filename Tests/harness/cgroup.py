@@ -11,7 +11,8 @@ def unified_hierarchy():
 
 
 def systemd_hierarchy():
-    return "/sys/fs/cgroup" if unified_hierarchy() == "/sys/fs/cgroup" else "/sys/fs/cgroup/systemd"
+    """Returns the hierarchy for containers that run systemd, which has required cgroup v2 since version 258."""
+    return unified_hierarchy() or "/sys/fs/cgroup/systemd"
 
 
 def remove_tree(path):
