@@ -89,7 +89,7 @@ test-low-priority:
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/harness/debian-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/harness/debian-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@flake8 $(PYTHON_FILES)

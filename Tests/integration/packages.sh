@@ -2,88 +2,28 @@
 # Tests the Debian packages on freshly installed containers that run systemd. Two of them become a pair with verified fencing and a web
 # server, using only the commands in the README. On a third, the package is installed, upgraded while a resource runs, protected from removal
 # while it runs, removed and purged.
-# shellcheck source-path=SCRIPTDIR source=library.sh
-if [ -z "${LOCKSTEP_PACKAGES_MOUNTS:-}" ]; then exec env LOCKSTEP_PACKAGES_MOUNTS=own unshare --mount bash "$0"; fi
-. "$(dirname "$0")/library.sh"
-need_root
-need mmdebstrap dh lintian curl python3 cc pkg-config
-
-# The disks are in memory, because dpkg syncs after every file.
-disks=$scratch/disks
-mkdir "$disks"
-mount -t tmpfs tmpfs "$disks"
+# shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
+. "$(dirname "$0")/../harness/debian-nodes.sh"
+need lintian curl python3 cc pkg-config
 clusterctl network "$bridge" 10.0.0 alpha beta gamma boards=100
+trap '[ -z "${supply:-}" ] || kill "$supply" 2>/dev/null || true; remove_nodes' EXIT
 
-# init NODE: prints the PID of the node's init process, or fails if the node is powered off.
-init() { clusterctl init "$1"; }
-# machine_on NAME: boots the node from a fresh installation, plus whatever it has written since.
-machine_on() {
-    local disk=$disks/$1
-    mkdir -p "$disk"/{root,files,work}
-    mountpoint -q "$disk/root" ||
-        mount -t overlay overlay "$disk/root" -o "lowerdir=$disks/new,upperdir=$disk/files,workdir=$disk/work"
-    clusterctl boot-systemd "$1" "$disk/root"
-}
-# begin NAME: boots a node for the first time and waits until its systemd has finished starting.
-begin() {
-    machine_on "$1"
-    for _ in $(seq 150); do
-        case $(at "$1" systemctl is-system-running 2>/dev/null) in running | degraded) return ;; esac
-        sleep 0.2
-    done
-    skip "systemd does not run in a namespace here: $(tail -n 1 "$scratch/$1.log")"
-}
-machine_off() { clusterctl power-off "$1"; }
-is_off() { ! init "$1"; }
-enter() { nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --wdns=/root "${@:2}"; }
-# at NODE COMMAND...: runs a command as root on the node.
-at() { enter "$1" --net -- env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
-# apt_get NODE WORDS...: runs apt-get on the node, using the host's network.
-apt_get() { enter "$1" -- env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -y --no-install-recommends "${@:2}"; }
-finish() {
-    [ -z "${supply:-}" ] || kill "$supply" 2>/dev/null || true
-    cd /
-    umount --recursive --lazy "$disks"
-    clean_up
-}
-trap finish EXIT
-
-# Build the packages. In parallel, install a minimal Debian and download the packages that are needed later.
-mmdebstrap --quiet --variant=minbase --include=dbus,systemd,systemd-sysv,iproute2 --skip=cleanup/apt/lists bookworm "$disks/new" \
-    >"$scratch/disk.log" 2>&1 &
-making=$!
-made=$scratch/packages
-PACKAGES=$made DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$top/packaging/build" >"$scratch/build.log" 2>&1 || fail "no packages: $(cat "$scratch/build.log")"
-wait $making || skip "no Debian can be made here: $(tail -n 1 "$scratch/disk.log")"
-lintian --fail-on error,warning "$made"/*.changes >"$scratch/lintian.log" 2>&1 &
+# Prepare Debian while the packages are built.
+"$top/Tests/harness/debian-tree" bookworm >/dev/null 2>&1 &
+build_packages
+use_debian bookworm
+lintian --fail-on error,warning "$packages"/*.changes >"$scratch/lintian.log" 2>&1 &
 judging=$!
-mkdir "$disks/new/packages"
-cp "$made"/lockstep*.deb "$disks/new/root/"
-cp "$made"/lockstep_*.deb "$disks/new/packages/node.deb"
-cp "$made"/lockstep-compat_*.deb "$disks/new/packages/names.deb"
-cp "$made"/lockstep-witness_*.deb "$disks/new/packages/witness.deb"
-dpkg-deb -R "$disks/new/packages/node.deb" "$scratch/later"
-sed -i 's/^Version: .*/&.1/' "$scratch/later/DEBIAN/control"
-dpkg-deb -Znone -b "$scratch/later" "$disks/new/packages/later.deb" >/dev/null
-chroot "$disks/new" sh -c 'cd /root && apt-get install -y --download-only ./lockstep*.deb apache2' \
-    >"$scratch/download.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/download.log")"
 
 # No file may belong to another package, so that lockstep can be installed alongside Pacemaker and Corosync in any order.
-for package in "$made"/{lockstep_,lockstep-witness_,liblockstep}*.deb; do
+for package in "$packages"/{lockstep_,lockstep-witness_,liblockstep}*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar t | sed -n 's|^\.\(/.*[^/]\)$|\1|p'
 done >"$scratch/files"
 taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^\(lib\)\?lockstep') || true
 [ -z "$taken" ] || fail "files of other packages: $taken"
 
-# The two library packages alone are enough to build and run a program.
-for package in "$made"/liblockstep*.deb; do dpkg-deb -x "$package" "$scratch/libraries"; done
-libdir=$(echo "$scratch"/libraries/usr/lib/*)
-read -ra flags <<<"$(PKG_CONFIG_SYSROOT_DIR=$scratch/libraries PKG_CONFIG_LIBDIR=$libdir/pkgconfig pkg-config --cflags --libs libSaTmr)"
-cc -pthread -o "$scratch/timers" "$top/Tests/ais/tmr.c" "${flags[@]}" -Wl,-rpath,"$libdir"
-"$scratch/timers" >/dev/null || fail "the packaged libSaTmr does not work"
-
 # 1. The pair of the README. Each node has a BMC, of which only the power switch is simulated.
-begin boards
+first_boot boards
 apt_get boards install python3-pyghmi >"$scratch/boards.log" 2>&1 || fail "no boards: $(tail "$scratch/boards.log")"
 power=$disks/boards/root/root
 cat >"$power/board.py" <<'END'
@@ -130,7 +70,7 @@ for name in alpha beta; do
     at boards ip address add "$board/24" dev eth0
     at boards python3 board.py $name "$board" >>"$scratch/boards.log" 2>&1 </dev/null &
     disown
-    begin $name
+    first_boot $name
 done
 supply &
 supply=$!
@@ -181,21 +121,25 @@ supply=""
 for name in alpha beta boards; do machine_off $name; done
 
 # 2. The life of the package.
-begin gamma
+first_boot gamma
 inside() { at gamma "$@"; }
 install() { apt_get gamma "$@"; }
-files() { inside find / -xdev -path /packages -prune -o -path /root -prune -o -path /var/cache -prune -o -path /tmp -prune -o -print | sort; }
-# Install the libraries first, because they stay when the package is removed.
-install install libknet1 libmicrohttpd12 libxml2 >"$scratch/install.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/install.log")"
+files() { inside find / -xdev -path /root -prune -o -path /var/cache -prune -o -path /tmp -prune -o -print | sort; }
+# Install the dependencies first, because they stay when the packages are removed.
+install_packages gamma libknet1 libmicrohttpd12 libstonithd26 libxml2 pacemaker-common pacemaker-resource-agents
 files >"$scratch/before"
 
 # After installation, the daemon stays disabled until it is configured.
-install install /packages/node.deb /packages/names.deb >"$scratch/install.log" 2>&1 || fail "not installed: $(cat "$scratch/install.log")"
+install_packages gamma lockstep lockstep-compat
 [ "$(inside systemctl is-enabled lockstepd)" = disabled ] || fail "the daemon starts unasked"
 inside getent group haclient >/dev/null || fail "there is no group haclient"
 [ "$(inside stat -c %G:%a /var/log/lockstep)" = lockstep-log:2750 ] || fail "the logs are open to others than their group"
-removed=$(install --simulate install crmsh | sed -n 's/^Remv \([^ ]*\).*/\1/p')
-[ "$removed" = lockstep-compat ] || fail "for crmsh would go, instead of only our names: $removed"
+# Packages that depend on Corosync or Pacemaker accept ours.
+install --simulate install booth-pacemaker corosync-notifyd corosync-qdevice crmsh dlm-controld pcs resource-agents-paf sbd >"$scratch/plan"
+if grep -E '^Remv|^Inst (corosync|pacemaker|pacemaker-cli-utils) ' "$scratch/plan"; then fail "a package does not accept lockstep-compat"; fi
+for path in /etc/corosync/uidgid.d /usr/lib/ocf/resource.d/pacemaker/{controld,ping} /usr/share/pacemaker/pacemaker.rng /var/log/corosync; do
+    inside test -e "$path" || fail "$path is missing"
+done
 clusterctl print-conf gamma=10.0.0.3 >"$disks/gamma/root/etc/corosync/corosync.conf"
 inside corosync-keygen >/dev/null
 
@@ -251,7 +195,10 @@ log_in() {
 inside crm web disable
 [ "$(inside systemctl is-enabled lockstep-web)$(inside systemctl is-active lockstep-web)" = disabledinactive ] || fail "the page does not end"
 
-install install /packages/later.deb >"$scratch/upgrade.log" 2>&1 || fail "no upgrade: $(cat "$scratch/upgrade.log")"
+dpkg-deb -R "$packages"/lockstep_*.deb "$scratch/later"
+sed -i 's/^Version: .*/&.1/' "$scratch/later/DEBIAN/control"
+dpkg-deb -Znone -b "$scratch/later" "$disks/gamma/root/root/later.deb" >/dev/null
+install install ./later.deb >"$scratch/upgrade.log" 2>&1 || fail "no upgrade: $(cat "$scratch/upgrade.log")"
 untouched "the upgrade"
 [ "$(daemon)" = "$first" ] || fail "the upgrade has restarted the daemon"
 # The commands that the upgrade prints must work as they are.
@@ -281,8 +228,15 @@ files >"$scratch/after"
 left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journal\|lib/apt\|lib/dpkg\|lib/systemd\)/\|^/etc/[a-z]*-$') || true
 [ -z "$left" ] || fail "left behind: $left"
 
+# The two library packages alone are enough to build and run a program. The compiler is the host's.
+install_packages gamma liblockstep1 liblockstep-dev
+root=$disks/gamma/root
+read -ra flags <<<"$(PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_LIBDIR=$(echo "$root"/usr/lib/*/pkgconfig) pkg-config --cflags --libs libSaTmr)"
+cc -pthread -o "$root/root/timers" "$top/Tests/ais/tmr.c" "${flags[@]}"
+inside ./timers >/dev/null || fail "the packaged libSaTmr does not work"
+
 # The witness needs no other package of ours, starts by itself, and can read what root registers.
-install install /packages/witness.deb >"$scratch/install.log" 2>&1 || fail "cannot install the witness: $(cat "$scratch/install.log")"
+install_packages gamma lockstep-witness
 is_serving() { inside journalctl -u lockstep-witness | grep -q 'on UDP port 7631'; }
 wait_for 20 "the witness to start" is_serving
 [ "$(inside systemctl is-enabled lockstep-witness)" = enabled ] || fail "the witness is not enabled"
@@ -293,7 +247,7 @@ inside test ! -e /var/lib/lockstep-witness || fail "the witness's keys were left
 
 # 3. An sbd that is enabled for Corosync starts and stops with lockstepd, with and without lockstep-compat, and resets a node whose daemon has
 # died. There is no real watchdog here.
-install install /packages/node.deb procps sbd >"$scratch/install.log" 2>&1 || fail "no sbd: $(cat "$scratch/install.log")"
+install_packages gamma lockstep procps sbd
 printf 'SBD_WATCHDOG_DEV=/dev/null\nSBD_MOVE_TO_ROOT_CGROUP=no\nSBD_OPTS=-R\n' | inside tee /etc/default/sbd >/dev/null
 inside lockstep cluster init --yes >"$scratch/init.log" 2>&1 || fail "no cluster alongside sbd: $(cat "$scratch/init.log"; inside journalctl -n 30)"
 sbd_is() { [ "$(inside systemctl is-active sbd)" = "$1" ]; }
@@ -303,7 +257,7 @@ for name in corosync pacemaker; do
 done
 inside lockstep --force cluster stop
 wait_for 4 "sbd to end with the node" sbd_is inactive
-install install /packages/names.deb >"$scratch/install.log" 2>&1 || fail "no names: $(cat "$scratch/install.log")"
+install_packages gamma lockstep-compat
 for verb in start restart; do
     inside timeout 30 systemctl $verb pacemaker || fail "no $verb alongside sbd: $(inside journalctl -n 30)"
 done
