@@ -23,6 +23,12 @@ let quickStart: [LinkerSetting] = [
         ], .when(platforms: [.linux]))
 ]
 
+/// Linker settings that let one daemon binary run with either soname of libxml2. See tools/link/daemon.
+let lateLibXML2: [LinkerSetting] = [
+    .unsafeFlags(
+        ["-Xclang-linker", "--config=\(Context.packageDirectory)/tools/link/daemon"], .when(platforms: [.linux]))
+]
+
 func library(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(name: name, dependencies: dependencies, swiftSettings: strict)
 }
@@ -306,7 +312,9 @@ let package = Package(
                 tests(
                     "AISRoutes",
                     ["AISClient", "AISLocks", "AISRequests", "AISTypes", "APIMessages", "ClusterTypes", "LocalAPI"]),
-                .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
+                .executableTarget(
+                    name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict, linkerSettings: lateLibXML2
+                ),
             ]),
         // The command-line tools and the web UI.
         layer(

@@ -4,6 +4,7 @@ internal import EventLoop
 internal import Glibc
 internal import KronosnetTransport
 internal import SystemAccess
+internal import XMLTree
 
 /// The entry point of `lockstepd`.
 package enum Daemon {
@@ -57,6 +58,7 @@ package enum Daemon {
         // Writing to a client or worker that has exited must fail with EPIPE instead of killing the daemon.
         signal(SIGPIPE, SIG_IGN)
         do { try EventLoop.blockSignals(Node.signals) } catch { throw DaemonFailure(.system, error.description) }
+        loadLibXML2()
         let settings = try NodeSettings(options)
         do {
             for directory in settings.directory.directories {
@@ -75,6 +77,13 @@ package enum Daemon {
             log.error(error.description)
             return error.status.rawValue
         }
+    }
+
+    /// Uses libxml2 once, which loads it. Later, a missing library would end a running node, and a slow disk would
+    /// stall it.
+    private static func loadLibXML2() {
+        _ = try? RelaxNGSchema(
+            parsing: #"<element name="a" xmlns="http://relaxng.org/ns/structure/1.0"><empty/></element>"#)
     }
 
     /// Returns the log settings for a node.

@@ -19,9 +19,21 @@ func runServiceManager(_ verb: String) throws(CommandFailure) {
     }
 }
 
+/// Makes pacemaker.service and corosync.service aliases of the daemon's unit, or gives the names back. It does nothing
+/// while the daemon runs, because systemd can move a name only between stopped units.
+func setUnitAliases(_ isOn: Bool) throws(CommandFailure) {
+    let helper = try daemonProgram().dropLast("lockstepd".count) + "lockstep-unit-names"
+    // A build tree has no helper.
+    guard fileExists(String(helper)), !runShellLine("systemctl --quiet is-active lockstepd.service") else { return }
+    guard runShellLine("\"$@\"", String(helper), isOn ? "on" : "off") else {
+        throw CommandFailure(.failure, "cannot switch this host \(isOn ? "to" : "from") Lockstep")
+    }
+}
+
 /// Starts the daemon and waits until it responds. If `enables` is true and systemd is in use, also enables it at boot.
 func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
     if hasServiceManager(session) {
+        try setUnitAliases(true)
         try runServiceManager(enables ? "enable --now" : "start")
     } else {
         let program = try daemonProgram()

@@ -101,6 +101,9 @@ private func discardConfiguration(_ session: Session) throws(CommandFailure) {
     let files = [directory.configuration, directory.authKey, directory.state].filter(fileExists)
     guard !files.isEmpty else { throw .noSuchObject("this host has no cluster configuration") }
     withdrawInvitations(session)
-    if hasServiceManager(session) { try runServiceManager("disable") }
+    if hasServiceManager(session) {
+        try runServiceManager("disable")
+        try setUnitAliases(false)
+    }
     for file in files { session.console.note("kept a backup: \(try moveToBackup(file))") }
 }

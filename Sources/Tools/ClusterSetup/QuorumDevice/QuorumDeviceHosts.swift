@@ -56,7 +56,8 @@ struct QdeviceNode {
         try host.run(
             "systemctl --quiet is-active corosync.service || { echo 'it requires corosync.service, which is not active'; exit 1; }",
             to: "use corosync-qdevice",
-            advice: "To make corosync.service an alias of lockstepd, run on \(host.name): apt install lockstep-compat")
+            advice: "To make corosync.service an alias of lockstepd, run on \(host.name): "
+                + "lockstep cluster stop; lockstep cluster start")
     }
 
     /// Throws unless the node can open a connection to corosync-qnetd.
