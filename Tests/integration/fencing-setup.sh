@@ -80,7 +80,11 @@ wait_for 20 "the devices and the service" started
 says "n1: fence-n1 is reachable from n2 n2: fence-n2 is reachable from n1" on n1 fencing test
 says "has not been tested" on n1 status
 
+on n1 resource move d n2 --wait 2>/dev/null
 on n1 fencing test --for-real n2 --yes --return 20 2>"$scratch/said" || fail "the proof: $(cat "$scratch/said")"
+on n1 history outages d | grep -q 'lost' && fail "d was not moved before its node was fenced: $(on n1 history outages)"
+on n1 history outages | grep -q 'fence-n' && fail "fence devices are listed as outages: $(on n1 history outages)"
+wait_for 20 "d to return to n2, whose standby has ended" runs_on n1 d n2
 on n2 fencing test --for-real n1 --yes --return 20 2>"$scratch/said" || fail "the other proof: $(cat "$scratch/said")"
 [ "$(on n2 fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ] || fail "fencing was not tested for both nodes: $(on n2 fencing status)"
 on n2 status | grep -q Attention && fail "something is still to be done: $(on n2 status)"

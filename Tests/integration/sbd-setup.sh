@@ -4,7 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need losetup sbd fence_sbd
+need losetup script sbd fence_sbd
 
 truncate -s 4M "$scratch/disk.image"
 disk=$(losetup --find --show "$scratch/disk.image") || skip "no loop device is available"
@@ -23,6 +23,9 @@ refuses "could not read the SBD timeouts from $disk"
 sbd -R -d "$disk" -1 15 -4 31 create >/dev/null
 for node in n1 n2; do sbd -R -d "$disk" allocate $node >/dev/null 2>&1; done
 refuses "power_timeout=30 is too short" power_timeout=30
+
+echo n | script -qc "$bin/lockstep --root $scratch/n1 fencing setup fence_sbd devices=$disk" /dev/null >"$scratch/output"
+if grep -qi plug "$scratch/output" || ! grep -q 'This will add' "$scratch/output"; then fail "unexpected prompts: $(cat "$scratch/output")"; fi
 
 on n1 configure property stonith-timeout=20s
 on n1 --wait fencing setup fence_sbd devices="$disk" >"$scratch/output" 2>&1 || fail "the setup failed: $(cat "$scratch/output")"

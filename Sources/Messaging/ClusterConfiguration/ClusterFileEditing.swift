@@ -108,20 +108,78 @@ extension ClusterSettings {
     /// Returns the text of a corosync.conf(5) with one setting, such as `totem.token`, changed. The rest of the file is
     /// preserved.
     ///
+    /// - Parameter index: which of several sections with the same path to change, counted from 0.
     /// - Throws: if the key is not of the form `SECTION.KEY`, or the result would be an invalid configuration.
     package static func text(
-        _ text: String, file: String, setting key: String, to value: String
+        _ text: String, file: String, setting key: String, to value: String, index: Int = 0
     ) throws(ClusterFileFailure) -> String {
         let parts = key.split(separator: ".").map(String.init)
-        guard parts.count == 2, !value.contains(where: \.isNewline) else {
+        guard let name = parts.last, parts.count > 1, !value.contains(where: \.isNewline) else {
             throw ClusterFileFailure(
                 "invalid key \"\(key)\": expected SECTION.KEY, such as totem.token, with a one-line value")
         }
         var editor = try ConfigurationEditor(text, file: file)
-        editor.set(parts[1], in: parts[0], to: value, isNew: true)
+        let path = Array(parts.dropLast())
+        let present = sections(at: path, in: text)
+        if present.indices.contains(index) {
+            editor.set(name, inSectionAt: present[index].line, to: value)
+        } else if index == present.count {
+            let depth = path.indices.last { !sections(at: Array(path[..<$0]), in: text).isEmpty } ?? 0
+            let parent = sections(at: Array(path[..<depth]), in: text).first?.line
+            editor.addSection(Array(path[depth...]), ["\(name): \(value)"], inSectionAt: parent)
+        } else {
+            throw ClusterFileFailure("\(file) has no section \(path.joined(separator: ".")) with the index \(index)")
+        }
         let result = editor.text
         _ = try parsed(result, file: file)
         return result
+    }
+
+    /// Returns the values that a corosync.conf(5) has for a key such as `nodelist.node.name`, in file order.
+    package static func values(of key: String, in text: String) -> [String] {
+        let parts = key.split(separator: ".").map(String.init)
+        return sections(at: parts.dropLast(), in: text).flatMap(\.entries).filter { $0.key == parts.last }.map(\.value)
+    }
+
+    /// Returns the text of a corosync.conf(5) with a link added, changed or removed.
+    ///
+    /// - Parameters:
+    ///   - addresses: the new addresses on this link by node name, or `nil` to remove the link.
+    ///   - options: entries for the link's `interface` section. An empty value removes the entry.
+    /// - Throws: if the result would be an invalid configuration.
+    package static func text(
+        _ text: String, file: String, link: Int, addresses: [String: String]?, options: [String: String]
+    ) throws(ClusterFileFailure) -> String {
+        let present = try parsed(text, file: file)
+        var editor = try ConfigurationEditor(text, file: file)
+        for node in present.nodes where addresses == nil || addresses?[node.name] != nil {
+            editor.set("ring\(link)_addr", inSectionAt: node.line, to: addresses?[node.name])
+        }
+        let options = options.sorted { $0.key < $1.key }
+        let section = sections(at: ["totem", "interface"], in: text).first { section in
+            section.entries.last { ["linknumber", "ringnumber"].contains($0.key) }?.value ?? "0" == String(link)
+        }
+        if let section {
+            for (key, value) in options { editor.set(key, inSectionAt: section.line, to: value.isEmpty ? nil : value) }
+            if addresses == nil { editor.removeSection(at: section.line) }
+        } else if case let entries = options.filter({ !$0.value.isEmpty }), !entries.isEmpty {
+            editor.addSection(
+                ["interface"], ["linknumber: \(link)"] + entries.map { "\($0.key): \($0.value)" },
+                inSectionAt: sections(at: ["totem"], in: text).first?.line)
+        }
+        if present.totem.configVersion > 0 {
+            editor.set("config_version", in: "totem", to: String(present.totem.configVersion + 1))
+        }
+        _ = try parsed(editor.text, file: file)
+        return editor.text
+    }
+
+    /// Returns the sections with a path such as `["nodelist", "node"]`. The empty path gives the whole file.
+    private static func sections(at path: [String], in text: String) -> [ConfigurationSection] {
+        var problems: [ConfigurationProblem] = []
+        return path.reduce([ConfigurationSection.parse(text, file: "", problems: &problems)]) { sections, name in
+            sections.flatMap { $0.sections(named: name) }
+        }
     }
 
     /// Returns the `ringN_addr` entries for a node's addresses.
@@ -164,6 +222,9 @@ private struct ConfigurationEditor {
         /// The section's range of lines, from `name {` to `}`. Lines are counted from 0.
         var lines: ClosedRange<Int>
         var depth: Int
+
+        /// The indentation for new entries.
+        var margin: String { String(repeating: "    ", count: depth + 1) }
     }
 
     /// The text, with one element per line of the original file. A removed line becomes `nil`. Inserted lines are
@@ -241,14 +302,16 @@ private struct ConfigurationEditor {
     }
 
     /// Sets an entry in a section, or removes it if `value` is `nil`.
-    ///
-    /// - Parameter isNew: whether to create the section if it does not exist.
-    mutating func set(_ key: String, in name: String, to value: String?, isNew: Bool = false) {
-        if let section = section(name) {
-            set(key, in: section, to: value)
-        } else if isNew, let value {
-            append("\(name) {\n    \(key): \(value)\n}", to: lines.count - 1)
-        }
+    mutating func set(_ key: String, in name: String, to value: String?) {
+        if let section = section(name) { set(key, in: section, to: value) }
+    }
+
+    /// Adds nested sections, outermost first, to the section that starts at `line` (one-based), or else to the file.
+    mutating func addSection(_ path: [String], _ content: [String], inSectionAt line: Int?) {
+        let parent = sections.first { $0.lines.lowerBound + 1 == line }
+        let margin = parent?.margin ?? ""
+        let added = path.reversed().reduce(content) { inner, name in ["\(name) {"] + inner.map { "    \($0)" } + ["}"] }
+        append(added.map { margin + $0 }.joined(separator: "\n"), to: (parent?.lines.upperBound ?? lines.count) - 1)
     }
 
     /// Sets an entry in the section that starts at `line` (one-based), or removes the entry if `value` is `nil`.
@@ -260,9 +323,12 @@ private struct ConfigurationEditor {
         let present = section.lines.filter { line in
             let parts = lines[line]?.split(separator: ":", maxSplits: 1) ?? []
             return parts.first?.trimmed == key[...] && parts.count == 2
+                && !sections.contains { $0.depth > section.depth && $0.lines.contains(line) }
         }
         guard let value else { return present.forEach { lines[$0] = nil } }
-        guard let last = present.last else { return append("    \(key): \(value)", to: section.lines.upperBound - 1) }
+        guard let last = present.last else {
+            return append("\(section.margin)\(key): \(value)", to: section.lines.upperBound - 1)
+        }
         let margin = lines[last]?.prefix(while: \.isWhitespace) ?? ""
         // Keep any lines that were inserted after this one.
         let added = lines[last]?.firstIndex(where: \.isNewline).map { lines[last]?[$0...] ?? "" } ?? ""

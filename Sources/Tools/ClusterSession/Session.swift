@@ -26,6 +26,11 @@ package final class Session {
     package var commandLine: [String] = []
     /// Whether commands are being read from a script or the interactive shell.
     package var isShell = false
+    /// Whether the program was called as `crm` for one of crmsh's commands, so that the caller may rely on crmsh's
+    /// quoting, exit statuses and phrases.
+    package var actsAsCrmsh = false
+    /// The status that the `cibstatus` commands have loaded or edited, or `nil` if they have not been used.
+    package var statusDraft: StatusDraft?
     /// Whether commands tell the user which resources a change will stop or move. Callers that calculate this
     /// themselves, such as the web UI, turn it off.
     package var reportsImpact = true
@@ -55,6 +60,14 @@ package final class Session {
         self.console = console
         self.environment = environment
         self.facilities = facilities
+    }
+
+    /// Whether the output probably goes to a program that was written for crmsh.
+    package var servesCrmshScript: Bool { actsAsCrmsh && !console.isTerminal }
+
+    /// Prints one of crmsh's confirmations on standard output, if a script may be looking for it there.
+    package func confirmToScript(_ message: String) {
+        if servesCrmshScript, commandLine.isEmpty { console.print("INFO: " + message) }
     }
 
     /// The CIB that commands use.
@@ -180,13 +193,13 @@ extension Session {
     ) throws(CommandFailure) {
         for note in draft.notes { once(note, console.note) }
         // Even without a change, `--wait` must wait for actions that were requested earlier.
-        guard draft.isChanged else {
+        let plan = draft.plan
+        guard !plan.operations.isEmpty else {
             try connection().warnOfFailingDisks()
             return try waitIfAsked()
         }
         if checks { try check(draft) }
         try reportImpact(draft, consequences)
-        let plan = draft.plan
         invalidateCachedCIB()
         try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
         if !checks {

@@ -8,7 +8,8 @@ internal import WebConsole
 
 /// The command levels, in the order in which help lists them.
 package let commandLevels: [CommandLevel] = [
-    configureLevel, scriptLevel, resourceLevel, nodeLevel, fencingLevel, cibLevel, agentLevel, clusterLevel,
+    configureLevel, scriptLevel, resourceLevel, nodeLevel, fencingLevel, cibLevel, cibStatusLevel, agentLevel,
+    clusterLevel,
     corosyncLevel, maintenanceLevel, siteLevel, historyLevel, checkLevel, webLevel, aisLevel, amfLevel,
 ]
 

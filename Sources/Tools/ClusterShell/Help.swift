@@ -15,9 +15,11 @@ let helpCommand = Command(
 
 /// Returns the help for a topic such as `resource move` or `status`, or the overview if there is no topic.
 func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> String {
-    guard let first = words.first else { return overview(session) }
+    guard let word = words.first else { return overview(session) }
+    // The full name of a subcommand, as in `help stop`, is not an abbreviation.
+    let first = commandLevels.contains { $0.command(word) != nil } ? word : Abbreviations(session).expanded(word)
     if let level = commandLevels.first(where: { $0.answers(to: first) }) {
-        if words.count > 1, level.command(words[1]) == nil {
+        if words.count > 1, level.command(Abbreviations(session).expanded(words[1], in: level)) == nil {
             throw .usage(
                 "\(level.name) has no command \"\(words[1])\"",
                 advice: suggestion(for: words[1], among: level.commands.map(\.name)))
@@ -59,7 +61,7 @@ func overview(_ session: Session) -> String {
 
 /// Returns the help for a level, or for one of its commands.
 func help(for words: [String], in level: CommandLevel, _ session: Session) -> String {
-    if let word = words.first, let command = level.command(word) {
+    if let word = words.first, let command = level.command(Abbreviations(session).expanded(word, in: level)) {
         return help(for: command, subject: level.name + " " + command.name, session)
     }
     let console = session.console

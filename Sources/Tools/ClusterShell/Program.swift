@@ -34,7 +34,7 @@ package func runProgram(
     if let program = pacemakerTools.first(where: { $0.name == name }) {
         return runPacemakerTool(program, Array(arguments.dropFirst()), session)
     }
-    return runCommandLine(Array(arguments.dropFirst()), session)
+    return runCommandLine(Array(arguments.dropFirst()), session, asCrmsh: name == "crm")
 }
 
 private func standardConsole(
@@ -47,7 +47,9 @@ private func standardConsole(
         let next = index + 1 < arguments.count ? arguments[index + 1] : ""
         switch (word, next) {
         case ("--colour=always", _), ("--colour", "always"), ("-D", "color-always"): usesColour = true
-        case ("--colour=never", _), ("--colour", "never"), ("-D", "plain"): usesColour = false
+        case ("--colour=never", _), ("--colour", "never"), ("-D", "plain"), ("--display", "plain"),
+            ("--display=plain", _):
+            usesColour = false
         default: break
         }
     }

@@ -8,67 +8,96 @@ internal import ToolReports
 
 /// Runs one command line.
 ///
-/// - Parameter words: The arguments after the program name.
+/// - Parameters:
+///   - words: The arguments after the program name.
+///   - asCrmsh: Whether crmsh's commands follow crmsh's conventions (see `Session.actsAsCrmsh`).
 /// - Returns: The exit status.
-package func runCommandLine(_ words: [String], _ session: Session) -> Int32 {
-    report(session) { () throws in
-        guard var rest = try takeLeadingOptions(words, session) else { return }
+package func runCommandLine(_ words: [String], _ session: Session, asCrmsh: Bool = false) -> Int32 {
+    let status = report(session) { () throws in
+        var (given, rest) = try splitLeadingOptions(words, session)
+        if given.has("version") {
+            return session.console.print("\(session.programName) \(asCrmsh ? crmshVersion : lockstepVersion)")
+        }
+        if given.has("help") { return session.console.write(overview(session)) }
         // Accept `lockstep crm status`, because guides write `crm status`.
         if rest.first == "crm" { rest.removeFirst() }
-        if rest.isEmpty {
-            try runShell(session)
-        } else {
-            try runWords(rest, session)
+        let first = Abbreviations(session).expanded(rest.first ?? "")
+        let isKnown =
+            !Abbreviations(session).commands(matching: first, in: nil).isEmpty
+            || pacemakerTools.contains { $0.name == first }
+        if asCrmsh, !isKnown || crmshCommands[""]?.contains(commandLevel(named: first)?.name ?? first) == true {
+            session.actsAsCrmsh = true
+            // crmsh has no time limit, and resources may take minutes to stop.
+            session.options.waitLimit = 86_400
+            // Lockstep's own `cib` commands take XML and XPath expressions.
+            if first != "cib" { rest = try rereadArguments(rest) }
         }
+        if let script = try applyLeadingOptions(given, session) {
+            let level = rest.count == 1 ? commandLevel(named: first) : nil
+            // Otherwise, a command that was meant for a damaged CIB file would run on the live cluster.
+            guard rest.isEmpty || level != nil else {
+                throw CommandFailure(
+                    .dataError, "\(script.name) does not contain a CIB",
+                    advice: "To run the commands in it, specify no other command.")
+            }
+            return try runScript(script.text, named: script.name, startingAt: level, session)
+        }
+        try rest.isEmpty ? runShell(session) : runWords(rest, session)
     }
+    return session.actsAsCrmsh && status != 0 ? ExitCode.failure.rawValue : status
 }
 
-/// Parses the options before the command: `--root DIR`, `-f FILE`, `-F`, `-w`, `--version`, …
-///
-/// - Returns: The remaining command, or `nil` if there is nothing left to do.
-private func takeLeadingOptions(_ words: [String], _ session: Session) throws -> [String]? {
+/// crmsh's options for its own debugging, reports and scripts.
+private let ineffectiveOptions = [
+    CommandOption("history", "H", value: "SOURCE", ""), CommandOption("scriptdir", value: "DIR", ""),
+    CommandOption("profile", "X", value: "FILE", ""), CommandOption("regression-tests", "R", ""),
+]
+
+/// Separates the options before the command (`--root DIR`, `-f FILE`, `-F`, `-w`, `--version`, …) from the command.
+private func splitLeadingOptions(_ words: [String], _ session: Session) throws -> (Arguments, [String]) {
     let leading = Command(
         session.programName, [], "",
-        options: [
-            CommandOption("commands", "f", value: "FILE", ""), CommandOption("cib", "c", value: "NAME", ""),
+        options: ineffectiveOptions + [
+            CommandOption("file", "f", value: "FILE", ""), CommandOption("cib", "c", value: "NAME", ""),
             CommandOption("display", "D", value: "TYPE", ""), CommandOption("debug", "d", ""),
-            CommandOption("version", "v", ""),
+            CommandOption("version", "v", ""), CommandOption("no", "n", ""),
+            CommandOption("opt", "o", value: "NAME=VALUE", ""),
         ]
     ) { _, _ in }
-    var count = 0
-    while count < words.count, words[count].hasPrefix("-"), words[count] != "-" {
-        let takesValue = (leading.options + globalOptions).contains { option in
-            option.value != nil && (words[count] == "--" + option.long || words[count] == option.short.map { "-\($0)" })
+    let given = try parseArguments(words, for: leading.runningProgram(at: 0))
+    return (given, given.words)
+}
+
+/// Applies the options before the command, and returns the script that they name, if any.
+private func applyLeadingOptions(_ given: Arguments, _ session: Session) throws -> (name: String, text: String)? {
+    try session.options.apply(Arguments(words: [], values: given.values.filter { $0.option != "file" }))
+    session.console.declines = given.has("no")
+    for option in ineffectiveOptions where given.has(option.long) {
+        session.console.warning("the crmsh option --\(option.long) has no effect")
+    }
+    for setting in given.all("opt") {
+        guard let (name, value) = splitPair(setting) else {
+            throw CommandFailure.usage("invalid value \"\(setting)\" for --opt, expected NAME=VALUE")
         }
-        count += takesValue ? 2 : 1
-    }
-    let given = try parseArguments(words.prefix(count), for: leading)
-    let rest = Array(words.dropFirst(count))
-    try session.options.apply(given)
-    if given.has("version") {
-        session.console.print("\(session.programName) \(lockstepVersion)")
-        return nil
-    }
-    if given.has("help") {
-        session.console.write(overview(session))
-        return nil
+        try setPreference(name, to: value, session)
     }
     if let name = given.value("cib") {
         // The value is a shadow CIB name, as in crmsh, or a file path.
         let isFile = name.contains("/") || !session.shadows.has(name) && fileExists(name)
-        session.options.place = isFile ? .file(name) : .shadow(name)
+        session.selectedCIBSource = name == "live" ? .cluster : isFile ? .file(name) : .shadow(name)
     }
-    if let file = given.value("commands") {
-        // In crmsh, -f names a command file. A file that starts with XML is used as the CIB instead.
+    var script: (name: String, text: String)?
+    for file in given.all("file") where !file.isEmpty {
+        // In crmsh, this is a command file. A file with XML, which may be compressed, is used as the CIB instead.
         let content = try readFile(file)
-        if content.first(where: { $0 > 0x20 }) == UInt8(ascii: "<") {
+        if content.first(where: { (0x21...0x7e).contains($0) }) == UInt8(ascii: "<") || content.starts(with: "BZh".utf8)
+        {
             session.options.place = .file(file)
         } else {
-            try runScript(String(decoding: content, as: UTF8.self), named: file, session)
-            if rest.isEmpty { return nil }
+            script = (file, String(decoding: content, as: UTF8.self))
         }
     }
-    return rest
+    return script
 }
 
 /// Runs a command given as words: `resource move web n2`, `status`, `configure primitive …`.
@@ -78,8 +107,8 @@ func runWords(_ words: [String], _ session: Session) throws {
     if words.count == 2, words[1].contains(" "), let line = try splitLines(words[1]).first?.words {
         words = [words[0]] + line
     }
-    guard let first = words.first else { return }
-    if let level = commandLevels.first(where: { $0.answers(to: first) }) {
+    guard let first = words.first.map({ Abbreviations(session).expanded($0) }) else { return }
+    if let level = commandLevel(named: first) {
         let namesNoCommand = words.dropFirst().first.map { $0.hasPrefix("--") && $0 != "--help" } ?? true
         if let name = level.defaultCommand, namesNoCommand { words.insert(name, at: 1) }
         guard words.count > 1 else { return try runShell(session, startingAt: level) }
@@ -89,10 +118,15 @@ func runWords(_ words: [String], _ session: Session) throws {
     } else if let program = session.hosted.first(where: { $0.answers(to: first) }) {
         try program.run(words.dropFirst(), session)
     } else if let program = pacemakerTools.first(where: { $0.name == first }) {
-        throw ProgramExit(status: runPacemakerTool(program, Array(words.dropFirst()), session))
-    } else if let advice = unsupported[first] {
+        let before = (session.options, session.commandLine)
+        defer { (session.options, session.commandLine) = before }
+        try ProgramExit.check(runPacemakerTool(program, Array(words.dropFirst()), session))
+    } else if first == "options" {
+        try runOptionsCommand(words.dropFirst(), session)
+    } else if let advice = unsupportedCommands[first] {
         throw CommandFailure(.unavailable, "the crmsh command \"\(first)\" is not supported", advice: advice)
     } else {
+        try refuseAmbiguity(of: first, in: nil, session)
         let homes = commandLevels.filter { $0.command(first) != nil }.map {
             "\(session.programName) \($0.name) \(first)"
         }
@@ -105,8 +139,23 @@ func runWords(_ words: [String], _ session: Session) throws {
     }
 }
 
+private func refuseAmbiguity(of word: String, in level: CommandLevel?, _ session: Session) throws(CommandFailure) {
+    let names = Abbreviations(session).commands(matching: word, in: level)
+    guard names.count > 1 else { return }
+    throw .usage("the command \"\(word)\" is ambiguous", advice: "Did you mean \(list(names, last: "or"))?")
+}
+
+extension CommandLevel {
+    /// Returns whether `words` use crmsh's alias `configure resource`, and not a command of the `resource` level.
+    func definesResource(_ words: [String]) -> Bool {
+        name == configureLevel.name && words.count > 2 && words[0] == "resource"
+            && resourceLevel.command(words[1]) == nil
+    }
+}
+
 func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session) throws {
-    guard let first = words.first else { return }
+    guard var first = words.first.map({ Abbreviations(session).expanded($0, in: level) }) else { return }
+    if level.definesResource([first] + words.dropFirst()) { first = "primitive" }
     if first == "help" || first == "--help" || first == "-h" {
         return session.console.write(help(for: Array(words.dropFirst().prefix(1)), in: level, session))
     }
@@ -116,9 +165,8 @@ func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session
                 .unavailable, "the crmsh command \"\(level.name) \(first)\" is not supported", advice: advice)
         }
         // One level can be called from another, as in `configure cib new` or `configure ra info`.
-        if let other = commandLevels.first(where: { $0.answers(to: first) }), words.count > 1 {
-            return try run(words.dropFirst(), in: other, session)
-        }
+        if commandLevel(named: first) != nil { return try runWords([first] + words.dropFirst(), session) }
+        try refuseAmbiguity(of: first, in: level, session)
         let known = level.commands.flatMap { [$0.name] + $0.aliases }
         throw CommandFailure.usage(
             "\(level.name): unknown command \"\(first)\"",

@@ -8,8 +8,8 @@ internal import ToolReports
 /// Runs the commands in a script, stopping at the first failure.
 ///
 /// - Throws: The failure, prefixed with the file name and line number.
-func runScript(_ text: String, named name: String, _ session: Session) throws {
-    var shell = Shell(session)
+func runScript(_ text: String, named name: String, startingAt level: CommandLevel?, _ session: Session) throws {
+    var shell = Shell(session, level, isInteractive: false)
     for (line, words, _) in try splitLines(text) {
         do { try shell.run(words) } catch let failure as CommandFailure {
             throw failure.inScript("\(name), line \(line)", session)
@@ -23,7 +23,7 @@ func runScript(_ text: String, named name: String, _ session: Session) throws {
 ///
 /// On a terminal, errors are printed and the shell continues. Otherwise the first error stops it.
 func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws {
-    var shell = Shell(session, level)
+    var shell = Shell(session, level, isInteractive: session.console.isTerminal)
     let console = session.console
     var pending = ""
     var lineNumber = 0
@@ -34,10 +34,11 @@ func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws 
             // A tab at the start of a continuation line is indentation, not a completion request.
             text.isEmpty && !before.isEmpty ? [] : shell.completions(before + text)
         }
-        guard let line = typed else { break }
+        // The last line of a script may end with a backslash.
+        guard let line = typed ?? (pending.isEmpty || console.isTerminal ? nil : "") else { break }
         lineNumber += 1
         pending += line
-        if line.hasSuffix("\\") {
+        if line.last(where: { !$0.isWhitespace }) == "\\" {
             pending += "\n"
             continue
         }
@@ -74,10 +75,14 @@ extension CommandFailure {
 /// The crmsh-style interactive shell, which tracks the current command level.
 struct Shell {
     private let session: Session
-    private var level: CommandLevel?
+    private let isInteractive: Bool
+    /// The levels that were entered, outermost first, such as `configure` and `cib`.
+    private var levels: [CommandLevel] = []
+    private var level: CommandLevel? { levels.last }
     private(set) var isDone = false
 
-    init(_ session: Session, _ level: CommandLevel? = nil) {
+    init(_ session: Session, _ level: CommandLevel?, isInteractive: Bool) {
+        self.isInteractive = isInteractive
         self.session = session
         session.isShell = true
         enter(level)
@@ -108,7 +113,8 @@ struct Shell {
 
     /// Runs one line.
     mutating func run(_ words: [String]) throws {
-        guard let first = words.first else { return }
+        guard let first = words.first.map(expanded) else { return }
+        let words = [first] + words.dropFirst()
         switch first {
         // Accept a leading `crm`, as written in guides and typed at a system shell.
         case "crm" where words.count > 1: try run(Array(words.dropFirst()))
@@ -118,8 +124,9 @@ struct Shell {
             try leave()
             isDone = true
         case "up", "end", "back", "..", "cd":
+            if levels.count > 1, words.dropFirst().allSatisfy({ $0 == ".." }) { return levels.removeLast(1) }
             try leave()
-            enter(words.count > 1 ? commandLevels.first { $0.answers(to: words[1]) } : nil)
+            enter(words.count > 1 ? commandLevel(named: Abbreviations(session).expanded(words[1])) : nil)
         case "ls":
             let names = level.map { $0.commands.map(\.name) } ?? session.topLevelWords
             printColumns(names + ["help", "up", "quit"], session.console)
@@ -135,13 +142,36 @@ struct Shell {
         }
     }
 
+    /// Expands an abbreviation. The commands of the current level come before those of the top level.
+    private func expanded(_ word: String) -> String {
+        if word == "crm" || word == "clear" || session.topLevelWords.contains(word) { return word }
+        return Abbreviations(session).expanded(
+            word, in: Abbreviations(session).commands(matching: word, in: level).isEmpty ? nil : level)
+    }
+
+    /// Returns the levels that a line such as `configure cib` enters, or `nil` if the line contains a command.
+    private func path(_ words: [String]) -> [CommandLevel]? {
+        var path: [CommandLevel] = []
+        for word in words {
+            let name = path.last.map { Abbreviations(session).expanded(word, in: $0) } ?? word
+            guard path.last?.command(name) == nil, let next = commandLevel(named: name) else { return nil }
+            path.append(next)
+        }
+        return path
+    }
+
     private mutating func runCommand(_ words: [String], _ first: String) throws {
-        if let level, level.command(first) != nil {
+        if let level, level.command(first) != nil || level.definesResource(words) {
             try ClusterShell.run(words[...], in: level, session)
-        } else if words.count == 1, let next = commandLevels.first(where: { $0.answers(to: first) }) {
-            try leave()
-            enter(next)
-        } else if let level, !session.topLevelWords.contains(first) {
+        } else if let path = path(words) {
+            if let level, first != "resource", crmshCommands[level.name]?.contains(first) == true {
+                levels += path
+            } else {
+                try leave()
+                enter(path.first)
+                levels = path
+            }
+        } else if let level, first != "options", !session.topLevelWords.contains(first) {
             try ClusterShell.run(words[...], in: level, session)
         } else if session.console.isTerminal, session.place == .cluster, runsUntilInterrupted(words) {
             runUntilInterrupted(words, session)
@@ -155,30 +185,20 @@ struct Shell {
     }
 
     private mutating func enter(_ level: CommandLevel?) {
-        self.level = level
+        levels = level.map { [$0] } ?? []
         session.isBatch = level?.name == configureLevel.name
     }
 
-    /// Leaves the current level. With uncommitted changes, asks whether to commit on a terminal, and fails otherwise.
+    /// Leaves the current level. As in crmsh, a script's pending changes are committed, and a user is asked.
     private mutating func leave() throws {
-        let changed = session.draft?.isChanged == true
-        guard changed, let draft = session.draft else {
-            session.draft = nil
-            return
-        }
-        if session.console.isTerminal {
-            if session.console.confirms("There are uncommitted changes. Commit them?") {
+        if let draft = session.draft, draft.isChanged {
+            if !isInteractive || session.console.confirms("There are uncommitted changes. Commit them?") {
                 try session.commit(draft, consequences: .confirm)
             } else {
                 session.console.note("the changes were discarded")
             }
-            session.draft = nil
-        } else {
-            session.draft = nil
-            throw CommandFailure(
-                .failure, "the changes were not committed",
-                advice: "To apply them, end the batch with a \"commit\" line.")
         }
+        session.draft = nil
     }
 
     /// Handles the end of the input.

@@ -8,11 +8,20 @@ package struct CommandFailure: Error, Sendable, Equatable, CustomStringConvertib
     package var message: String
     /// What the user can do about the error, if known.
     package var advice: String?
+    /// crmsh's message for the same error, if programs are known to test for it.
+    package private(set) var crmshMessage: String?
 
     package init(_ code: ExitCode, _ message: String, advice: String? = nil) {
         self.code = code
         self.message = message
         self.advice = advice
+    }
+
+    /// Returns a copy of this error with the given `crmshMessage`.
+    package func inCrmsh(_ message: String) -> CommandFailure {
+        var copy = self
+        copy.crmshMessage = message
+        return copy
     }
 
     /// Returns an error for an invalid command line.

@@ -14,6 +14,8 @@ package final class Console {
     private let sink: (Stream, String) -> Void
     /// Suppresses all output, for callers that report a command's result in their own format.
     package var isMuted = false
+    /// Whether every yes/no question is answered with no, without being asked.
+    package var declines = false
     private let source: () -> String?
     /// Reads a line with editing and completion. `nil` if input is not interactive.
     private let editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)?
@@ -88,6 +90,7 @@ package final class Console {
 
     /// Asks a yes/no question and returns whether the answer is yes.
     package func confirms(_ question: String) -> Bool {
+        if declines { return false }
         // Leave room for the answer after the last word.
         write((isTerminal ? wrapped(question + " (y/n)", to: width - 2, hanging: 0) : question + " (y/n)") + " ")
         return ["y", "yes"].contains(readLine()?.lowercased())

@@ -98,13 +98,11 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
             }
             if !hasFailed { return true }
         }
+        var report: [String] = []
         try session.mutedForXML(arguments) {
-            try clearHistory(kind, session, resource: resource, node: node, onlyThis: arguments.has("force"))
+            report = try clearHistory(kind, session, resource: resource, node: node, onlyThis: arguments.has("force"))
         }
-        let places = try resource == nil ? [node ?? "all nodes"] : node.map { [$0] } ?? session.currentDraft().nodeNames
-        for place in places {
-            output.remark("Cleaned up \(resource ?? "all resources") on \(place)")
-        }
+        for line in report { output.remark(line) }
     } else if arguments.has("wait"), resource == nil {
         try session.waitIfAsked()
     } else if arguments.has("why") {

@@ -245,10 +245,9 @@ import XMLTree
         let outcome = try run("", on: cluster, input: lines)
         #expect(outcome.status == 0, "\(outcome.errors)")
         #expect(cluster.changes.count == 1)
-        let forgotten = try run("", on: cluster, input: ["configure", "delete g"])
-        #expect(forgotten.status == ExitCode.failure.rawValue)
-        #expect(forgotten.errors.contains("not committed"))
-        #expect(cluster.changes.count == 1)
+        let broken = try run("", on: cluster, input: ["configure", "delete g", "nonsense"])
+        #expect(broken.errors.contains("were discarded") && cluster.changes.count == 1)
+        #expect(try run("", on: cluster, input: ["configure", "delete g"]).status == 0 && cluster.changes.count == 2)
     }
 
     @Test func theShellTakesLinesAsGuidesWriteThem() throws {

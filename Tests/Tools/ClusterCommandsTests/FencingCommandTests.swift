@@ -64,6 +64,7 @@ import ToolReports
         #expect(missing.errors.contains("missing parameters for fence_test: n2:ip"))
         let broken = try run("fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere", on: cluster)
         #expect(broken.errors.contains("could not query the fence device of n2: Connection refused"))
+        #expect(broken.errors.contains("reach the device (ping nowhere)"))
         #expect(broken.errors.contains("To try again, run: crm fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere"))
         #expect(
             try run("fencing setup fence_test address=10.0.9.1", on: cluster).errors.contains(

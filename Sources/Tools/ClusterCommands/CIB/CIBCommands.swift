@@ -141,6 +141,9 @@ private func replace(_ session: Session, _ arguments: Arguments) throws {
 
 private func deleteFromCIB(_ session: Session, _ arguments: Arguments) throws {
     if let name = arguments.word(0), session.shadows.has(name) { return try deleteShadow(name, session) }
+    if let name = arguments.word(0), session.actsAsCrmsh, isIdentifier(name), !fileExists(name) {
+        return session.console.note("there is no shadow CIB \(name) to delete")
+    }
     if let xpath = arguments.value("xpath") {
         return try session.store(.deleteMatching(xpath: xpath, all: arguments.has("all")))
     }

@@ -20,11 +20,14 @@ let shadowCommands: [Command] = [
               cib commit
             """, words: [.anything, .choice(["force", "empty"])]
     ) { session, arguments in
-        guard let name = arguments.word(0) else { throw CommandFailure.usage("cib new: no shadow CIB name specified") }
+        guard let name = arguments.words.first(where: { !["force", "empty", "withstatus"].contains($0) }) else {
+            throw CommandFailure.usage("cib new: no shadow CIB name specified")
+        }
         let replaces = arguments.words.contains("force") || session.options.forces
         let isEmpty = arguments.words.contains("empty")
         try session.makeShadow(name, of: isEmpty ? CIBDocument() : nil, replacing: replaces)
         session.console.note("created shadow CIB \(name) \(isEmpty ? "with an empty" : "from the live") configuration")
+        session.confirmToScript("cib.new: \(name) shadow CIB created")
         try use(name, session)
     },
     Command("use", "Switch to a shadow CIB or back to the live CIB", usage: ["[SHADOW|live]"], words: [.copy]) {
@@ -40,6 +43,7 @@ let shadowCommands: [Command] = [
         if arguments.words.contains("force") { session.options.forces = true }
         let name = try shadowInUse(arguments.words.first { $0 != "force" }, session)
         try session.commitShadow(name)
+        session.confirmToScript("cib.commit: committed '\(name)' shadow CIB to the cluster")
         session.console.note("committed shadow CIB \(name) to the cluster")
     },
     Command("reset", "Reset a shadow CIB to the live configuration", usage: ["SHADOW"], words: [.copy]) {
@@ -78,6 +82,7 @@ private func use(_ name: String, _ session: Session) throws(CommandFailure) {
             advice: "Run \"configure commit\" or \"configure refresh\" first.")
     }
     session.draft = nil
+    session.statusDraft = nil
     guard name != "live" else {
         session.selectedCIBSource = .cluster
         return

@@ -26,8 +26,9 @@ package let configureLevel = CommandLevel(
             "delete", ["del", "rm"], "Delete objects and references to them", usage: ["ID …"],
             details: """
                 The members of a deleted group or clone become standalone resources. Deleting a running resource
-                requires --force; the cluster then stops it as an orphan.
+                requires --force; the cluster then stops it as an orphan. With --force, IDs that do not exist are skipped.
                 """,
+            options: [CommandOption("force", "f", "Also delete running resources")],
             words: [.object], run: deleteObjects),
         Command("rename", "Change the ID of an object", usage: ["ID NEW-ID"], words: [.object]) { session, arguments in
             guard let old = arguments.word(0), let new = arguments.word(1) else {
@@ -98,12 +99,13 @@ package let configureLevel = CommandLevel(
         },
         Command("erase", "Delete all resources, constraints and options (not nodes)", run: eraseConfiguration),
         Command("commit", "Apply the pending changes to the cluster", usage: ["[force]"]) { session, arguments in
-            if arguments.word(0) == "force" { session.options.forces = true }
+            if arguments.words.contains("force") { session.options.forces = true }
             if let draft = session.draft { try session.commit(draft, consequences: .confirm) }
             session.draft = nil
         },
         Command("refresh", ["revert"], "Discard the pending changes") { session, _ in session.draft = nil },
-        Command("schema", "Show the schema version of the configuration") { session, _ in
+        Command("schema", "Show or upgrade the schema version", usage: ["[SCHEMA]"]) { session, arguments in
+            if let name = arguments.word(0) { return try session.run(["configure", "upgrade", name]) }
             session.console.print(try session.currentDraft().base.schemaName ?? "none")
         },
         Command(
@@ -228,6 +230,7 @@ private func optionCommand(_ name: String, _ section: CIBSection, _ summary: Str
         name, [], summary, usage: ["[SET:] NAME=VALUE …", "--delete NAME …"], details: details,
         options: [CommandOption("delete", "Remove the named options")], words: [.statement], takesRawWords: true
     ) { session, arguments in
+        if arguments.words.isEmpty, section == .clusterOptions { return try showProperties(session, arguments) }
         guard arguments.has("delete") else { return try session.addObject([name] + arguments.words) }
         try session.edit(consequences: .show) { draft throws(CommandFailure) in
             try draft.removeOptions(arguments.words, from: section)
@@ -275,7 +278,8 @@ extension Session {
             guard active.contains(where: { $0.any(\.isManaged) }) else { continue }
             throw CommandFailure(
                 .unsafe, "resource \"\(id)\" cannot be \(what) while it is running",
-                advice: "To stop it, run: \(programName) resource stop \(id) --wait. To proceed anyway, use --force.")
+                advice: "To stop it, run: \(programName) resource stop \(id) --wait. To proceed anyway, use --force."
+            ).inCrmsh("resource \(id) is running, can't \(what.dropLast()) it")
         }
     }
 }
@@ -288,11 +292,20 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
     // The members of a deleted group keep running.
     let ending = (arguments.words + users).filter { draft.resource($0)?.name != "group" }
     try session.requireStopped(ending, for: "deleted")
+    if session.actsAsCrmsh, session.options.forces {
+        // crmsh returns only when the resources have stopped.
+        let resources = try ending.flatMap(session.status().resources(named:))
+        if resources.contains(where: { $0.isPartlyActive && !$0.any(\.isBlocked) }) { session.options.waits = true }
+    }
     try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         for id in arguments.words {
             // Skip objects that were already deleted as dependents of an earlier one.
             if draft.object(id) == nil, ConfigurationDraft(draft.base).object(id) != nil { continue }
-            for gone in try draft.delete(id) {
+            if draft.object(id) == nil, session.options.forces {
+                session.once("there is no object \(id) to delete", session.console.note)
+                continue
+            }
+            for gone in try draft.delete(id) where !arguments.words.contains(gone) {
                 session.once("also deleting \(gone), which depends on \(id)", session.console.note)
             }
         }

@@ -14,10 +14,11 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let bytes = try readFile(words[1])
     let source = words[1] == "-" ? "standard input" : words[1]
     try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+        let original = draft.base.configuration
         if words[0] == "replace" { draft.erase() }
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
         let named = try draft.load(bytes, from: source, session)
-        if words[0] == "replace" { draft.restoreOrder() }
+        if words[0] == "replace" { restoreOrder(of: &draft.configuration, from: original) }
         for object in present
         where words[0] == "push" && !named.contains(object.id) && !named.contains(object.element.name) {
             // The object may already have been deleted as a dependent of another one.
@@ -29,24 +30,49 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
         {
             try draft.add(try parseStatement(["property", "have-watchdog=true"]))
         }
+        let choosesIDs = bytes.contains(UInt8(ascii: "$")) || bytes.contains(Array("id=".utf8))
+        if !isXML(bytes), isEquivalent(draft.configuration, to: original, comparesIDs: choosesIDs) {
+            draft.configuration = original
+        }
+    }
+}
+
+/// Returns whether two configurations differ only in what the shell's syntax does not show, such as the order of XML
+/// attributes. Other tools write those differently, and loading unchanged text must not rewrite them.
+///
+/// - Parameter comparesIDs: Whether a new ID of an inner element is a difference, because the text may have chosen it.
+private func isEquivalent(_ new: XMLElement, to old: XMLElement, comparesIDs: Bool) -> Bool {
+    func lines(_ configuration: XMLElement) -> [String] {
+        let text = ConfigurationText(of: configuration)
+        return orderedObjects(of: configuration).map { text.render($0) }
+    }
+    func ids(_ configuration: XMLElement) -> Set<String?> {
+        var ids: Set<String?> = []
+        configuration.forEachDescendant { ids.insert($0.id) }
+        return ids
+    }
+    return lines(new) == lines(old) && (!comparesIDs || ids(new).isSubset(of: ids(old)))
+}
+
+private func isXML(_ bytes: [UInt8]) -> Bool {
+    bytes.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) } == UInt8(ascii: "<")
+}
+
+/// Sorts the objects back into the order that they had in the CIB before a file was loaded. New objects go last.
+///
+/// The order matters because the scheduler uses it to break ties when placing resources.
+private func restoreOrder(of configuration: inout XMLElement, from base: XMLElement) {
+    for index in configuration.children.indices {
+        let before = base.child(configuration.children[index].name)?.children ?? []
+        let places = Dictionary(before.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        let ordered = configuration.children[index].children.enumerated().sorted {
+            (places[$0.element.id] ?? .max, $0.offset) < (places[$1.element.id] ?? .max, $1.offset)
+        }
+        configuration.children[index].children = ordered.map(\.element)
     }
 }
 
 extension ConfigurationDraft {
-    /// Sorts the objects back into the order that they had in the CIB before a file was loaded. New objects go last.
-    ///
-    /// The order matters because the scheduler uses it to break ties when placing resources.
-    fileprivate mutating func restoreOrder() {
-        for index in configuration.children.indices {
-            let before = base.configuration.child(configuration.children[index].name)?.children ?? []
-            let places = Dictionary(before.enumerated().map { ($1.id, $0) }) { first, _ in first }
-            let ordered = configuration.children[index].children.enumerated().sorted {
-                (places[$0.element.id] ?? .max, $0.offset) < (places[$1.element.id] ?? .max, $1.offset)
-            }
-            configuration.children[index].children = ordered.map(\.element)
-        }
-    }
-
     /// Adds the objects in a file of crmsh statements or XML, replacing objects with the same ID.
     ///
     /// - Returns: The IDs in the file, and the element names of objects that have no ID.
@@ -54,9 +80,7 @@ extension ConfigurationDraft {
     mutating func load(
         _ bytes: [UInt8], from source: String, _ session: Session
     ) throws(CommandFailure) -> Set<String> {
-        if bytes.first(where: { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) }) == UInt8(ascii: "<") {
-            return try loadXML(bytes, from: source)
-        }
+        if isXML(bytes) { return try loadXML(bytes, from: source) }
         return try loadLines(String(decoding: bytes, as: UTF8.self), from: source, session)
     }
 
@@ -106,37 +130,37 @@ extension ConfigurationDraft {
                     "\(source): element \(section.name) is outside a CIB section; enclose it in a section such as <resources>"
                 )
             }
-            mergeSection(section)
+            mergeSection(section, into: &configuration)
         }
         var ids: Set<String> = []
         given.forEachDescendant { ids.formUnion([$0.id ?? $0.name]) }
         return ids
     }
+}
 
-    /// Merges one configuration section from an XML file into the draft. Each object replaces the existing object with
-    /// the same ID, or is added if there is none. The IDs in the file are used unchanged.
-    private mutating func mergeSection(_ section: XMLElement) {
-        if !section.commentsAtEnd.isEmpty {
-            configuration.withChild(section.name) { $0.commentsAtEnd = section.commentsAtEnd }
-        }
-        guard section.name != "fencing-topology" else {
-            configuration.withChild(section.name) { $0.children = section.children }
-            return
-        }
-        for child in section.children {
-            configuration.withChild(section.name) { present in
-                if isResource(child) {
-                    // The file may put a resource in a different group than its current one.
-                    child.forEachDescendant { inner in
-                        if isResource(inner), inner.id != child.id { _ = present.removeResource(inner.id ?? "") }
-                    }
-                    if present.editResource(child.id ?? "", { $0 = child }) { return }
-                } else if let index = present.childIndex(child.name, id: child.id) {
-                    present.children[index] = child
-                    return
+/// Merges one section from an XML file into a configuration. Each object replaces the existing object with
+/// the same ID, or is added if there is none. The IDs in the file are used unchanged.
+private func mergeSection(_ section: XMLElement, into configuration: inout XMLElement) {
+    if !section.commentsAtEnd.isEmpty {
+        configuration.withChild(section.name) { $0.commentsAtEnd = section.commentsAtEnd }
+    }
+    guard section.name != "fencing-topology" else {
+        configuration.withChild(section.name) { $0.children = section.children }
+        return
+    }
+    for child in section.children {
+        configuration.withChild(section.name) { present in
+            if isResource(child) {
+                // The file may put a resource in a different group than its current one.
+                child.forEachDescendant { inner in
+                    if isResource(inner), inner.id != child.id { _ = present.removeResource(inner.id ?? "") }
                 }
-                present.children.append(child)
+                if present.editResource(child.id ?? "", { $0 = child }) { return }
+            } else if let index = present.childIndex(child.name, id: child.id) {
+                present.children[index] = child
+                return
             }
+            present.children.append(child)
         }
     }
 }

@@ -73,28 +73,27 @@ extension ConfigurationDraft {
             }
         }
     }
+}
 
-    /// Sets operation timeouts to the agent's advised values, adding start and stop operations if they are missing.
-    fileprivate mutating func applyTimeouts(of metadata: AgentMetadata, for id: String) throws(CommandFailure) {
-        _ = try requireResource(id, ofKind: "primitive")
-        var identifiers = IDGenerator(configuration)
-        configuration.withChild("resources") { resources in
-            _ = resources.editResource(id) { resource in
-                resource.withChild("operations") { operations in
-                    for action in metadata.actions {
-                        guard let timeout = action.timeout.map({ "\($0.components.seconds)s" }) else { continue }
-                        let present = operations.children.indices.filter {
-                            operations.children[$0]["name"] == action.name
-                        }
-                        for index in present { operations.children[index]["timeout"] = timeout }
-                        if present.isEmpty, action.name == "start" || action.name == "stop" {
-                            operations.children.append(
-                                XMLElement("op", ["name": action.name, "timeout": timeout, "interval": "0"]))
-                        }
+/// Sets operation timeouts to the agent's advised values, adding start and stop operations if they are missing.
+private func applyTimeouts(of metadata: AgentMetadata, for id: String, in configuration: inout XMLElement) {
+    var identifiers = IDGenerator(configuration)
+    configuration.withChild("resources") { resources in
+        _ = resources.editResource(id) { resource in
+            resource.withChild("operations") { operations in
+                for action in metadata.actions {
+                    guard let timeout = action.timeout.map({ "\($0.components.seconds)s" }) else { continue }
+                    let present = operations.children.indices.filter {
+                        operations.children[$0]["name"] == action.name
+                    }
+                    for index in present { operations.children[index]["timeout"] = timeout }
+                    if present.isEmpty, action.name == "start" || action.name == "stop" {
+                        operations.children.append(
+                            XMLElement("op", ["name": action.name, "timeout": timeout, "interval": "0"]))
                     }
                 }
-                identifiers.fill(&resource, prefix: id)
             }
+            identifiers.fill(&resource, prefix: id)
         }
     }
 }
@@ -114,7 +113,10 @@ func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
         return known
     }
     try session.edit(consequences: .show) { draft throws(CommandFailure) in
-        for (id, metadata) in zip(arguments.words, metadata) { try draft.applyTimeouts(of: metadata, for: id) }
+        for (id, metadata) in zip(arguments.words, metadata) {
+            _ = try draft.requireResource(id, ofKind: "primitive")
+            applyTimeouts(of: metadata, for: id, in: &draft.configuration)
+        }
     }
 }
 
@@ -167,7 +169,8 @@ func showProperties(_ session: Session, _ arguments: Arguments) throws {
         } else {
             throw CommandFailure.noSuchObject(
                 "cluster option \"\(name)\" is not set",
-                advice: option == nil ? suggestion(for: name, among: table.names) : nil)
+                advice: option == nil ? suggestion(for: name, among: table.names) : nil
+            ).inCrmsh("configure.get_property: \(name): Property not set")
         }
     }
 }

@@ -58,9 +58,10 @@ func select(_ words: [String], in draft: ConfigurationDraft) throws(CommandFailu
     for (previous, word) in zip([""] + words, words) where word != "and" && word != "or" {
         let matches = all.indices.filter { isSelected(all[$0], by: word, draft) }
         guard !matches.isEmpty || word.contains(":") || word == "changed" else {
-            throw .noSuchObject(
+            throw CommandFailure.noSuchObject(
                 "object \"\(word)\" does not exist",
-                advice: suggestion(for: word, among: all.map { $0.element["uname"] ?? $0.id }))
+                advice: suggestion(for: word, among: all.map { $0.element["uname"] ?? $0.id })
+            ).inCrmsh("object \(word) does not exist")
         }
         if previous == "and" { chosen.formIntersection(matches) } else { chosen.formUnion(matches) }
     }

@@ -81,9 +81,13 @@ package let historyLevel = CommandLevel(
         "detail": "For full details, see /var/log/lockstep/lockstep.log.",
         "show": "Use \"lockstep simulate -x FILE\" with a file listed by: crm history transitions",
         "diff": "Use \"crm_diff -o OLD -n NEW\" with files listed by: crm history transitions",
-        "source": "The history commands always read the records of the local node.",
+        "wdiff": "To see what changed in the configuration, run: crm history changes",
+        "source": localAdvice, "setnodes": localAdvice, "refresh": localAdvice,
+        "session": "To save the history of a period, run: crm report",
+        "exclude": "To select events, name them: crm history events node-lost",
     ])
 
+private let localAdvice = "The history commands always read the current records of the local node."
 private let periodAdvice = "Use --since and --until, for example: crm history events --since 2h"
 
 private func showOutages(_ session: Session, _ arguments: Arguments) throws {
@@ -97,9 +101,12 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     func isMissed(_ name: String) -> Bool {
         resources.map { $0.firstDescendant(id: String(name.prefix { $0 != ":" })) != nil } ?? true
     }
+    func isFenceDevice(_ name: String) -> Bool {
+        resources?.firstDescendant(id: String(name.prefix { $0 != ":" }))?["class"] == "stonith"
+    }
     let outages = reader.outages.filter { outage in
         (outage.isOver || isMissed(outage.resource))
-            && (arguments.words.isEmpty || arguments.words.contains(outage.resource))
+            && (arguments.words.isEmpty ? !isFenceDevice(outage.resource) : arguments.words.contains(outage.resource))
             && (!outage.isOver || outage.begin + outage.seconds >= period.begin)
     }
     if outages.isEmpty { return session.console.print("No outages recorded") }
@@ -144,13 +151,3 @@ extension TimelineEvent {
         }
     }
 }
-
-/// Unsupported top-level crmsh commands, each with advice on what to use instead.
-package let unsupported = [
-    "options":
-        "Set EDITOR and PAGER in the environment. Use --colour to control colour, and --wait to wait for a command.",
-    "template":
-        "To load configuration from a file, run: crm configure load update FILE. See examples/ for samples.",
-    "assist": "To define a resource template, use \"crm configure rsc_template\".",
-    "cibstatus": "To simulate node failures and operation results, see: lockstep simulate --help",
-]

@@ -12,7 +12,8 @@ internal import XMLTree
 package let nodeLevel = CommandLevel(
     "node", ["nodes"], "Manage nodes: standby, online, maintenance, fence",
     [
-        Command("list", ["status"], "List the nodes with their state") { session, _ in
+        Command("list", ["status"], "List the nodes with their state") { session, arguments in
+            if session.servesCrmshScript { return try showNodes(session, arguments) }
             for node in try session.status().nodes {
                 let style: TextStyle = node.isOnline && !node.isUnclean ? .green : .red
                 let dc = node.isController ? " (DC)" : ""
@@ -74,9 +75,12 @@ private func localNode(_ session: Session) throws -> String {
 
 private func showNodes(_ session: Session, _ arguments: Arguments) throws {
     let draft = try session.currentDraft()
+    let offline = try session.status(of: draft.base).nodes.filter { !$0.isOnline }.map(\.name)
     for name in arguments.words.isEmpty ? draft.nodeNames : arguments.words {
         let node = try draft.requireNode(name)
-        session.console.print("\(node["uname"] ?? name)(\(node.id ?? "")): \(node["type"] ?? "member")")
+        let (name, id) = (node["uname"] ?? name, node.id ?? "")
+        let state = offline.contains(name) ? "(offline)" : ""
+        session.console.print("\(name)\(id == name ? "" : "(\(id))"): \(node["type"] ?? "member")\(state)")
         let attributes = node.values(in: "instance_attributes").map { "\($0.name)=\($0.value)" }
         if !attributes.isEmpty { session.console.print("\t" + attributes.joined(separator: " ")) }
     }
@@ -93,10 +97,17 @@ private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Argu
     if arguments.has("all") { names = draft.nodeNames }
     if names.isEmpty { names = [try localNode(session)] }
     names = try names.map { (name) throws(CommandFailure) in try draft.requireNode(name)["uname"] ?? name }
-    let finished = names
+    try setStandby(isStandby, of: names, lifetime, session)
+    for name in names { session.confirmToScript("\(isStandby ? "standby" : "online") node \(name)") }
+}
+
+private func setStandby(
+    _ isStandby: Bool, of names: [String], _ lifetime: NodeAttributeChange.Lifetime, _ session: Session
+) throws {
+    let draft = try session.currentDraft()
     if lifetime == .reboot {
-        try session.reportImpact(finished.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
-        for name in finished {
+        try session.reportImpact(names.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
+        for name in names {
             try session.connection().setAttribute(
                 node: name, name: "standby", value: isStandby ? "on" : nil, lifetime: .reboot)
         }
@@ -104,11 +115,11 @@ private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Argu
     }
     // Remove any transient standby attribute, which would override the permanent one.
     for attribute in try session.transientAttributes(node: nil)
-    where attribute.name == "standby" && finished.contains(attribute.node) {
+    where attribute.name == "standby" && names.contains(attribute.node) {
         try session.connection().setAttribute(node: attribute.node, name: "standby", value: nil, lifetime: .reboot)
     }
     try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
-        for name in finished {
+        for name in names {
             try draft.setValue("standby", isStandby ? "on" : "off", in: "instance_attributes", ofNode: name)
         }
     }
@@ -168,6 +179,12 @@ private func nodeValueCommand(_ name: String, _ setName: String, _ what: String)
         usage: ["NODE set NAME VALUE", "NODE show [NAME]", "NODE delete NAME"],
         words: [.node, .choice(["set", "show", "delete"])]
     ) { session, arguments in
+        if let node = arguments.word(0) {
+            let draft = try session.currentDraft()
+            do throws(CommandFailure) { _ = try draft.requireNode(node) } catch {
+                throw error.inCrmsh("Could not map name=\(node) to a UUID")
+            }
+        }
         try runValueCommand(
             session, arguments, subject: "node \(name)", wording: .ofNode,
             values: { draft, node throws(CommandFailure) in try draft.requireNode(node).values(in: setName) },
@@ -178,7 +195,7 @@ private func nodeValueCommand(_ name: String, _ setName: String, _ what: String)
 }
 
 private func changeTransientAttribute(_ session: Session, _ arguments: Arguments) throws {
-    let words = arguments.words
+    let words = arguments.valueWords
     guard words.count >= 2 else {
         throw CommandFailure.usage(
             "node status-attr: expected NODE set NAME VALUE, NODE show [NAME] or NODE delete NAME")
@@ -214,6 +231,11 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
 
 private func deleteNode(_ session: Session, _ arguments: Arguments) throws {
     guard let word = arguments.word(0) else { throw CommandFailure.usage("node delete: no node specified") }
+    let draft = try session.currentDraft()
+    // The OpenStack charm compares the whole output with this message.
+    guard (try? draft.requireNode(word)) != nil else {
+        throw CommandFailure.noSuchObject("node \(word) not found in the CIB")
+    }
     try removeNode(word, session, isForced: session.options.forces)
 }
 

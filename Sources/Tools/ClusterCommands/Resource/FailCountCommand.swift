@@ -21,7 +21,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     let draft = try session.currentDraft()
     _ = try draft.requireResource(words[0])
     let node = try draft.requireNode(words[2])["uname"] ?? words[2]
-    if words[1] == "delete" { try session.reportCleanupImpact(of: words[0], on: node, draft) }
+    if words[1] == "delete" { try reportCleanupImpact(of: words[0], on: node, draft, session) }
     guard words[1] == "set" else {
         var request = Arguments(words: [])
         for (name, value) in [("resource", words[0]), ("node", node), (words[1] == "show" ? "query" : "delete", "")] {
@@ -57,22 +57,21 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     try session.waitIfAsked()
 }
 
-extension Session {
-    /// Tells the user which resources will stop or move when fail counts are cleared. A `nil` resource means all
-    /// resources; a `nil` node means all nodes.
-    func reportCleanupImpact(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
-        guard commandLine.isEmpty, try connection().isLive else { return }
-        var prefixes = [FailureAttribute.count.prefix]
-        if let resource {
-            prefixes = []
-            draft.resource(resource)?.forEachDescendant {
-                if isResource($0), let id = $0.id { prefixes.append(FailureAttribute.count.prefix(resource: id)) }
-            }
+/// Tells the user which resources will stop or move when fail counts are cleared. A `nil` resource means all
+/// resources; a `nil` node means all nodes.
+func reportCleanupImpact(of resource: String?, on node: String?, _ draft: ConfigurationDraft, _ session: Session) throws
+{
+    guard session.commandLine.isEmpty, try session.connection().isLive else { return }
+    var prefixes = [FailureAttribute.count.prefix]
+    if let resource {
+        prefixes = []
+        draft.resource(resource)?.forEachDescendant {
+            if isResource($0), let id = $0.id { prefixes.append(FailureAttribute.count.prefix(resource: id)) }
         }
-        let counts = try transientAttributes(node: node).filter { count in
-            draft.nodeNames.contains(count.node) && prefixes.contains { count.name.hasPrefix($0) }
-        }
-        guard !counts.isEmpty else { return }
-        try reportImpact(counts.map { ($0.node, $0.name, nil) }, in: draft)
     }
+    let counts = try session.transientAttributes(node: node).filter { count in
+        draft.nodeNames.contains(count.node) && prefixes.contains { count.name.hasPrefix($0) }
+    }
+    guard !counts.isEmpty else { return }
+    try session.reportImpact(counts.map { ($0.node, $0.name, nil) }, in: draft)
 }

@@ -312,42 +312,8 @@ private func restoreAfterFailedRestart(
 /// Runs a cleanup or refresh for command arguments of the form `[RESOURCE [NODE]] [force]`.
 private func clearHistory(_ kind: HistoryKind, _ session: Session, _ words: [String]) throws {
     let names = words.filter { $0 != "force" }
-    try clearHistory(
+    let report = try clearHistory(
         kind, session, resource: names.first, node: names.count > 1 ? names[1] : nil,
         onlyThis: names.count < words.count)
-}
-
-/// Runs a cleanup or refresh, then waits for the cluster to probe the resources again. A `nil` resource means all
-/// resources; a `nil` node means all nodes.
-///
-/// - Parameter onlyThis: Whether to clear only `resource`, instead of the whole group or clone that contains it.
-package func clearHistory(
-    _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, onlyThis: Bool
-) throws {
-    let draft = try session.currentDraft()
-    let resource = onlyThis || session.options.forces ? resource : resource.map(draft.outermost)
-    if let resource {
-        // A deleted resource may still have history, so reject only IDs that are completely unknown.
-        if draft.resource(resource) == nil,
-            try session.status(of: draft.base, withDetails: true).agents[resource] == nil
-        {
-            _ = try draft.requireResource(resource)
-        }
-    }
-    let node = try node.flatMap { (node) throws(CommandFailure) in try draft.requireNode(node)["uname"] }
-    try session.reportCleanupImpact(of: resource, on: node, draft)
-    try session.connection().perform(kind.request(resource: resource, node: node))
-    if session.options.waits {
-        try session.waitIfAsked()
-    } else if try session.connection().isLive {
-        // Resource states are unknown until the probes finish. Wait briefly, so that the next command shows their
-        // results.
-        session.facilities.pause(.milliseconds(100))
-        _ = session.activity(within: 3, where: \.isSettled)
-    }
-    guard let resource else { return }
-    for instance in try session.status().resources(named: resource) {
-        guard let node = instance.lock?.node else { continue }
-        session.console.note("'\(instance.id)' is locked to node \(node) due to shutdown")
-    }
+    for line in report where session.actsAsCrmsh { session.console.print(line) }
 }

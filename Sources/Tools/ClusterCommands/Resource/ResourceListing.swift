@@ -7,6 +7,7 @@ internal import XMLTree
 
 func listResources(_ session: Session, _ arguments: Arguments) throws {
     if !arguments.words.isEmpty { return try locateResources(session, arguments) }
+    if session.servesCrmshScript { return try session.run(["crm_resource", "--list"]) }
     var view = StatusView(session.console)
     view.sections = .resources
     view.showsInactive = true
@@ -25,7 +26,7 @@ func locateResources(_ session: Session, _ arguments: Arguments) throws {
             continue
         }
         let places = status.places(of: id)
-        if places.isEmpty { session.console.print("resource \(id) is NOT running") }
+        if places.isEmpty { session.console.plainError("resource \(id) is NOT running") }
         for place in places {
             session.console.print("resource \(id) is running on: \(place.node)\(place.isPromoted ? " Promoted" : "")")
         }
@@ -66,6 +67,7 @@ extension ClusterStatus {
 
 func showConstraints(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource constraints: no resource specified") }
+    if session.servesCrmshScript { return try session.run(["crm_resource", "--constraints", "--resource", id]) }
     let draft = try session.currentDraft()
     _ = try draft.requireResource(id)
     let text = session.configurationText(of: draft.configuration)
@@ -94,6 +96,11 @@ func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command 
         words: [.resource, .choice(["set", "show", "delete"])]
     ) { session, arguments in
         let isParameter = setName == "instance_attributes"
+        if session.actsAsCrmsh, arguments.words.count == 3, arguments.words[1] == "show" {
+            // This also finds defaults and inherited values.
+            let query = ["crm_resource", "--resource", arguments.words[0], "--get-parameter", arguments.words[2]]
+            return try session.run(query + (isParameter ? [] : ["--" + name]))
+        }
         try runValueCommand(
             session, arguments, subject: "resource \(name)", wording: .ofResource,
             // Parameters are validated against agent metadata. Other values only cause a warning if they have no
@@ -129,13 +136,21 @@ struct ValueWording: Sendable {
         deleted: { "Deleted nodes attribute: id=\($1.id ?? "") name=\($1.name)" }, failsWithoutValue: true)
 }
 
+extension Arguments {
+    /// The positional arguments, with `ID set NAME=VALUE` rewritten as `ID set NAME VALUE`.
+    var valueWords: [String] {
+        guard words.count == 3, words[1] == "set", let (name, value) = splitPair(words[2]) else { return words }
+        return [words[0], "set", name, value]
+    }
+}
+
 /// Implements `ID set NAME VALUE`, `ID show [NAME]` and `ID delete NAME` for both resources and nodes.
 func runValueCommand(
     _ session: Session, _ arguments: Arguments, subject: String, wording: ValueWording, checks: Bool = false,
     values: (ConfigurationDraft, String) throws(CommandFailure) -> [NameValue],
     set: (inout ConfigurationDraft, String, String, String?) throws(CommandFailure) -> Void
 ) throws {
-    let words = arguments.words
+    let words = arguments.valueWords
     let expected = "\(subject): expected ID set NAME VALUE, ID show [NAME] or ID delete NAME"
     guard words.count >= 2 else { throw CommandFailure.usage(expected) }
     switch (words[1], words.count) {

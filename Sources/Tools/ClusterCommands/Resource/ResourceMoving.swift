@@ -42,7 +42,10 @@ private struct MoveRequest {
 
 package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
-    guard let node = request.node else { return try ban(request, session) }
+    guard let node = request.node else {
+        try ban(request, session)
+        return session.confirmToScript("Move constraint created for \(request.resource)")
+    }
     let status = try session.status(of: session.currentDraft().base)
     let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
     if moveSources == [node], !request.forces {
@@ -57,6 +60,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
         }
         try draft.addMove(request, node: node, isBan: false, session)
     }
+    session.confirmToScript("Move constraint created for \(request.resource) to \(node)")
     let clear = "\(session.programName) resource clear \(request.resource)"
     if let obstacle = status.nodes.first(where: { $0.name == node })?.obstacle {
         session.console.note("\(node) \(obstacle); \(request.resource) will prefer that node \(request.end): \(clear)")
@@ -74,7 +78,9 @@ extension NodeCondition {
 }
 
 package func banResource(_ session: Session, _ arguments: Arguments) throws {
-    try ban(MoveRequest(session, arguments), session)
+    let request = try MoveRequest(session, arguments)
+    try ban(request, session)
+    session.confirmToScript("Ban constraint created for \(request.resource)" + (request.node.map { " to \($0)" } ?? ""))
 }
 
 private func ban(_ request: MoveRequest, _ session: Session) throws {
@@ -120,6 +126,7 @@ package func clearResource(_ session: Session, _ arguments: Arguments) throws {
         if arguments.has("force"), now == nil { draft.removeMoves(of: id, onNode: nil, preferencesOnly: true) }
         isInForce = draft.isChanged
     }
+    if session.servesCrmshScript { return session.confirmToScript("Removed migration constraints for \(id)") }
     session.console.note(
         isInForce ? "Removed migration constraints for \(id)" : "\(id) has no move or ban constraints to remove")
 }

@@ -18,10 +18,12 @@ package let statusCommand = Command(
             "output-as", value: "FORMAT", choices: ["text", "json", "xml", "html"],
             "Output format: text, json, xml or html"),
         CommandOption("one-shot", "1", "Show the status once and exit (default)"),
+        CommandOption("as-xml", "X", "Print the legacy XML format of crm_mon"),
         CommandOption("active", "Show only active resources"),
     ] + statusViewOptions,
     words: [.choice(Array(statusWords.keys).sorted())]
 ) { session, arguments in
+    if arguments.has("as-xml") { return try session.run(["crm_mon", "--as-xml", "--inactive"]) }
     var format = StatusFormat(rawValue: arguments.value("output-as") ?? "text") ?? .text
     var arguments = arguments
     for word in arguments.words {
@@ -35,6 +37,9 @@ package let statusCommand = Command(
                 "status: unknown section \"\(word)\"", advice: suggestion(for: word, among: Array(statusWords.keys)))
         }
         for option in options { arguments.set(option, "") }
+    }
+    if session.servesCrmshScript, arguments.words.contains("full") {
+        for option in ["group-by-node", "failcounts", "timing-details"] { arguments.set(option, "") }
     }
     var view = StatusView(session.console)
     view.wording = .exact

@@ -9,7 +9,8 @@ package func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
     } catch let end as ProgramExit {
         return end.status
     } catch let failure as CommandFailure {
-        for line in failure.message.split(separator: "\n", omittingEmptySubsequences: false) {
+        let message = (session.servesCrmshScript ? failure.crmshMessage : nil) ?? failure.message
+        for line in message.split(separator: "\n", omittingEmptySubsequences: false) {
             session.console.error(String(line))
         }
         if let advice = failure.advice { session.console.hint(advice) }

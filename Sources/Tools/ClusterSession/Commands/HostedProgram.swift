@@ -3,7 +3,7 @@ package import CommandLineSupport
 internal import ConfigurationLanguage
 internal import Glibc
 internal import ToolReports
-internal import XMLTree
+package import XMLTree
 
 /// A program built into this executable that parses its own arguments, such as `simulate` or `demo`.
 package struct HostedProgram: Sendable {
@@ -47,6 +47,11 @@ package struct ProgramExit: Error {
     package init(status: Int32) {
         self.status = status
     }
+
+    /// Throws unless `status` is 0. A program that succeeds must not end the script that runs it.
+    package static func check(_ status: Int32) throws(ProgramExit) {
+        if status != 0 { throw ProgramExit(status: status) }
+    }
 }
 
 extension HostedProgram {
@@ -57,19 +62,25 @@ extension HostedProgram {
         var words = Array(words)
         let namesFile = words.contains { $0.hasPrefix("-x") || $0.hasPrefix("--xml") || $0.hasPrefix("-X") }
         guard readsCIB, !namesFile, !words.contains("--help"), !words.contains("-h") else {
-            throw ProgramExit(status: run(words))
+            return try ProgramExit.check(run(words))
         }
         words.removeAll { $0 == "-L" || $0 == "--live-check" }
         if tool == .crmSimulate { words.append("--lockstep-plan") }
-        let document = try session.currentDraft().edited
-        let path = (session.environment["TMPDIR"] ?? "/tmp") + "/lockstep-cib.\(getpid()).xml"
-        try writeFile(path, Array(document.formatted().utf8), mode: 0o600)
-        defer { unlink(path) }
-        throw ProgramExit(status: run(["-x", path] + words))
+        let edited = try session.currentDraft().edited
+        let document = session.statusDraft?.applied(to: edited) ?? edited
+        try session.withTemporaryFile(of: document) { try ProgramExit.check(run(["-x", $0] + words)) }
     }
 }
 
 extension Session {
+    /// Calls `body` with the path of a temporary file that holds `cib`.
+    package func withTemporaryFile(of cib: XMLElement, _ body: (String) throws -> Void) throws {
+        let path = (environment["TMPDIR"] ?? "/tmp") + "/lockstep-cib.\(getpid()).xml"
+        try writeFile(path, Array(cib.formatted().utf8), mode: 0o600)
+        defer { unlink(path) }
+        try body(path)
+    }
+
     /// Runs `crm_simulate` on the session's CIB.
     package func simulate(_ options: [String]) throws {
         guard let program = hosted.first(where: { $0.tool == .crmSimulate }) else {

@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import ClusterCommands
+internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -21,6 +22,14 @@ package let clusterLevel = CommandLevel(
         },
         removeCommand, addressCommand, renameCommand, newKeyCommand,
         Command("status", "Show the daemon's state, the membership and the DC") { session, _ in
+            if session.servesCrmshScript {
+                let name = (try? LocalCorosyncConfiguration(session))?.settings.totem.clusterName ?? ""
+                let state = try session.activityIfRunning() == nil ? "inactive" : "active"
+                session.console.print(
+                    "Name: \(name)\n\nServices:\ncorosync         \(state)\npacemaker        \(state)\n")
+                if state == "active" { try session.run(["corosync-cfgtool", "-s"]) }
+                return
+            }
             guard let activity = try session.connection().activity() else {
                 throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
             }
@@ -31,8 +40,7 @@ package let clusterLevel = CommandLevel(
         },
         Command("health", "Check the configuration, nodes and resources for problems", run: showHealth),
         clusterStartCommand, clusterStopCommand, clusterRestartCommand, clusterRunCommand, clusterCopyCommand,
-        Command("enable", "Start the daemon at boot") { _, _ in try runServiceManager("enable") },
-        Command("disable", "Do not start the daemon at boot") { _, _ in try runServiceManager("disable") },
+        bootCommand(enables: true), bootCommand(enables: false),
         Command(
             "wait_for_startup", ["wait-for-startup"], "Wait until the cluster has elected a DC", usage: ["[SECONDS]"]
         ) {
@@ -48,9 +56,12 @@ package let clusterLevel = CommandLevel(
     ],
     unsupported: [
         "diff": "To compare a file, run: ssh NODE cat FILE | diff FILE -",
+        "geo_init": geoAdvice, "geo_join": geoAdvice, "geo_init_arbitrator": geoAdvice,
         "crash_test":
             "To watch a failover in a demo cluster, run: lockstep demo. To test a fence device, run: crm node fence NODE",
     ])
+
+private let geoAdvice = "Write /etc/booth/booth.conf yourself, as described in booth(8)."
 
 /// `maintenance …`: turns maintenance mode on or off for the cluster or for one resource.
 package let maintenanceLevel = CommandLevel(
@@ -100,7 +111,12 @@ private func setMaintenance(_ word: String, _ session: Session, _ arguments: Arg
     }
 }
 
-private func showHealth(_ session: Session, _: Arguments) throws {
+private func showHealth(_ session: Session, _ arguments: Arguments) throws {
+    if let part = arguments.word(0) {
+        throw CommandFailure(
+            .unavailable, "cluster health: there is no separate check for \(part)",
+            advice: "To check the whole cluster, run: \(session.programName) cluster health")
+    }
     try checkConfigurationFile(session)
     let draft = try session.currentDraft()
     try verify(session, draft)

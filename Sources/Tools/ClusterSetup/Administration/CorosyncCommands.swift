@@ -10,15 +10,18 @@ package let corosyncLevel = CommandLevel(
     [
         Command(
             "status", "Show the status of the links, quorum or the quorum device",
-            usage: ["[ring|quorum|qdevice|qnetd]"],
-            words: [.choice(["ring", "quorum", "qdevice", "qnetd"])]
+            usage: ["[ring|quorum|cpg|qdevice|qnetd]"],
+            words: [.choice(["ring", "quorum", "cpg", "qdevice", "qnetd"])]
         ) {
             session, arguments in
             if arguments.word(0) == "qdevice" { return try showQdeviceStatus(session) }
             if arguments.word(0) == "qnetd" { return try showQnetdStatus(session) }
-            let tools = ["ring": ("corosync-cfgtool", "-s"), "quorum": ("corosync-quorumtool", "-s")]
+            let tools = [
+                "ring": ("corosync-cfgtool", "-s"), "quorum": ("corosync-quorumtool", "-s"),
+                "cpg": ("corosync-cpgtool", "-e"),
+            ]
             guard let (program, option) = tools[arguments.word(0) ?? "ring"] else {
-                throw CommandFailure.usage("corosync status: expected ring, quorum, qdevice or qnetd")
+                throw CommandFailure.usage("corosync status: expected ring, quorum, cpg, qdevice or qnetd")
             }
             try session.run([program, option])
         },
@@ -29,18 +32,20 @@ package let corosyncLevel = CommandLevel(
         Command("show", "Print corosync.conf") { session, _ in
             session.console.write(String(decoding: try readFile(configurationFile(session)), as: UTF8.self))
         },
-        Command("get", "Print a value from corosync.conf", usage: ["KEY"]) { session, arguments in
+        linkCommand,
+        Command(
+            "get", "Print a value from corosync.conf", usage: ["KEY"],
+            details: """
+                Prints one line for each occurrence of KEY, and nothing if the file does not set it.
+                  corosync get nodelist.node.ring0_addr
+                """
+        ) { session, arguments in
             guard let key = arguments.word(0) else {
                 throw CommandFailure.usage("corosync get: no key specified, such as totem.token")
             }
             let path = configurationFile(session)
             let text = String(decoding: try readFile(path), as: UTF8.self)
-            let keys = ConfigurationMap.configuredKeys(of: text, file: path).entries(withPrefix: key)
-            let exact = keys.filter { $0.key == key }
-            guard !keys.isEmpty else { throw CommandFailure.noSuchObject("\(path) does not set \(key)") }
-            for entry in exact.isEmpty ? Array(keys) : exact {
-                session.console.print(exact.isEmpty ? "\(entry.key)=\(entry.value.rendered)" : entry.value.rendered)
-            }
+            for value in ClusterSettings.values(of: key, in: text) { session.console.print(value) }
         },
         Command("edit", "Edit corosync.conf in $EDITOR") { session, _ in
             let editor = session.environment["VISUAL"] ?? session.environment["EDITOR"] ?? "vi"
@@ -52,17 +57,21 @@ package let corosyncLevel = CommandLevel(
             )
         },
         Command(
-            "set", "Set a value in this node's corosync.conf", usage: ["KEY VALUE"],
-            details: "  corosync set totem.token 5000", takesRawWords: true
+            "set", "Set a value in this node's corosync.conf", usage: ["KEY VALUE [INDEX]"],
+            details:
+                "INDEX selects one of several sections, such as nodes, counted from 0.\n  corosync set totem.token 5000",
+            takesRawWords: true
         ) { session, arguments in
-            guard let key = arguments.word(0), let value = arguments.word(1), arguments.words.count == 2 else {
+            guard let key = arguments.word(0), let value = arguments.word(1), arguments.words.count <= 3,
+                let index = Int(arguments.word(2) ?? "0")
+            else {
                 throw CommandFailure.usage("corosync set: expected KEY VALUE, such as totem.token 5000")
             }
             let path = configurationFile(session)
             let text = String(decoding: try readFile(path), as: UTF8.self)
             let changed: String
             do throws(ClusterFileFailure) {
-                changed = try ClusterSettings.text(text, file: path, setting: key, to: value)
+                changed = try ClusterSettings.text(text, file: path, setting: key, to: value, index: index)
             } catch {
                 throw CommandFailure(.configuration, error.description)
             }

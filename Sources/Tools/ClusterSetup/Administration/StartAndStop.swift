@@ -13,8 +13,7 @@ let clusterStartCommand = Command(
     words: [.node]
 ) { session, arguments in
     let (local, others) = try chosenNodes(arguments, session)
-    if local { try startDaemon(session, enables: false) }
-    for node in others { _ = try shellOutput(on: node, "crm cluster start") }
+    try start(local: local, others, session)
 }
 
 let clusterStopCommand = Command(
@@ -26,23 +25,79 @@ let clusterStopCommand = Command(
     let names = others + (local ? ["this node"] : [])
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
-    // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
-    for node in others { try session.requestNodeShutdown(node) }
-    if local { try session.connection().perform(.shutDown) }
-    if local { return try waitForDaemonExit(session) }
-    for node in others { try session.waitForDeparture(of: node) }
+    try stop(local: local, others, session)
 }
 
 let clusterRestartCommand = Command(
-    "restart", "Stop this node cleanly, then start it again"
-) { session, _ in
-    // Check first that the daemon can start again.
-    try requireStartableDaemon(session)
-    try confirm(session, "Resources will be moved off this node while its daemon restarts.")
+    "restart", "Stop this node or others cleanly, then start them again", usage: ["[NODE …] [--all]"],
+    options: [allOption], words: [.node]
+) { session, arguments in
+    let (local, others) = try chosenNodes(arguments, session)
+    // Check first that the daemons can be started again.
+    if local { try requireStartableDaemon(session) }
+    for node in others { _ = try shellOutput(on: node, "true") }
+    let names = list(others + (local ? ["this node"] : []), last: "and")
+    try confirm(
+        session,
+        "The resources on \(names) will be \(arguments.has("all") ? "stopped" : "moved away") during the restart.")
+    if !others.isEmpty || !hasServiceManager(session) { try stop(local: local, others, session) }
+    // A daemon that has left the cluster may still be exiting, and `start` would take it for running.
+    for node in others { _ = try shellOutput(on: node, "lockstep cluster restart") }
+    guard local else { return }
     if hasServiceManager(session) { return try runServiceManager("restart") }
-    try session.connection().perform(.shutDown)
-    try waitForDaemonExit(session)
     try startDaemon(session, enables: false)
+}
+
+/// Builds `cluster enable` or `cluster disable`.
+func bootCommand(enables: Bool) -> Command {
+    let (verb, action) = enables ? ("enable", "start") : ("disable", "stop")
+    return Command(
+        verb, enables ? "Start the daemon at boot" : "Do not start the daemon at boot",
+        usage: ["[NODE …] [--all] [--now]"],
+        options: [allOption, CommandOption("now", "Also \(action) the daemon")], words: [.node]
+    ) { session, arguments in
+        let (local, others) = try chosenNodes(arguments, session)
+        if local { try runServiceManager(verb) }
+        for node in others { _ = try shellOutput(on: node, "lockstep cluster \(verb)") }
+        if arguments.has("now") { try (enables ? clusterStartCommand : clusterStopCommand).run(session, arguments) }
+    }
+}
+
+private func start(local: Bool, _ others: [String], _ session: Session) throws(CommandFailure) {
+    if local, (try? session.connection().activity()) != nil {
+        session.console.note("lockstepd is already started on this node")
+    } else if local {
+        try startDaemon(session, enables: false)
+    }
+    for node in others { _ = try shellOutput(on: node, "lockstep cluster start") }
+}
+
+private func stop(local: Bool, _ others: [String], _ session: Session) throws(CommandFailure) {
+    guard let activity = try session.activityIfRunning() else {
+        if local, isLocked(NodeDirectory(root: session.root).lock) {
+            // A daemon that is exiting closes its socket first.
+            session.facilities.pause(.seconds(2))
+            if isLocked(NodeDirectory(root: session.root).lock) { try session.connection().perform(.shutDown) }
+            try waitForDaemonExit(session)
+        } else if local {
+            session.console.note("lockstepd is already stopped on this node")
+        }
+        for node in others { _ = try shellOutput(on: node, "lockstep cluster stop") }
+        return
+    }
+    // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
+    for node in others {
+        if activity.members.contains(node) {
+            try session.requestNodeShutdown(node)
+        } else {
+            session.console.note("\(node) is already stopped, or unreachable")
+        }
+    }
+    if local {
+        try session.connection().perform(.shutDown)
+        return try waitForDaemonExit(session)
+    }
+    for node in others { try session.waitForDeparture(of: node) }
 }
 
 /// Returns the nodes that the arguments select: a flag for whether the local node is included, and the names of the
@@ -71,6 +126,15 @@ private func isLocked(_ path: String) -> Bool {
 }
 
 extension Session {
+    /// Returns the status of the local daemon, or `nil` if nothing answers on its socket.
+    func activityIfRunning() throws(CommandFailure) -> NodeStatus? {
+        try requireCluster(for: "this command")
+        do { return try connection().activity() } catch {
+            guard error.code == .disconnected else { throw error }
+            return nil
+        }
+    }
+
     /// Splits `names` into the local node and the other nodes. An empty list means all nodes.
     package func nodes(_ names: [String]) throws(CommandFailure) -> (includesLocal: Bool, others: [String]) {
         let known = (try? LocalCorosyncConfiguration(self))?.settings.nodes.map(\.name) ?? []

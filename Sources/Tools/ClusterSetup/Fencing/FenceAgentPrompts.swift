@@ -64,6 +64,9 @@ struct FenceAgentPrompts: Sendable {
         "fence_azure_arm": (["subscriptionId", "resourceGroup"], ["msi": "1"]), "fence_sbd": (["devices"], [:]),
     ]
 
+    /// Whether the device knows its targets only by node name, as an SBD disk does, so that there is no plug to ask for.
+    var usesNodeNames: Bool { agent == "fence_sbd" }
+
     /// Returns the default answer to a prompt, or `nil` if there is none. A per-node parameter other than `ip`
     /// identifies the node on the fence device, so it defaults to the node name.
     func guess(_ question: Question, for node: String) -> String? {

@@ -51,6 +51,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     let order = untested.filter { $0 != own } + untested.filter { $0 == own }
     let warning =
         "To test fencing, \(order.joined(separator: ", and then ")) will now be power-cycled without a clean shutdown."
+        + " Each node's resources are moved away first."
         + (order.last == own ? " Your connection to this node will be lost." : "")
     let console = session.console
     if arguments.has("for-real") {
@@ -146,6 +147,15 @@ struct PlannedDevice: Sendable, Equatable {
     var secrets: [String]
 
     var id: String { "fence-\(node)" }
+
+    /// What to check if a device on the network does not respond, followed by a space. Empty for other devices.
+    var troubleshooting: String {
+        guard let address = parameters.first(where: { $0.name == "ip" })?.value else { return "" }
+        let general =
+            "Check that this node can reach the device (ping \(address)), and check the user name and password. "
+        guard agent == "fence_ipmilan" else { return general }
+        return general + "The BMC must have IPMI over LAN enabled (UDP port 623), and may need cipher=3 or cipher=17. "
+    }
 }
 
 private struct FencingSetup {
@@ -227,6 +237,10 @@ private struct FencingSetup {
                 let said = answers[question.parameter, for: node]
                 if let said, said != "-" { continue }
                 let guess = form.guess(question, for: node)
+                if form.usesNodeNames, let guess {
+                    answers[place] = guess
+                    continue
+                }
                 let text =
                     (question.text.isEmpty ? question.parameter : question.text)
                     + (question.isForOneNode ? " for \(node)" : "")
@@ -321,7 +335,8 @@ private struct FencingSetup {
                 "could not query the fence device of \(device.node): "
                     + (outcome?.lastErrorLine ?? answer.map { "\(device.agent) exited with status \($0.status)" }
                         ?? "timed out"),
-                advice: "Nothing was changed. To try again, run: \(session.programName) fencing setup "
+                advice:
+                    "Nothing was changed. \(device.troubleshooting)To try again, run: \(session.programName) fencing setup "
                     + answers.typed(secrets: device.secrets))
         }
     }

@@ -116,10 +116,13 @@ struct FencingTest {
     ///   - agree: Called with a warning before fencing. It throws to cancel the test.
     func run(_ limit: Int, agree: (String) throws(CommandFailure) -> Void = { _ in }) throws(CommandFailure) {
         try requireTestableNode()
-        try requireSafety()
+        let hasResources = try requireSafety()
         try agree(
             "\(node)\(isHere ? " (this node)" : "") will now be power-cycled without a clean shutdown."
                 + (isHere ? " Your connection will be lost." : ""))
+        // Fencing also clears the attribute, but the test may fail before that.
+        defer { if hasResources { try? setStandby(nil) } }
+        if hasResources { try moveResourcesAway(within: limit) }
         session.console.note("fencing \(node) …")
         if isHere { return try fenceLocalNode() }
         // The cluster records the test as passed if the node was down when the device reported success.
@@ -148,6 +151,28 @@ struct FencingTest {
     }
 
     private var isHere: Bool { node == activity.node }
+
+    /// Puts the node in standby until it reboots, and waits for its resources to stop cleanly and start elsewhere.
+    private func moveResourcesAway(within seconds: Int) throws(CommandFailure) {
+        let before = session.options
+        session.facilities.interruptions.hold()
+        defer {
+            session.options = before
+            session.facilities.interruptions.release()
+        }
+        (session.options.waits, session.options.waitLimit) = (true, max(seconds, 600))
+        session.console.note("moving resources off \(node) first, by putting it in standby until it reboots")
+        try setStandby("on")
+        do { try session.waitIfAsked() } catch {
+            // A held interruption ends the process as soon as it is released.
+            try? setStandby(nil)
+            throw CommandFailure(error.code, error.message, advice: "\(node) was not fenced.")
+        }
+    }
+
+    private func setStandby(_ value: String?) throws(CommandFailure) {
+        try session.connection().setAttribute(node: node, name: "standby", value: value, lifetime: .reboot)
+    }
 
     /// Fences the local node. The other nodes record the successful test, because this process is killed. If it is
     /// still running 5 seconds later, the test has failed.
@@ -189,7 +214,9 @@ struct FencingTest {
     }
 
     /// Rejects a test that would cause an outage, unless forced, and reports which resources will move.
-    private func requireSafety() throws(CommandFailure) {
+    ///
+    /// - Returns: Whether any resources other than fence devices are affected.
+    private func requireSafety() throws(CommandFailure) -> Bool {
         let consequences = try consequences()
         let homeless = consequences.stops.filter { resource, nodes in
             nodes.contains(node) && fencing.device(resource) == nil
@@ -218,9 +245,9 @@ struct FencingTest {
                     advice: "To test anyway, use --force.")
             }
         }
-        if !consequences.affected.allSatisfy({ fencing.device($0) != nil }) {
-            session.console.note("this \(list(consequences.phrases, last: "and"))")
-        }
+        if consequences.affected.allSatisfy({ fencing.device($0) != nil }) { return false }
+        session.console.note("this \(list(consequences.phrases, last: "and"))")
+        return true
     }
 
     /// Predicts the effects of losing the node by simulating it in standby.

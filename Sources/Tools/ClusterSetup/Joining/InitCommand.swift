@@ -27,7 +27,9 @@ let initCommand = Command(
             CommandOption("node", "N", value: "HOST", "Also add HOST to the cluster over SSH (may be repeated)"),
             CommandOption("unicast", "u", "Ignored: unicast is always used"),
             CommandOption("no-overwrite-sshkey", "Ignored: SSH keys are never changed"),
-        ] + QuorumDeviceOptions.all + unsupportedOptions.map(\.option)
+            CommandOption("skip-csync2-sync", "x", "Ignored: csync2 is not used"),
+            CommandOption("transport", "t", value: "NAME", choices: ["knet"], "Only knet; set others in corosync.conf"),
+        ] + sshAgentOptions + QuorumDeviceOptions.all + unsupportedOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(unsupportedOptions, of: "init")
     if arguments.words == ["qdevice"] { return try addQuorumDevice(session, arguments) }
@@ -62,6 +64,9 @@ private let unsupportedOptions = [
         "sbd-device", "s", value: "DEVICE", "Afterwards, run: crm configure primitive fence stonith:fence_sbd"),
     UnsupportedOption(
         "ocfs2-device", "o", value: "DEVICE",
+        "Create the file system yourself, and mount it with ocf:heartbeat:Filesystem."),
+    UnsupportedOption(
+        "gfs2-device", "g", value: "DEVICE",
         "Create the file system yourself, and mount it with ocf:heartbeat:Filesystem."),
     UnsupportedOption("cluster-lvm2", "C", "Manage volumes with ocf:heartbeat:LVM-activate."),
     UnsupportedOption("mount-point", "m", value: "PLACE", "Mount file systems with ocf:heartbeat:Filesystem."),

@@ -20,7 +20,7 @@ let joinCommand = Command(
         """,
     options: quietAndYesOptions + [
         CommandOption("cluster-node", "c", value: "HOST", "Fetch an invitation from this cluster node over SSH")
-    ] + addressOptions + unsupportedOptions.map(\.option)
+    ] + addressOptions + sshAgentOptions + unsupportedOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(unsupportedOptions, of: "join")
     let typed = arguments.word(0) == "-" ? session.console.readSecret(prompt: "Token: ") ?? "" : arguments.word(0)

@@ -37,6 +37,11 @@ extension Session {
     }
 }
 
+/// crmsh's options for choosing between an SSH agent and keys of its own.
+let sshAgentOptions = ["use-ssh-agent", "no-use-ssh-agent"].map {
+    CommandOption($0, "Ignored: your SSH configuration applies")
+}
+
 /// The `--quiet` and `--yes` options that crmsh's cluster commands share.
 let quietAndYesOptions = [
     CommandOption("quiet", "q", "Print only essential output"),

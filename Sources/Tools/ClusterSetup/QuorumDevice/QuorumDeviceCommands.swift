@@ -9,7 +9,7 @@ internal import ToolReports
 /// `cluster init qdevice`: sets up corosync-qnetd on a third host and corosync-qdevice on every node.
 func addQuorumDevice(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     let options = try QuorumDeviceOptions(arguments)
-    let change = try QuorumDeviceChange("adding a quorum device", session)
+    let change = try CorosyncFileChange("adding a quorum device", session)
     let cluster = change.settings.totem.clusterName ?? ""
     try requireSuitableCluster(change.settings, session)
     try requireThirdHost(options.host, change.settings)
@@ -67,7 +67,7 @@ func addQuorumDevice(_ session: Session, _ arguments: Arguments) throws(CommandF
 
 /// `cluster remove --qdevice`: stops corosync-qdevice on every node, and removes its settings and certificates.
 func removeQuorumDevice(_ session: Session, isQuiet: Bool) throws(CommandFailure) {
-    let change = try QuorumDeviceChange("removing the quorum device", session)
+    let change = try CorosyncFileChange("removing the quorum device", session)
     let host = try qnetdHost(session)
     if change.settings.resources.fencesByWatchdog, change.settings.nodes.count == 2, !session.options.forces {
         throw CommandFailure(
@@ -116,7 +116,8 @@ private func qnetdHost(_ session: Session) throws(CommandFailure) -> String {
     guard let entry = keys.entries(withPrefix: "quorum.device.net.host").first else {
         throw CommandFailure(
             .notConfigured, "the cluster has no quorum device",
-            advice: "To add one, run: \(session.programName) cluster init qdevice --qnetd-hostname HOST")
+            advice: "To add one, run: \(session.programName) cluster init qdevice --qnetd-hostname HOST"
+        ).inCrmsh("No QDevice configuration in this cluster")
     }
     return entry.value.rendered
 }

@@ -6,6 +6,7 @@ internal import CommandLineSupport
 struct QuorumDeviceOptions: Equatable {
     static let all = [
         CommandOption("qnetd-hostname", value: "HOST", "For qdevice: the host that runs corosync-qnetd"),
+        CommandOption("qnetd-port", value: "PORT", "Same as --qdevice-port"),
         CommandOption("qdevice-port", value: "PORT", "The TCP port that corosync-qnetd listens on (default: 5403)"),
         CommandOption(
             "qdevice-algo", nil, value: "ALGORITHM", choices: ["ffsplit", "lms"], "ffsplit (default) or lms"),
@@ -35,7 +36,7 @@ struct QuorumDeviceOptions: Equatable {
         guard let login = arguments.value("qnetd-hostname"), !login.isEmpty else {
             throw .usage("cluster init qdevice: no host specified; use --qnetd-hostname HOST")
         }
-        let portText = arguments.value("qdevice-port") ?? "5403"
+        let portText = arguments.value("qnetd-port") ?? arguments.value("qdevice-port") ?? "5403"
         guard let port = UInt16(portText), port > 0 else {
             throw .usage("invalid value \"\(portText)\" for --qdevice-port, expected a port number")
         }

@@ -17,7 +17,9 @@ package let scriptLevel = CommandLevel(
                 session.console.printLines("\(script.name.padded(to: 11)) \(script.summary)", hanging: 12)
             }
         },
-        Command("show", ["describe"], "Describe a script and its parameters", usage: ["SCRIPT"], words: scriptWords) {
+        Command(
+            "show", ["describe", "info"], "Describe a script and its parameters", usage: ["SCRIPT"], words: scriptWords
+        ) {
             session, arguments in
             let script = try chosen(arguments)
             let console = session.console
@@ -76,7 +78,7 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
         for statement in statements { try draft.add(statement) }
     }
     let agents = statements.compactMap { AgentReference(of: $0.element) }
-    try session.disableUnitsOnAllNodes(agents.flatMap(\.competingUnits).uniqued)
+    try disableUnitsOnAllNodes(agents.flatMap(\.competingUnits).uniqued, session)
 }
 
 /// Rejects a resource if its agent reports that required software is not installed on this node, unless forced.
@@ -95,21 +97,23 @@ private func requireSoftware(of resource: XMLElement, _ session: Session) throws
     )
 }
 
-extension Session {
-    /// Disables units that the cluster now manages. Other members are changed over SSH, with a warning for each that
-    /// fails.
-    func disableUnitsOnAllNodes(_ units: [String]) throws(CommandFailure) {
-        guard !units.isEmpty, hasServiceManager(self), let activity = try connection().activity() else { return }
-        // Leave a local service running; the cluster will find it by probing.
-        let ours = disableUnits(units, alsoStop: false)
-        for member in activity.members where member != activity.node {
-            for unit in ours {
-                let order = "systemctl disable --now \(unit)"
-                if (try? shellOutput(on: member, order, mayPrompt: false)) == nil {
-                    console.warning(
-                        "could not disable \(unit) on \(member). If it starts at boot there, run on that node: \(order)"
-                    )
-                }
+/// Disables units that the cluster now manages. Other members are changed over SSH, with a warning for each that
+/// fails.
+private func disableUnitsOnAllNodes(_ units: [String], _ session: Session) throws(CommandFailure) {
+    guard !units.isEmpty, hasServiceManager(session), let activity = try session.connection().activity() else { return }
+    // Leave a local service running; the cluster will find it by probing.
+    let ours = session.disableUnits(units, alsoStop: false)
+    for unit in ours where runShellLine("systemctl is-active --quiet \"$1\"", unit) {
+        session.console.note(
+            "\(unit) is already running on this node; the cluster may restart it when it takes it over")
+    }
+    for member in activity.members where member != activity.node {
+        for unit in ours {
+            let order = "systemctl disable --now \(unit)"
+            if (try? shellOutput(on: member, order, mayPrompt: false)) == nil {
+                session.console.warning(
+                    "could not disable \(unit) on \(member). If it starts at boot there, run on that node: \(order)"
+                )
             }
         }
     }

@@ -46,7 +46,10 @@ extension ConfigurationDraft {
             guard element.name == "node" || !IDGenerator(configuration).isUsed(id) else {
                 throw CommandFailure(
                     .exists, "an object with the ID \"\(id)\" already exists",
-                    advice: "Choose another ID, or change the object with: configure edit \(id)")
+                    advice: "Choose another ID, or change the object with: configure edit \(id)"
+                ).inCrmsh(
+                    "Cannot create \(element.name) with ID '\(id)': Found existing \(old?.name ?? "object") with same ID."
+                )
             }
         }
         resolveReferences(in: &element)

@@ -66,7 +66,10 @@ extension ConfigurationDraft {
     /// Returns the resource with this ID, or throws `.noSuchObject`.
     package func requireResource(_ id: String) throws(CommandFailure) -> XMLElement {
         if let resource = resource(id) { return resource }
-        throw .noSuchObject("resource \"\(id)\" does not exist", advice: suggestion(for: id, among: resourceIDs))
+        throw CommandFailure.noSuchObject(
+            "resource \"\(id)\" does not exist", advice: suggestion(for: id, among: resourceIDs)
+        )
+        .inCrmsh("Resource '\(id)' not found")
     }
 
     /// Returns a resource that must be of a particular kind, such as `primitive` or `group`.

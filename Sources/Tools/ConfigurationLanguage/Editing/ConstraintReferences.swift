@@ -17,6 +17,9 @@ extension ConfigurationDraft {
             let hasSets = constraint.child("resource_set") != nil
             let redirected = constraint.constraint(on: isGone && hasSets ? nil : new, insteadOf: old)
             if let redirected { constraints.append(redirected) } else { gone.append(constraint.id ?? "") }
+            if redirected != constraint {
+                forgetRedirection(of: constraint.id ?? "", to: redirected == nil ? nil : old)
+            }
             if let new, !(isGone && hasSets), redirected.map({ $0 != constraint }) == true {
                 notes.append("constraint \(constraint.id ?? "") now refers to \(new) instead of \(old)")
             }
@@ -24,6 +27,12 @@ extension ConfigurationDraft {
         let rest = constraints
         configuration.withChild("constraints") { $0.children = rest }
         return gone
+    }
+
+    /// Drops the notes that a constraint now refers to `resource`, or to any resource, when that is no longer true.
+    mutating func forgetRedirection(of constraint: String, to resource: String? = nil) {
+        let start = "constraint \(constraint) now refers to " + (resource.map { $0 + " " } ?? "")
+        notes.removeAll { $0.hasPrefix(start) }
     }
 }
 

@@ -12,9 +12,10 @@ extension ConfigurationDraft {
     /// - Throws: `.noSuchObject`.
     package mutating func delete(_ id: String) throws(CommandFailure) -> [String] {
         guard let object = object(id) else {
-            throw .noSuchObject(
+            throw CommandFailure.noSuchObject(
                 "object \"\(id)\" does not exist",
-                advice: suggestion(for: id, among: orderedObjects(of: configuration).map(\.id)))
+                advice: suggestion(for: id, among: orderedObjects(of: configuration).map(\.id))
+            ).inCrmsh("object \(id) does not exist")
         }
         if isResource(object.element) || object.element.name == "template" { return deleteResource(object.element) }
         if object.section == "fencing-topology" {
@@ -24,6 +25,7 @@ extension ConfigurationDraft {
         configuration.withChild(object.section) { section in
             section.removeChildren { $0.name == object.element.name && $0.id == object.element.id }
         }
+        forgetRedirection(of: id)
         return object.section == "tags" ? removeFromTags(object.id) : []
     }
 

@@ -10,7 +10,14 @@ package func splitLines(
     _ text: String
 ) throws(CommandFailure) -> [(line: Int, words: [String], comments: [String])] {
     var splitter = LineSplitter()
-    for scalar in text.unicodeScalars { splitter.take(scalar) }
+    for var line in text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false) {
+        // Templates and Windows editors leave white space after the backslash that continues a line.
+        if let last = line.lastIndex(where: { !$0.properties.isWhitespace }), line[last] == "\\" {
+            line = line[...last]
+        }
+        for scalar in line { splitter.take(scalar) }
+        splitter.take("\n")
+    }
     return try splitter.finish()
 }
 

@@ -215,7 +215,7 @@ struct Outcome {
 func run(
     _ line: String, on cluster: TestCluster, input: [String] = [], isTerminal: Bool = false,
     environment: [String: String] = [:], width: Int? = nil, interruptions: Interruptions = Interruptions(),
-    secretReader: ((String) -> String?)? = nil
+    secretReader: ((String) -> String?)? = nil, asCrmsh: Bool = false
 ) throws -> Outcome {
     var outcome = Outcome(status: 0, output: "", errors: "")
     var rest = input
@@ -234,6 +234,6 @@ func run(
             hostName: "n1", cancelWait: { _ in cluster.calls.append("end waiting") }, interruptions: interruptions),
         dispatcher: CommandTable())
     let words = try splitLines(line).first?.words ?? []
-    outcome.status = runCommandLine(words, session)
+    outcome.status = runCommandLine(words, session, asCrmsh: asCrmsh)
     return outcome
 }

@@ -5,11 +5,11 @@ internal import CommandLineSupport
 internal import NetworkAddresses
 internal import ToolReports
 
-/// Adds or removes the quorum device on all nodes of a running cluster, and rolls back if a step fails.
+/// Changes the quorum device or the links on all nodes of a running cluster, and rolls back if a step fails.
 ///
 /// All nodes must be online. Their votes are then a majority with or without the device, so the cluster keeps quorum
 /// at every step.
-final class QuorumDeviceChange {
+final class CorosyncFileChange {
     typealias Step = () throws(CommandFailure) -> Void
 
     let settings: ClusterSettings
@@ -69,10 +69,15 @@ final class QuorumDeviceChange {
 
     /// Writes the `device` section to corosync.conf on all nodes, or removes it, and reloads the files.
     func configure(_ nodes: [QdeviceNode], device section: [String]?) throws(CommandFailure) {
+        try configure(nodes) { text throws(CommandFailure) in try configuration(text, device: section) }
+    }
+
+    /// Replaces corosync.conf on each node with the result of `edit`, and reloads the files.
+    func configure(_ nodes: [QdeviceNode], edit: (String) throws(CommandFailure) -> String) throws(CommandFailure) {
         // The rollback runs in reverse order, so it reloads after it has restored all files.
         undoSteps.append(reload)
         for node in nodes {
-            let text = try configuration(node.configuration, device: section)
+            let text = try edit(node.configuration)
             try step("updating corosync.conf on \(node.host.name)") { () throws(CommandFailure) in
                 try node.host.replaceFile(file, with: text)
             } undo: { [file] () throws(CommandFailure) in
@@ -84,8 +89,6 @@ final class QuorumDeviceChange {
 
     private func reload() throws(CommandFailure) {
         do { try session.run(["corosync", "reload"]) } catch {
-            // corosync-cfgtool reports success by exiting, too.
-            if (error as? ProgramExit)?.status == 0 { return }
             throw error as? CommandFailure ?? CommandFailure(.failure, "could not reload \(file)")
         }
     }
