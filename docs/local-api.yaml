@@ -48,6 +48,7 @@ paths:
                     client: { type: string, description: The client that requested fencing }
                     origin: { type: string, description: The node on which fencing was requested }
                     completed: { type: integer, description: The completion time in seconds since 1970 }
+                    devices: { type: array, items: { type: string }, description: The fence devices that were used }
                     was_gone: { type: boolean, description: Whether the target had left the cluster by the time the device responded }
         default: { $ref: "#/components/responses/Error" }
   /v1/fencing/forget:

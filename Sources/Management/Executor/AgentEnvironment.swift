@@ -15,8 +15,8 @@ package struct AgentEnvironment {
         // Messages and number formats must not depend on the administrator's locale.
         set("LC_ALL", "C")
         set("HA_RSCTMP", settings.stateDirectory)
+        // HA_LOGTAG stays unset, so that shell agents tag their messages with the agent and resource name.
         set("HA_LOGFACILITY", "daemon")
-        set("HA_LOGTAG", "lockstep")
         set("HA_debug", "0")
         for (name, value) in [("cluster_type", "corosync"), ("quorum_type", "corosync"), ("mcp", "true")] {
             set("HA_" + name, value)

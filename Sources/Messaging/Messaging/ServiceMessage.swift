@@ -25,6 +25,8 @@ enum ServiceMessage: Equatable, Sendable {
                 self = .configurationMap(try CmapMessage(&reader), isSwapped: opened.isSwapped)
             case ServiceID.administration:
                 self = .administration(try CfgMessage(function: header.function, &reader))
+            // After 3.1.10, Corosync distributes a quorum device's "extra info", which does not affect any votes.
+            case ServiceID.voteQuorum where header.function == 4: self = .foreign
             case ServiceID.voteQuorum: self = .voteQuorum(try VoteQuorumMessage(function: header.function, &reader))
             default: self = .foreign
             }

@@ -4,7 +4,7 @@ package import ClusterTypes
 package import CommandLineSupport
 package import ConfigurationLanguage
 package import Supervision
-internal import ToolReports
+package import ToolReports
 
 /// The state of one program run: its console, its options, and the cluster or CIB file in use.
 package final class Session {
@@ -113,11 +113,14 @@ package struct SessionServices {
     package var interruptions: Interruptions
     /// Detects the fencing hardware of this host.
     package var fencingHardware: () -> FencingHardware
+    /// Returns the schema version for the XML output of the Pacemaker-compatible tools.
+    package var apiVersion: () -> APIVersion
 
     package init(
         connect: @escaping (GlobalOptions) throws(CommandFailure) -> any ClusterConnection,
         agents: @escaping (_ root: String?) -> any AgentSource, now: @escaping () -> WallTime,
         pause: @escaping (Duration) -> Void, hostName: String,
+        apiVersion: @escaping () -> APIVersion = { .oldest },
         observeMessaging: @escaping (String?) throws(CommandFailure) -> MessagingSnapshot = {
             _ throws(CommandFailure) in
             throw CommandFailure(.disconnected, "the messaging layer is not available")
@@ -133,6 +136,7 @@ package struct SessionServices {
         self.now = now
         self.pause = pause
         self.hostName = hostName
+        self.apiVersion = apiVersion
         self.observeMessaging = observeMessaging
         self.cancelWait = cancelWait
         self.supervise = supervise

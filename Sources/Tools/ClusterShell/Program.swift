@@ -89,7 +89,7 @@ private func systemServices(
         agents: { InstalledAgents.ofLocalHost(root: $0) },
         now: { WallTime(seconds: Int64(time(nil))) },
         pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) },
-        hostName: localHostName(),
+        hostName: localHostName(), apiVersion: { .installed },
         observeMessaging: { root throws(CommandFailure) in try observeMessaging(root: root) },
         cancelWait: { root throws(CommandFailure) in try cancelWaitForAllVotes(root: root) },
         supervise: { order in superviseLocally(order, environment) }, interruptions: .ofThisProcess(streams),

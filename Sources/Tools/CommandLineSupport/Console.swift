@@ -11,7 +11,7 @@ package final class Console {
     /// The width at which error and warning messages are wrapped. It is `nil`, for no wrapping, if standard error is
     /// not a terminal, because a program may be parsing it.
     private let messageWidth: Int?
-    private let sink: (Stream, String) -> Void
+    private var sink: (Stream, String) -> Void
     /// Suppresses all output, for callers that report a command's result in their own format.
     package var isMuted = false
     /// Whether every yes/no question is answered with no, without being asked.
@@ -47,6 +47,16 @@ package final class Console {
 
     private func emit(_ stream: Stream, _ text: String) {
         if !isMuted { sink(stream, text) }
+    }
+
+    /// Runs `work`, and returns what it writes to standard output instead of printing it.
+    package func capturingOutput(of work: () throws -> Void) rethrows -> String {
+        let original = sink
+        defer { sink = original }
+        var captured = ""
+        sink = { stream, text in if stream == .output { captured += text } else { original(stream, text) } }
+        try work()
+        return captured
     }
 
     /// Writes a line to standard output.

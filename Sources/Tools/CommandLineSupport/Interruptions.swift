@@ -8,14 +8,17 @@ package struct Interruptions {
     package var isWaiting: () -> Bool
     /// Stops deferring. A pending interruption terminates the program immediately.
     package var release: () -> Void
+    /// Returns whether the terminal or pipe on standard output has been closed at its other end.
+    package var isOutputClosed: () -> Bool
 
     package init(
         hold: @escaping () -> Void = {}, isWaiting: @escaping () -> Bool = { false },
-        release: @escaping () -> Void = {}
+        release: @escaping () -> Void = {}, isOutputClosed: @escaping () -> Bool = { false }
     ) {
         self.hold = hold
         self.isWaiting = isWaiting
         self.release = release
+        self.isOutputClosed = isOutputClosed
     }
 
     /// Defers SIGINT, SIGQUIT, SIGTERM, SIGHUP and output errors. Ctrl-Z is also deferred, but does not count as an
@@ -46,6 +49,11 @@ package struct Interruptions {
             release: {
                 streams.release()
                 change(SIG_UNBLOCK)
+            },
+            isOutputClosed: {
+                // With no events requested, poll reports only errors and hangups.
+                var request = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
+                return poll(&request, 1, 0) > 0
             })
     }
 }

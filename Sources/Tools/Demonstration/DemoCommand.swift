@@ -42,7 +42,8 @@ private func chosenMessaging(_ arguments: [String]) throws(DemoFailure) -> DemoM
 /// Root can do so directly. For any other user, the process re-executes itself as root in a user namespace, which
 /// grants no additional access to the host.
 private func ensureMountPrivileges() throws(DemoFailure) {
-    guard succeeds(["corosync", "-v"]) else {
+    // Lockstep's own `corosync` command lists no features, and cannot run a node.
+    guard succeeds(["sh", "-c", "corosync -v | grep -q features"]) else {
         throw DemoFailure("--messaging=corosync requires Corosync (package corosync)")
     }
     for library in ["libcpg.so.4", "libquorum.so.5"] where dlopen(library, RTLD_NOW) == nil {

@@ -99,14 +99,15 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     let isQuery = command == "query"
     if isQuery || update == nil && !arguments.has("delete") {
         if arguments.has("update-delay"), !isQuery {
-            let node = try arguments.value("node") ?? session.localNodeName()
+            let node = try session.attributeTarget(arguments.value("node"))
             return try session.connection().perform(.setAttribute(try change(of: name, on: node, arguments, .delay)))
         }
         // The default is the agent's own node when called by an agent, and all nodes otherwise.
-        let node = arguments.value("node") ?? session.environment["OCF_RESKEY_CRM_meta_on_node"]
+        let isForOneNode = arguments.has("node") || session.environment["OCF_RESKEY_CRM_meta_on_node"] != nil
+        let node = isForOneNode ? try session.attributeTarget(arguments.value("node")) : nil
         return try showAttribute(name, session, node: arguments.has("all") ? nil : node, &output)
     }
-    let asked = try arguments.value("node") ?? session.localNodeName()
+    let asked = try session.attributeTarget(arguments.value("node"))
     var change = try change(of: name, on: asked, arguments, arguments.has("update-both") ? .both : .value)
     do throws(CommandFailure) { change.node = try session.nodeElement(asked).name } catch {
         guard error.code == .noSuchObject else { throw error }

@@ -13,7 +13,7 @@ let cibadminProgram = Command(
     "cibadmin", "Query and change the CIB as XML",
     usage: ["-Q [-o SECTION|-A XPATH]", "-C|-R|-M|-D|-P [-o SECTION] -X XML|-x FILE|-p"],
     options: [
-        CommandOption("query", "Q", "Print the CIB, a section, or the matches of an XPath"),
+        CommandOption("query", "Q", "Print the CIB, a section, or the matches of an XPath (default)"),
         CommandOption("create", "C", "Add an element"), CommandOption("replace", "R", "Replace an element"),
         CommandOption("modify", "M", "Merge XML into an element"), CommandOption("delete", "D", "Delete an element"),
         CommandOption("delete-all", "d", "Delete all matching elements"), CommandOption("patch", "P", "Apply a patch"),
@@ -28,6 +28,8 @@ let cibadminProgram = Command(
         CommandOption("xml-file", "x", value: "FILE", "Read XML from FILE"),
         CommandOption("xml-pipe", "p", "Read XML from standard input"),
         CommandOption("allow-create", "c", "With -M or -R: create the element if it does not exist"),
+        CommandOption("score", "With -M: treat NAME++ and NAME+=N as increments (default)"),
+        CommandOption("update-status", "Ignored: a change never makes the cluster probe all resources"),
         CommandOption("force", "f", "Proceed despite warnings"),
         CommandOption("local", "l", "Ignored (accepted for compatibility)"),
         CommandOption("sync-call", "s", "Ignored (accepted for compatibility)"),
@@ -40,15 +42,27 @@ let cibadminProgram = Command(
             "With -Q and -U: show the user's ACL permissions; FORM is color, text, namespace or auto"
         ).withOptionalValue,
         CommandOption("timeout", "t", value: "SECONDS", "Time limit for --wait"),
-    ] + commonToolOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
+    try session.wrapOutput(arguments) {
+        try runCIBAdmin(session, arguments)
+    } in: { text in
+        arguments.has("md5-sum") || arguments.has("md5-sum-versioned")
+            ? XMLElement("md5-sum", ["digest": trimmed(text)]) : XMLElement("output", text: text)
+    }
+}
+
+private func runCIBAdmin(_ session: Session, _ arguments: Arguments) throws {
     let verbs = [
         "query", "create", "replace", "modify", "delete-all", "delete", "patch", "upgrade", "erase", "bump", "md5-sum",
         "md5-sum-versioned", "empty",
     ]
-    guard let verb = verbs.first(where: arguments.has) else {
-        throw CommandFailure.usage("no operation specified; see --help")
+    let given = verbs.first(where: arguments.has)
+    // A query would ignore the input, and report success for a change that was not made.
+    if given == nil, ["xml-text", "xml-file", "xml-pipe"].contains(where: arguments.has) {
+        throw CommandFailure.usage("XML input requires an operation, such as --modify or --replace; see --help")
     }
+    let verb = given ?? "query"
     if verb != "empty", let word = arguments.word(0) {
         throw CommandFailure.usage("unexpected argument \"\(word)\"; see --help")
     }
@@ -117,8 +131,10 @@ private func showMatches(_ session: Session, _ arguments: Arguments) throws {
         let root = try session.connection().root()
         let places = try root.select(xpath: path)
         guard !places.isEmpty else { throw CommandFailure.noSuchDevice }
-        for place in places { session.console.print(root.way(along: place)) }
-        return
+        let paths = places.map { root.way(along: $0) }
+        guard arguments.value("output-as") == "xml" else { return session.console.print(paths.joined(separator: "\n")) }
+        let matches = paths.map { XMLElement("xpath-query-path", ["id": $0]) }
+        return session.console.write(XMLElement("xpath-query", children: matches).formatted())
     }
     var elements = try found(path, session)
     guard let first = elements.first else { throw CommandFailure.noSuchDevice }
@@ -147,7 +163,7 @@ private func showDigest(_ session: Session, _ arguments: Arguments) throws {
     }
     let isVersioned = arguments.has("md5-sum-versioned")
     let title = isVersioned ? "Versioned (\(root["crm_feature_set"] ?? "")) digest" : "Digest"
-    session.console.plainError(title + ": ", end: "")
+    if arguments.value("output-as") != "xml" { session.console.plainError(title + ": ", end: "") }
     session.console.print(isVersioned ? versionedDigest(of: root) : storageDigest(of: root))
 }
 

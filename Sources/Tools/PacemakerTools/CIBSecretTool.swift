@@ -2,6 +2,7 @@ internal import APIMessages
 internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
+internal import XMLTree
 
 /// `cibsecret`: manages parameters whose values are stored in files on the nodes instead of in the CIB.
 ///
@@ -18,14 +19,15 @@ let cibsecretProgram = Command(
         immediately, and other nodes when they join. With -C, the CIB is neither read nor changed. If VALUE is omitted,
         it is prompted for or read from standard input. "delete" removes only secrets, never plain-text parameters.
         """,
-    options: [CommandOption("version", "$", "Show the version")],
+    options: [CommandOption("no-cib", "C", "Do not read or change the CIB")] + outputFormatOptions + commonToolOptions,
     words: [
         .choice(["set", "get", "check", "stash", "unstash", "delete", "sync"]), .resource,
     ], takesRawWords: true
 ) { session, arguments in
-    var words = arguments.words
-    let usesCIB = words.first != "-C"
-    if !usesCIB { words.removeFirst() }
-    if words == ["sync"] { return try session.connection().perform(.shareSecrets) }
-    try runSecretCommand(words, usesCIB: usesCIB, session)
+    try session.wrapOutput(arguments) {
+        if arguments.words == ["sync"] { return try session.connection().perform(.shareSecrets) }
+        try runSecretCommand(arguments.words, usesCIB: !arguments.has("no-cib"), session)
+    } in: { text in
+        XMLElement("command", ["code": "0"], children: [XMLElement("output", ["source": "stdout"], text: text)])
+    }
 }

@@ -23,6 +23,7 @@ let crmAttributeProgram = Command(
         CommandOption("get-value", "Legacy alias for --query"),
         CommandOption("update", "v", value: "VALUE", "Set the value; NAME++ and NAME+=N increment it"),
         CommandOption("attr-value", value: "VALUE", "Legacy alias for --update"),
+        CommandOption("score", "Treat NAME++ and NAME+=N as increments (default)"),
         CommandOption("delete", "D", "Remove the attribute"),
         CommandOption("delete-attr", "Legacy alias for --delete"),
         CommandOption("node", "N", value: "NODE", "Target node (default: the local node)"),
@@ -45,7 +46,7 @@ let crmAttributeProgram = Command(
             "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
             "Ignored: always waits until all nodes have the value"),
         CommandOption("quiet", "q", "Print only the value"),
-        CommandOption("list-options", value: "SET", "List the available options; SET is cluster"),
+        CommandOption("list-options", "L", value: "SET", "List the available options; SET is cluster"),
         CommandOption("all", "a", "Ignored: --list-options always shows all options"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
@@ -127,12 +128,7 @@ struct AttributeRequest {
         }
         place = try Self.place(arguments, session)
         isUtilization = arguments.has("utilization")
-        if pattern != nil {
-            if case .query = action { return }
-            guard isTransient else {
-                throw .usage("Error: pattern can only be used with query, or with till-reboot update or delete")
-            }
-        } else if name == nil, id == nil {
+        if pattern == nil, name == nil, id == nil {
             if case .delete = action { throw .usage("Error: must specify attribute name or pattern to delete") }
             guard case .query = action else { throw .usage("no attribute name specified: use -n NAME") }
         }
@@ -168,8 +164,7 @@ struct AttributeRequest {
         guard isNodes || arguments.has("utilization") || isTransient || node != nil || lifetime != nil else {
             return .section(.clusterOptions)
         }
-        var name = node ?? ""
-        if node == nil { name = try session.localNodeName() }
+        let name = try session.attributeTarget(node)
         if isTransient, lifetime != "forever", !isNodes {
             return .transient(node == nil ? name : try session.nodeElement(name).name)
         }
@@ -207,7 +202,7 @@ private func runAttributeProgram(
     switch request.action {
     case .query: try show(present, session, request, &output)
     case .update(let text):
-        if present.isEmpty, request.pattern == nil { throw .noSuchDevice }
+        if present.isEmpty, request.pattern == nil || !request.isTransient { throw .noSuchDevice }
         for pair in present { try change(pair.name, to: text, session, request) }
     case .delete:
         if request.pattern == nil, present.count > 1 {

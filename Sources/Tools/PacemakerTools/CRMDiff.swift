@@ -22,8 +22,16 @@ let crmDiffProgram = Command(
         CommandOption("no-version", "u", "Omit version information from the patch"),
         CommandOption("stdin", "s", "Read the unspecified input from standard input"),
         CommandOption("cib", "c", "Ignored (accepted for compatibility)"),
-    ] + commonToolOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
+    try session.wrapOutput(arguments) {
+        try compareOrPatch(session, arguments)
+    } in: { text in
+        XMLElement(arguments.has("patch") ? "updated" : "patchset", text: text)
+    }
+}
+
+private func compareOrPatch(_ session: Session, _ arguments: Arguments) throws {
     guard var old = try configuration("original", arguments) else {
         throw CommandFailure.usage("no original configuration specified: use --original FILE")
     }

@@ -20,8 +20,9 @@ let crmNodeProgram = Command(
         CommandOption("remove", "R", value: "NAME", "Permanently remove a node from the CIB"),
         CommandOption("force", "f", "Confirm --remove, even if the node is online"),
         CommandOption("corosync", "C", "Ignored (accepted for compatibility)"),
-    ] + commonToolOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
+    var output = session.toolOutput(arguments)
     let questions = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"]
     // If several queries are given, the last one wins. Agents run `crm_node -l -p` to get the member names.
     let question = arguments.values.last { questions.contains($0.option) }
@@ -29,10 +30,11 @@ let crmNodeProgram = Command(
     switch question?.option {
     case "name-for-id":
         guard let node = try session.status().nodes.first(where: { $0.id == subject }) else {
-            session.console.plainError("Node is not known to cluster")
+            output.problem("Node is not known to cluster")
+            try session.show(&output, arguments, ending: .noHost)
             throw ProgramExit(status: ExitCode.noHost.rawValue)
         }
-        session.console.print(node.name)
+        output.item(node.name, XMLElement("node-info", ["nodeid": numericID(node.id), "uname": node.name]))
     case "remove":
         guard arguments.has("force") else {
             throw CommandFailure.usage("--remove deletes all records of the node, so it requires --force")
@@ -41,30 +43,59 @@ let crmNodeProgram = Command(
         do throws(CommandFailure) { try removeNode(subject, session, isForced: true) } catch {
             guard error.code == .noSuchObject else { throw error }
         }
-    case "cluster-id": session.console.print(try session.nodeElement(session.localNodeName()).id)
-    case "list": for line in try nodeLines(session) { session.console.print(line) }
-    case "partition": session.console.print(try members(session).map { $0 + " " }.joined())
-    case "quorum": session.console.print(try isQuorate(session) ? "1" : "0")
-    case "name": session.console.print(try session.localNodeName())
+    case "cluster-id":
+        let id = try session.nodeElement(session.localNodeName()).id
+        output.item(id, XMLElement("node-info", ["nodeid": numericID(id)]))
+    case "list":
+        output.begin(nil, XMLElement("nodes"))
+        for node in try listNodes(session) { output.item("\(node.id) \(node.name) \(node.state)", node.element) }
+    case "partition":
+        let names = try members(session)
+        output.verbatim(names.map { $0 + " " }.joined() + "\n")
+        guard output.form == .xml else { break }
+        output.add(
+            XMLElement("nodes", children: try listNodes(session).filter { names.contains($0.name) }.map(\.element)))
+    case "quorum":
+        let hasQuorum = try isQuorate(session)
+        output.item(hasQuorum ? "1" : "0", XMLElement("cluster-info", ["quorum": String(hasQuorum)]))
+    case "name":
+        let name = try session.localNodeName()
+        output.item(name)
+        // Only XML output has the ID. An agent that asks for the name needs no connection to the daemon.
+        guard output.form == .xml else { break }
+        output.add(XMLElement("node-info", ["nodeid": numericID(try session.nodeElement(name).id), "uname": name]))
     default:
         session.console.write(session.dispatcher.help(for: crmNodeProgram, in: session))
         throw ProgramExit(status: ExitCode.usage.rawValue)
     }
+    try session.show(&output, arguments)
 }
 
-/// Returns the lines for `crm_node -l`. Agents call it often, so the full status is calculated only if there are remote
+/// Returns a node ID for XML output, where it must be a number. Remote nodes have none, and get 0.
+private func numericID(_ id: String) -> String { String(UInt32(id) ?? 0) }
+
+private struct ListedNode {
+    let id: String
+    let name: String
+    let isMember: Bool
+
+    var state: String { isMember ? "member" : "lost" }
+    var element: XMLElement { XMLElement("node", ["id": numericID(id), "name": name, "state": state]) }
+}
+
+/// Returns the nodes for `crm_node -l`. Agents call it often, so the full status is calculated only if there are remote
 /// nodes.
-private func nodeLines(_ session: Session) throws(CommandFailure) -> [String] {
+private func listNodes(_ session: Session) throws(CommandFailure) -> [ListedNode] {
     let connection = try session.connection()
     if let members = try connection.activity()?.members,
         try connection.query(xpath: "/cib/status/node_state[@remote_node='true']").isEmpty
     {
         return try connection.query(xpath: "/cib/configuration/nodes/node").map { node in
             let name = node["uname"] ?? ""
-            return "\(node.id ?? "") \(name) \(members.contains(name) ? "member" : "lost")"
+            return ListedNode(id: node.id ?? "", name: name, isMember: members.contains(name))
         }
     }
-    return try session.status().nodes.map { "\($0.id) \($0.name) \($0.isActiveMember ? "member" : "lost")" }
+    return try session.status().nodes.map { ListedNode(id: $0.id, name: $0.name, isMember: $0.isActiveMember) }
 }
 
 private func members(_ session: Session) throws(CommandFailure) -> [String] {

@@ -43,6 +43,7 @@ let crmResourceProgram = Command(
         CommandOption("recursive", "With -m -p or -a: include colocated resources"),
         CommandOption("meta", "m", "Use a meta attribute instead of a parameter"),
         CommandOption("utilization", "z", "Use a utilization attribute instead of a parameter"),
+        CommandOption("element", "Use an XML attribute, such as description, instead of a parameter"),
         CommandOption("cleanup", "C", "Clear the resource's failures"),
         CommandOption("refresh", "R", "Clear its history and probe again"),
         CommandOption("move", "M", "Move the resource to node -N, or off its current node"),
@@ -69,6 +70,7 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
     if !arguments.words.isEmpty, !arguments.has("digests") {
         throw CommandFailure.usage("unexpected argument \"\(arguments.words[0])\"; see --help")
     }
+    try requireKnownNames(session, arguments)
     if try answerOperationQuery(session, arguments) { return }
     try forceOperationOfAgent(session, arguments)
     var output = session.toolOutput(arguments)
@@ -79,6 +81,18 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
         try runResourceCommand(session, arguments, &output)
     }
     try session.show(&output, arguments)
+}
+
+/// Rejects an unknown resource or node in Pacemaker's words, for the commands that share their code with the shell.
+private func requireKnownNames(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
+    let (resource, node) = (arguments.value("resource"), arguments.value("node") ?? arguments.value("host-uname"))
+    guard ["cleanup", "refresh", "move", "ban", "clear"].contains(where: arguments.has), resource != nil || node != nil
+    else { return }
+    let status = try session.status()
+    if let resource, status.resources(named: resource).isEmpty { _ = try requireConfigured(resource, session) }
+    if let node, !status.nodes.contains(where: { NodeName(node).matches($0.name) }) {
+        throw .noSuchObject("Node '\(node)' not found")
+    }
 }
 
 /// Handles the commands that do not require a resource. Returns `false` if the command requires one.
@@ -133,7 +147,7 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
 /// The options that modify a command but are not commands themselves.
 private let detailOptions: Set<String> = [
     "resource", "node", "host-uname", "resource-type", "parameter-value", "set-name", "nvpair", "meta", "utilization",
-    "recursive", "lifetime", "promoted", "master", "operation", "interval", "timeout", "force",
+    "recursive", "lifetime", "promoted", "master", "operation", "interval", "timeout", "force", "element",
 ]
 
 /// Returns whether an option affects only the output format.
@@ -158,7 +172,7 @@ private func requireConfigured(_ id: String, _ session: Session) throws(CommandF
             .invalidParameter,
             "Cannot operate on clone resource instance '\(id)'\nError performing operation: Invalid parameter")
     }
-    throw CommandFailure(.noSuchObject, "Resource '\(id)' not found\nError performing operation: No such object")
+    throw CommandFailure(.noSuchObject, "Resource '\(id)' not found")
 }
 
 private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
@@ -198,7 +212,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
             let place = node.map { "on \($0)" } ?? "anywhere"
             throw CommandFailure(
                 .noSuchObject,
-                "\(id) is not running \(place) and so cannot be restarted\nError performing operation: No such object")
+                "\(id) is not running \(place) and so cannot be restarted")
         }
         try session.mutedForXML(arguments) {
             if let node, ["clone", "master", "bundle"].contains(element.name) {
@@ -280,6 +294,15 @@ private func move(
             throw CommandFailure(.exists, "Error performing operation: Requested item already exists")
         }
     }
+    if command != "clear", node == nil {
+        let status = try session.status()
+        let count = status.places(of: id).map(\.node).uniqued.count
+        // pcs reads the number of locations from this message.
+        guard count == 1 || status.moveSources(of: id, isPromoted: isPromoted).count == 1 else {
+            throw CommandFailure.usage(
+                "Resource '\(id)' not moved: active in \(count) locations.", advice: "Specify a node with --node.")
+        }
+    }
     let ids = { () throws(CommandFailure) in
         session.invalidateCachedCIB()
         return try session.currentDraft().configuration.child("constraints")?.children.compactMap(\.id) ?? []
@@ -301,57 +324,9 @@ private func move(
     } else {
         for new in after where !before.contains(new) && new.hasPrefix("cli-ban-") {
             output.remark(
-                "WARNING: \(new) bans \(id) from that node, even if no other node is available, until you run: "
-                    + "crm_resource --clear -r \(id)"
+                "WARNING: Creating rsc_location constraint '\(new)', which bans \(id) from that node, even if no other "
+                    + "node is available, until you run: crm_resource --clear -r \(id)"
             )
         }
-    }
-}
-
-private func runParameterCommand(
-    of element: XMLElement, id: String, _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
-) throws {
-    func change(_ name: String, to value: String?) throws(CommandFailure) {
-        try ResourceValue(name, arguments).change(
-            to: value, of: id, forces: arguments.has("force"), isRecursive: arguments.has("recursive"), session, &output
-        )
-    }
-    if let name = arguments.value("get-parameter") {
-        // Show the effective value, including inherited values and defaults.
-        let value: String?
-        if arguments.has("meta") {
-            value = try session.status().resources(named: id).first?.meta[name]
-        } else if arguments.has("utilization") {
-            let definition = try session.status().resources(named: id).first?.definition
-            value = definition?.values(in: "utilization").last { $0.name == name }?.value
-        } else {
-            value = readParameters(try session.schedulerInput(session.connection().document()), of: id)?[name]
-        }
-        guard let value else { return output.problem("Attribute '\(name)' not found for '\(id)'") }
-        output.begin(nil, XMLElement("list", ["name": "attributes", "count": "1"]))
-        output.item(value, XMLElement("item", ["name": name], text: value))
-        output.end()
-    } else if let name = arguments.value("get-property") {
-        // As in Pacemaker, a missing property is not an error.
-        guard let value = try session.status().resources(named: id).first?.definition[name] else { return }
-        output.begin(nil, XMLElement("list", ["name": "properties", "count": "1"]))
-        output.item(value, XMLElement("item", ["name": name], text: value))
-        output.end()
-    } else if let name = arguments.value("set-property") {
-        guard let type = arguments.value("resource-type") else {
-            throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
-        }
-        guard name.isXMLName else { throw CommandFailure.usage("\"\(name)\" is not a valid property name") }
-        let change = XMLElement(type, ["id": id, name: arguments.value("parameter-value") ?? ""])
-        _ = try session.connection().change([.modify(change, in: .section(.resources))], expecting: nil)
-    } else if let name = arguments.value("set-parameter") {
-        guard let value = arguments.value("parameter-value") else {
-            throw CommandFailure.usage("-p requires a value: use -v VALUE")
-        }
-        try change(name, to: value)
-    } else if let name = arguments.value("delete-parameter") {
-        try change(name, to: nil)
-    } else {
-        throw CommandFailure.usage("no command specified for \(id); see --help")
     }
 }

@@ -30,14 +30,33 @@ let crmShadowProgram = Command(
         CommandOption("batch", "b", "Do not start a new shell"),
         CommandOption("all", "a", "With --commit: include the status section"),
         CommandOption("validate-with", "v", value: "SCHEMA", "With --create-empty: the schema to use"),
-    ] + commonToolOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
+    try session.wrapOutput(arguments) {
+        try runShadowCommand(session, arguments)
+    } in: { text in
+        var shadow = XMLElement("shadow", ["instance": session.environment["CIB_shadow"]])
+        switch queries.first(where: arguments.has) {
+        case nil: return XMLElement("instruction", text: trimmed(text))
+        case "file": shadow["file"] = trimmed(text)
+        case "display": shadow.children = [XMLElement("content", text: text)]
+        case "diff": shadow.children = [XMLElement("xml-patchset", text: text)]
+        default: break
+        }
+        return shadow
+    }
+}
+
+private let queries = ["which", "display", "edit", "diff", "file"]
+
+private func runShadowCommand(_ session: Session, _ arguments: Arguments) throws {
     let active = session.environment["CIB_shadow"].flatMap { $0.isEmpty ? nil : $0 }
-    if let query = ["which", "display", "edit", "diff", "file"].first(where: arguments.has) {
+    let isXML = arguments.value("output-as") == "xml"
+    if let query = queries.first(where: arguments.has) {
         guard let active else {
             throw CommandFailure.noSuchObject("no shadow CIB is active: CIB_shadow is not set")
         }
-        return try answer(query, active, session)
+        return try answer(query, active, session, isXML: isXML)
     }
     let commands = ["create", "create-empty", "commit", "delete", "reset", "switch"]
     guard let command = commands.first(where: arguments.has), let name = arguments.value(command) else {
@@ -68,12 +87,12 @@ let crmShadowProgram = Command(
         session.console.print("To return to the live CIB, paste this into your shell:\n  unset CIB_shadow")
         return
     }
-    if !arguments.has("batch"), session.console.isTerminal { startShell(using: name, session) }
+    if !arguments.has("batch"), !isXML, session.console.isTerminal { startShell(using: name, session) }
     session.console.print(
         "To use this shadow CIB, paste this into your shell:\n  CIB_shadow=\(name) ; export CIB_shadow")
 }
 
-private func answer(_ query: String, _ name: String, _ session: Session) throws {
+private func answer(_ query: String, _ name: String, _ session: Session, isXML: Bool) throws {
     let shadows = session.shadows
     switch query {
     case "which": session.console.print(name)
@@ -89,7 +108,7 @@ private func answer(_ query: String, _ name: String, _ session: Session) throws 
     default:
         let patch = try session.changes(ofShadow: name)
         guard !patch.changes.isEmpty else { return }
-        session.console.write(patch.text)
+        session.console.write(isXML ? patch.xml.formatted() : patch.text)
         throw ProgramExit(status: ExitCode.failure.rawValue)
     }
 }

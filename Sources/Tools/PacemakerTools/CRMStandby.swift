@@ -14,7 +14,7 @@ let crmStandbyProgram = Command(
     arguments.set("name", "standby")
     guard !arguments.has("lifetime") else { return try crmAttributeProgram.run(session, arguments) }
     // The default is the permanent attribute. A query falls back to the transient one if no permanent one is set.
-    let node = try arguments.value("node") ?? session.localNodeName()
+    let node = try session.attributeTarget(arguments.value("node"))
     if arguments.has("delete") {
         for lifetime in ["reboot", "forever"] {
             arguments.set("lifetime", lifetime)

@@ -1,4 +1,5 @@
 internal import CIB
+internal import ClusterClient
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -32,10 +33,18 @@ package let crmTicketProgram = Command(
         CommandOption("force", "f", "Confirm a grant, revocation or cleanup"),
         CommandOption("set-name", "n", value: "ID", "Ignored (accepted for compatibility)"),
         CommandOption("nvpair", "i", value: "ID", "Ignored (accepted for compatibility)"),
-    ] + commonToolOptions
+        CommandOption("xml-file", "x", value: "FILE", "Use the CIB in FILE"),
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
+    if let path = arguments.value("xml-file") { session.options.place = .file(path) }
+    var output = session.toolOutput(arguments)
+    try runTicketCommand(session, arguments, &output)
+    try session.show(&output, arguments)
+}
+
+private func runTicketCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
     let isQuery = ["info", "details", "raw", "query-xml", "constraints"].contains { arguments.has($0) }
-    if isQuery { return try showTickets(session, arguments) }
+    if isQuery { return try showTickets(session, arguments, &output) }
     let change = try TicketChange(arguments)
     let isForgotten = arguments.has("cleanup")
     guard !change.isEmpty || isForgotten || arguments.has("get-attr") else {
@@ -45,13 +54,18 @@ package let crmTicketProgram = Command(
     let state = try session.ticketStates().first { $0.id == ticket }
     if let name = arguments.value("get-attr") {
         guard let value = state?[name] ?? arguments.value("default") else {
+            try session.show(&output, arguments, ending: .noSuchObject)
             throw ProgramExit(status: ExitCode.noSuchObject.rawValue)
         }
-        session.console.print(value)
+        output.begin(nil, XMLElement("tickets"))
+        output.item(
+            value,
+            XMLElement("ticket", ["id": ticket], children: [XMLElement("attribute", ["name": name, "value": value])]))
     } else if isForgotten {
         try forget(ticket, state, session, isForced: arguments.has("force"))
+        if state != nil { output.item("Cleaned up \(ticket)") }
     } else {
-        if !arguments.has("force") { try change.requireForce(ticket, session) }
+        if !arguments.has("force") { try change.requireForce(ticket) }
         guard let edit = change.edit(of: ticket, state, at: session.facilities.now()) else { return }
         _ = try session.connection().change([edit], expecting: nil)
     }
@@ -65,40 +79,65 @@ extension Session {
 
 // MARK: - Queries
 
-private func showTickets(_ session: Session, _ arguments: Arguments) throws {
+private func showTickets(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
     let wanted = arguments.value("ticket")
     func show(_ title: String, _ elements: [XMLElement]) throws(CommandFailure) {
         guard let first = elements.first else { throw CommandFailure.noSuchDevice }
         let shown = elements.count == 1 ? first : XMLElement("xpath-query", children: elements)
-        session.console.write("\(title) XML:\n\n" + shown.formatted())
+        output.verbatim("\(title) XML:\n\n" + shown.formatted())
     }
+    output.begin(nil, XMLElement("tickets"))
     if arguments.has("constraints") {
         let constraints = try session.connection().query(xpath: "/cib/configuration/constraints//rsc_ticket")
-        return try show("Constraints", constraints.filter { wanted == nil || $0["ticket"] == wanted })
+            .filter { wanted == nil || $0["ticket"] == wanted }
+        for constraint in constraints {
+            output.add(
+                XMLElement(
+                    "ticket", ["id": constraint["ticket"]],
+                    children: [XMLElement("constraints", children: [constraint])]))
+        }
+        output.end()
+        let resources = constraints.compactMap { $0["rsc"] }.uniqued.map { XMLElement("resource", ["id": $0]) }
+        output.add(XMLElement("resources", children: resources))
+        return try show("Constraints", constraints)
     }
+    let states = try session.ticketStates().filter { wanted == nil || $0.id == wanted }
     if arguments.has("query-xml") {
-        guard let wanted else { return try show("State", session.connection().query(xpath: "/cib/status/tickets")) }
-        return try show("State", session.ticketStates().filter { $0.id == wanted })
+        for state in states { output.add(XMLElement("ticket").addingAttributes(of: state)) }
+        guard wanted != nil else { return try show("State", session.connection().query(xpath: "/cib/status/tickets")) }
+        return try show("State", states)
     }
     let tickets = try session.status(withDetails: true).tickets.filter { wanted == nil || $0.id == wanted }
     if let wanted, tickets.isEmpty { throw CommandFailure(.noSuchObject, "No such ticket '\(wanted)'") }
-    let states = arguments.has("details") ? try session.ticketStates() : []
     for ticket in tickets {
+        let state = states.first { $0.id == ticket.id }
+        output.add(ticket.element(clock: .local).addingAttributes(of: state))
         if arguments.has("raw") {
-            session.console.print(ticket.id)
+            output.item(ticket.id)
             continue
         }
         var line = ticket.id + (ticket.isGranted ? "\tgranted " : "\trevoked ")
         line += ticket.isStandby ? "[standby]" : "         "
-        let details = states.first { $0.id == ticket.id }?.attributes.filter { $0.name != "id" } ?? []
-        if !details.isEmpty {
+        let details = state?.attributes.filter { $0.name != "id" } ?? []
+        if arguments.has("details"), !details.isEmpty {
             let table = details.map { (key: $0.name, value: $0.value) }
             line +=
                 " (" + TableOrder.sorted(entries: table).map { "\($0)=\(detail($0, $1))" }.joined(separator: ", ") + ")"
         } else if let time = ticket.lastGranted {
             line += " last-granted='\(TimeText.local.local(time))'"
         }
-        session.console.print(line)
+        output.item(line)
+    }
+}
+
+extension XMLElement {
+    /// Returns this element with those attributes of `other` that it does not have yet.
+    fileprivate func addingAttributes(of other: XMLElement?) -> XMLElement {
+        var result = self
+        for attribute in other?.attributes ?? [] where self[attribute.name] == nil {
+            result[attribute.name] = attribute.value
+        }
+        return result
     }
 }
 
@@ -151,18 +190,15 @@ private struct TicketChange {
 
     /// Rejects a grant or revocation made without `--force`. Two sites with the same ticket would run the same
     /// resources, and a site that loses one may be fenced.
-    func requireForce(_ ticket: String, _ session: Session) throws(CommandFailure) {
+    func requireForce(_ ticket: String) throws(CommandFailure) {
         let granted = values.first { $0.key == "granted" }?.value
         if granted.flatMap({ Bool(flagText: $0) }) == true {
-            session.console.print(
+            throw .notAllowed(
                 "This command cannot verify that '\(ticket)' is not granted to another site. To grant it anyway, use --force."
             )
         } else if granted != nil || deletions.contains("granted") {
-            warnOfLoss(ticket, session)
-        } else {
-            return
+            throw .unconfirmedLoss(of: ticket)
         }
-        throw .notAllowed
     }
 
     /// Returns the CIB operation that applies these changes to a ticket, or `nil` if nothing changes.
@@ -188,26 +224,24 @@ private func forget(_ ticket: String, _ state: XMLElement?, _ session: Session, 
         guard try session.status(withDetails: true).tickets.contains(where: { $0.id == ticket }) else {
             throw CommandFailure(.noSuchObject, "No such ticket '\(ticket)'")
         }
-        if isGranted(state) {
-            warnOfLoss(ticket, session)
-            throw CommandFailure.notAllowed
-        }
+        if isGranted(state) { throw CommandFailure.unconfirmedLoss(of: ticket) }
     }
     // A ticket that is used in constraints but has never been granted has no state.
     guard state != nil else { return }
     let deletion = CIBOperation.delete(XMLElement("ticket_state", ["id": ticket]), in: .section(.status))
     _ = try session.connection().change([deletion], expecting: nil)
-    session.console.print("Cleaned up \(ticket)")
 }
 
 private func isGranted(_ state: XMLElement?) -> Bool { state?["granted"].flatMap { Bool(flagText: $0) } ?? false }
 
-private func warnOfLoss(_ ticket: String, _ session: Session) {
-    session.console.print(
-        "Revoking '\(ticket)' triggers the loss-policy of dependent resources (see --constraints). "
-            + "To stop them gracefully first, use --standby. To revoke it now, use --force.")
-}
-
 extension CommandFailure {
-    fileprivate static let notAllowed = CommandFailure(.insufficientPrivileges, "Ticket modification not allowed")
+    fileprivate static func notAllowed(_ advice: String) -> CommandFailure {
+        CommandFailure(.insufficientPrivileges, "Ticket modification not allowed", advice: advice)
+    }
+
+    fileprivate static func unconfirmedLoss(of ticket: String) -> CommandFailure {
+        notAllowed(
+            "Revoking '\(ticket)' triggers the loss-policy of dependent resources (see --constraints). "
+                + "To stop them gracefully first, use --standby. To revoke it now, use --force.")
+    }
 }

@@ -7,7 +7,7 @@ internal import XMLTree
 /// Stand-ins for Pacemaker's daemons, which front ends run to list cluster options, as in `pacemaker-schedulerd
 /// metadata`. lockstepd does the daemons' real work.
 ///
-/// - Source: the metadata of Pacemaker 2.1.5, with its option names.
+/// - Source: the metadata of Pacemaker 2.1.5.
 let daemonMetadataPrograms: [Command] = daemonOptions.map { daemon in
     Command(
         daemon.tool.rawValue, "Show the options of \(daemon.subject)", usage: ["metadata", "version"],

@@ -5,7 +5,7 @@ internal import CommandLineSupport
 internal import ToolReports
 
 /// The Pacemaker tools that this executable implements when it is invoked under their names, as resource agents and
-/// scripts do. Options, output and exit codes match Pacemaker 2.1.
+/// scripts do. Text output and exit codes match Pacemaker 2.1.5, and the options of later releases up to 3.0.3 work too.
 package let pacemakerTools: [Command] =
     [
         crmAttributeProgram, crmMasterProgram, crmFailcountProgram, crmStandbyProgram, attrdUpdaterProgram,
@@ -26,10 +26,12 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
             session.console.write(program.description.help(topic: helpTopic))
             return ExitCode.ok.rawValue
         }
+        session.commandLine = [program.name] + words
         if arguments.has("version") {
-            session.console.write(ToolVersion.text)
+            var output = session.toolOutput(arguments)
+            output.reportVersion()
+            try session.show(&output, arguments)
         } else {
-            session.commandLine = [program.name] + words
             // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
             try session.options.apply(arguments)
@@ -41,11 +43,17 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
     } catch let failure as CommandFailure {
         session.console.isMuted = false
         let named = failure.message.hasPrefix(program.name + ":")
-        let message = (named ? "" : program.name + ": ") + failure.message
+        var message = (named ? "" : program.name + ": ") + failure.message
+        if let phrase = CompatibleTool(rawValue: program.name)?.errorPhrase(for: failure.code),
+            !message.contains(phrase)
+        {
+            message += "\n" + phrase
+        }
         // If XML output was requested, report errors as XML too.
         if arguments.value("output-as") == "xml" {
             var output = session.toolOutput(arguments)
             output.problem(message)
+            if let advice = failure.advice { output.problem(advice) }
             if (try? session.show(&output, arguments, ending: failure.code)) != nil { return failure.code.rawValue }
         }
         session.console.plainError(message)
@@ -77,9 +85,12 @@ extension CommandOption: ToolOption {
 private func readArguments(
     _ words: [String], for program: Command
 ) throws(CommandFailure) -> (Arguments, helpTopic: String?) {
-    // The tool takes raw words, so nothing after the first word is treated as an option.
-    if program.takesRawWords, words.first.map({ !$0.hasPrefix("--") && $0 != "-?" && $0 != "-$" }) ?? true {
-        return (Arguments(words: words), nil)
+    var words = words
+    // Nothing after the subcommand of such a tool is an option, because a password may begin with a dash.
+    if program.takesRawWords, case .choice(let commands)? = program.words.first,
+        let start = words.firstIndex(where: commands.contains), !words[..<start].contains("--")
+    {
+        words.insert("--", at: start)
     }
     var arguments = Arguments(words: [])
     // Also accept Lockstep's global options, such as `--root` and `--file`.

@@ -163,8 +163,14 @@ extension ResourceValue {
         _ output: inout ToolOutput
     ) throws(CommandFailure) {
         var lines: [String] = []
+        var settings: [XMLElement] = []
         try session.edit(checks: false) { draft throws(CommandFailure) in
             lines = try change(to: value, of: id, forces: forces, &draft)
+            // A meta attribute may have been set on the resource's clone instead.
+            settings =
+                [id, draft.outermost(id)].compactMap { draft.resource($0) }.map(self.settings(in:)).first {
+                    !$0.isEmpty
+                } ?? []
             guard isRecursive, value != nil, setName == "meta_attributes" else { return }
             let dependents = ResourceRelations(draft.configuration, isRecursive: true, at: session.facilities.now())
                 .dependents(of: id)
@@ -172,5 +178,20 @@ extension ResourceValue {
             for dependent in dependents { lines += try usual.change(to: value, of: dependent, forces: forces, &draft) }
         }
         for line in lines { output.remark(line) }
+        guard output.form == .xml, output.api.hasResourceSettings, value != nil else { return }
+        output.add(XMLElement("resource-settings", children: settings))
+    }
+
+    /// Returns an element for each resource in a tree that has this value, with only the value and its set as content.
+    private func settings(in tree: XMLElement) -> [XMLElement] {
+        let sets = tree.children(setName).compactMap { set in
+            set.children("nvpair").first { $0["name"] == name }.map {
+                XMLElement(setName, ["id": set.id], children: [$0])
+            }
+        }
+        let own = sets.first { setID == nil || $0.id == setID }.map {
+            [XMLElement(tree.name, ["id": tree.id], children: [$0])]
+        }
+        return (own ?? []) + tree.children.filter { ["primitive", "group"].contains($0.name) }.flatMap(settings(in:))
     }
 }

@@ -34,7 +34,7 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
         return ExitCode(systemError: error.code).rawValue
     }
     let request = requestText(["crm_simulate"] + arguments)
-    var output = ToolOutput(form, isQuiet: options.isQuiet, request: request)
+    var output = ToolOutput(form, isQuiet: options.isQuiet, request: request, api: .installed)
     let code = perform(options, at: Int64(time(nil)), saying: &output)
     return deliver(output, descriptor) ? code.rawValue : ExitCode.failure.rawValue
 }
@@ -46,7 +46,8 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
 ///     rules are evaluated against it unless the options or the CIB specify a time.
 ///   - output: receives all normal output. Fatal errors go directly to standard error.
 package func perform(_ options: SimulateOptions, at time: Int64, saying output: inout ToolOutput) -> ExitCode {
-    let code = options.showsVersion ? sayVersion(&output) : work(options, time, &output)
+    if options.showsVersion { output.reportVersion() }
+    let code = options.showsVersion ? .ok : work(options, time, &output)
     output.finish(code)
     return code
 }
@@ -74,18 +75,6 @@ private func outputForm(_ options: SimulateOptions) -> ToolOutput.Form? {
     case "none": ToolOutput.Form.none
     default: nil
     }
-}
-
-private func sayVersion(_ output: inout ToolOutput) -> ExitCode {
-    output.verbatim(ToolVersion.text)
-    output.add(
-        XMLElement(
-            "version",
-            [
-                "program": ToolVersion.program, "version": ToolVersion.number, "author": ToolVersion.author,
-                "build": ToolVersion.build, "features": ToolVersion.features.joined(separator: " "),
-            ]))
-    return .ok
 }
 
 private func openOutput(_ path: String?) throws(SystemCallFailure) -> Int32 {

@@ -27,6 +27,8 @@ package struct ToolOutput: Sendable {
     package let form: Form
     /// Whether to omit non-essential output. XML output is always complete.
     package let isQuiet: Bool
+    /// The schema version that XML output conforms to.
+    package let api: APIVersion
     /// The output so far. Chunks marked as problems go to standard error.
     package private(set) var chunks: [Chunk] = []
     private var depth = 0
@@ -44,11 +46,14 @@ package struct ToolOutput: Sendable {
     /// - Parameters:
     ///   - request: the command line to include in XML output.
     ///   - root: a root element to use instead of `pacemaker-result`. The output then has no `status` element.
-    package init(_ form: Form, isQuiet: Bool = false, request: String = "", root: XMLElement? = nil) {
+    package init(
+        _ form: Form, isQuiet: Bool = false, request: String = "", api: APIVersion = .oldest, root: XMLElement? = nil
+    ) {
         includesStatusElement = root == nil
         self.form = form
+        self.api = api
         self.isQuiet = isQuiet && form != .xml
-        open = [root ?? XMLElement("pacemaker-result", ["api-version": "2.25", "request": request])]
+        open = [root ?? XMLElement("pacemaker-result", ["api-version": api.description, "request": request])]
     }
 
     // MARK: - Adding output
@@ -157,6 +162,7 @@ package struct ToolOutput: Sendable {
         }
         guard case .xml = form else { return }
         while open.count > 1 { end() }
+        api.removeNewerAttributes(from: &open[0])
         var status = XMLElement("status", ["code": String(code.rawValue), "message": code.message])
         if !errors.isEmpty {
             var list = XMLElement("errors")

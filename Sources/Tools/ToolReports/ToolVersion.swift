@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import XMLTree
 
 /// The `--version` output of the Pacemaker-compatible tools. Scripts read it to find out which options and terms to
 /// expect.
@@ -10,6 +11,20 @@ package enum ToolVersion {
     /// The Pacemaker features that Lockstep supports, under Pacemaker's names.
     package static let features = ["cibsecrets", "corosync-ge-2", "monotonic", "remote", "systemd"]
     package static let text = "\(program) \(number)\nWritten by \(author)\n"
+}
+
+extension ToolOutput {
+    /// Adds the answer to `--version`.
+    package mutating func reportVersion() {
+        verbatim(ToolVersion.text)
+        add(
+            XMLElement(
+                "version",
+                [
+                    "program": ToolVersion.program, "version": ToolVersion.number, "author": ToolVersion.author,
+                    "build": ToolVersion.build, "features": ToolVersion.features.joined(separator: " "),
+                ]))
+    }
 }
 
 /// The program's version.

@@ -18,6 +18,9 @@ import Testing
         idle(cluster)
         #expect(cluster[1].status.clockDifferences == ["n2": 86_400])
         #expect(cluster[2].status.clockDifferences == ["n1": -86_400])
+        cluster.clockErrors = [1: 3600, 2: 86_400]
+        cluster.request(1, .attributes)
+        #expect(cluster[1].status.clockDifferences == ["n2": 82_800], "a node does not differ from itself")
         cluster.clockErrors = [:]
         idle(cluster)
         #expect(cluster[1].status.clockDifferences.isEmpty && cluster[2].status.clockDifferences.isEmpty)

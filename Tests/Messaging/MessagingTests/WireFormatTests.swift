@@ -57,6 +57,14 @@ import Testing
         #expect(try ServiceMessage(build.encoded()[...]) == .synchronisation(build))
     }
 
+    @Test func aQuorumDevicesExtraInfoIsIgnored() throws {
+        var writer = GroupEnvelope.begin(.services, payloadCount: 24)
+        ServiceHeader(service: ServiceID.voteQuorum, function: 4).write(size: 24, to: &writer)
+        writer.uint32(1)
+        writer.uint32(0)
+        #expect(try ServiceMessage(writer.bytes[...]) == .foreign)
+    }
+
     @Test func aSliceThatDoesNotStartAtZeroIsReadAlike() throws {
         let message = SynchronisationMessage.barrier(ring)
         let padded = [9, 9, 9] + message.encoded()

@@ -171,11 +171,11 @@ extension FencingOutcome {
             "target": .string(target), "action": .string(action.rawValue), "succeeded": .bool(isGood),
             "reason": isGood ? nil : .string(result.description), "by": executor.map(JSON.string),
             "client": .string(client), "origin": .string(origin), "completed": .integer(completed.seconds),
-            "was_gone": .bool(wasTargetGone),
+            "was_gone": .bool(wasTargetGone), "devices": .array(devices.map(JSON.string)),
         ])
     }
 
-    /// Decodes a fencing history entry. `requests` and `devices` are left empty, because the API does not report them.
+    /// Decodes a fencing history entry. `requests` is left empty, because the API does not report it.
     init?(_ json: JSON) {
         guard let target = json["target"]?.string, let action = json["action"]?.string.flatMap(FencingAction.init),
             let completed = json["completed"]?.integer
@@ -183,7 +183,8 @@ extension FencingOutcome {
         self.init(
             requests: [], target: target, action: action,
             result: json["succeeded"]?.bool == true ? .succeeded : .failed(reason: json["reason"]?.string ?? ""),
-            executor: json["by"]?.string, devices: [], origin: json["origin"]?.string ?? "",
+            executor: json["by"]?.string, devices: json["devices"]?.array?.compactMap(\.string) ?? [],
+            origin: json["origin"]?.string ?? "",
             client: json["client"]?.string ?? "", completed: WallTime(seconds: completed))
         wasTargetGone = json["was_gone"]?.bool ?? false
     }

@@ -155,8 +155,10 @@ enum AttributeCalls {
         let known = pairs(response).compactMapValues { $0[name] }
         guard !known.isEmpty else { return reply }
         reply["attr_name"] = name
+        // Since Pacemaker 3.0, a client that was given no node asks for `localhost`.
+        let wanted = call["attr_host"].map { $0.lowercased() == "localhost" ? call.node : $0 }
         // A node without the attribute is listed without a value. Clients print the list in reverse order.
-        for node in call["attr_host"].map({ [$0] }) ?? known.keys.sorted(by: >) {
+        for node in wanted.map({ [$0] }) ?? known.keys.sorted(by: >) {
             let value = known[NodeName(node).spelling(among: Array(known.keys)), default: ""]
             reply.children.append(XMLElement("node", ["attr_host": node, "attr_value": value.isEmpty ? nil : value]))
         }

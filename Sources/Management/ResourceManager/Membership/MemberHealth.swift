@@ -36,7 +36,9 @@ struct MemberHealth: Sendable {
 
     /// Returns by how many seconds the members' clocks are ahead of this node's, if the difference is significant.
     func clockDifferences(in cluster: ClusterView) -> [String: Int64] {
-        let differences = clocks.differences(from: cluster.wallTime, at: cluster.now)
+        var differences = clocks.differences(from: cluster.wallTime, at: cluster.now)
+        // This node's own report is out of date for a few seconds after its clock was set.
+        differences[cluster.settings.node] = nil
         return Dictionary(differences.map { (cluster.name(of: $0.key), $0.value) }) { $1 }
     }
 

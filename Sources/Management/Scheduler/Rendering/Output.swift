@@ -10,7 +10,7 @@ extension PlanReader {
             recheckAt: shared.recheckAt.map { WallTime(seconds: $0) },
             status: state.input.options.reportsStatus ? clusterStatus(of: state, shared) : nil,
             recordedNames: Set(state.resources.elements.flatMap { [$0.id, $0.historyID].compactMap { $0 } }),
-            notices: shared.notices, drawableGraph: drawableGraph, ledger: buildLedger())
+            notices: shared.notices + blockedShutdownNotices(), drawableGraph: drawableGraph, ledger: buildLedger())
         output.stalledCount = shared.stalledCount
         // An unclean node also puts this input in the warning series.
         let hasUncleanNode = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }
@@ -19,6 +19,27 @@ extension PlanReader {
         output.seriesLimit = state.options.seriesLimits[output.series]
         output.unfenceable = plan.unfenceable.map { state.nodes[$0].name }
         return output
+    }
+
+    /// Returns a warning for each node whose shutdown has to wait for stops that cannot run.
+    private func blockedShutdownNotices() -> [SchedulerNotice] {
+        func blocked(_ task: Task) -> [ActionIndex] {
+            plan.actions.indices.filter {
+                plan.actions[$0].task == task && plan.actions[$0].flags.isDisjoint(with: [.runnable, .optional])
+            }
+        }
+        return blocked(.shutdown).compactMap { shutdown in
+            guard let node = plan.actions[shutdown].node else { return nil }
+            let resources = blocked(.stop).filter { plan.actions[$0].node == node }.compactMap {
+                plan.actions[$0].resource
+            }
+            let names =
+                resources.isEmpty ? "its resources" : resources.map { state.resources[$0].id }.joined(separator: ", ")
+            return SchedulerNotice(
+                .warning,
+                "\(state.nodes[node].name) cannot shut down because stopping \(names) is blocked. For the cause, run: crm status"
+            )
+        }
     }
 
     private func placedResources() -> [PlacedResource] {

@@ -69,6 +69,7 @@ private struct ConfiguredKeyReader {
     }
 
     private mutating func set(_ key: String, _ text: String, _ path: String) {
+        if key == "totem.ip_dscp", let value = parseDSCP(text) { return set(key, .uint8(value)) }
         set(key, MapValue(ConfiguredKinds.kind(of: key, in: path), parsing: text))
     }
 

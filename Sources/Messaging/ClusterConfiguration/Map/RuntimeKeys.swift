@@ -114,6 +114,7 @@ extension ConfigurationMap {
             keys.append(
                 ("interface.\(link.number).knet_ping_interval", time(link.effectivePingInterval(token: token))))
             keys.append(("interface.\(link.number).knet_ping_timeout", time(link.effectivePingTimeout(token: token))))
+            if totem.transport == .knet { keys.append(("interface.\(link.number).mcastport", .uint16(link.port))) }
         }
         return keys
     }

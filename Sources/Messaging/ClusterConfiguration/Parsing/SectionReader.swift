@@ -64,10 +64,16 @@ struct SectionReader {
     /// missing. Any other value is reported as an error and also returns `nil`.
     mutating func choice<Value: RawRepresentable & CaseIterable>(_ key: String, of type: Value.Type) -> Value?
     where Value.RawValue == String {
+        value(key, expected: "one of " + Value.allCases.map { $0.rawValue }.joined(separator: ", ")) {
+            Value(rawValue: $0)
+        }
+    }
+
+    /// Reads a setting with its own syntax. If `parse` returns `nil`, reports that the value must be `expected`.
+    mutating func value<Value>(_ key: String, expected: String, _ parse: (String) -> Value?) -> Value? {
         guard let entry = entry(key) else { return nil }
-        if let value = Value(rawValue: entry.value) { return value }
-        let known = Value.allCases.map { $0.rawValue }.joined(separator: ", ")
-        report(.error, at: entry.line, "\(key) must be one of \(known), not '\(entry.value)'")
+        if let value = parse(entry.value) { return value }
+        report(.error, at: entry.line, "\(key) must be \(expected), not '\(entry.value)'")
         return nil
     }
 

@@ -8,9 +8,8 @@ extension SettingsReader {
         settings.logFile = reader.text("logfile") ?? settings.logFile
         settings.syslogFacility =
             reader.choice("syslog_facility", of: LoggingSettings.SyslogFacility.self) ?? settings.syslogFacility
-        settings.syslogPriority =
-            reader.choice("syslog_priority", of: LoggingSettings.Priority.self) ?? settings.syslogPriority
-        settings.logFilePriority = reader.choice("logfile_priority", of: LoggingSettings.Priority.self) ?? .info
+        settings.syslogPriority = reader.priority("syslog_priority") ?? settings.syslogPriority
+        settings.logFilePriority = reader.priority("logfile_priority") ?? .info
         settings.debug = reader.choice("debug", of: LoggingSettings.Debug.self) ?? settings.debug
         settings.timestamp = reader.choice("timestamp", of: LoggingSettings.Timestamp.self) ?? .highResolution
         for key in ["fileline", "function_name"] where reader.flag(key) == true {
@@ -57,5 +56,15 @@ extension SettingsReader {
         if let name { return .init(name: name, debug: debug) }
         part.report(.error, at: section.line, "section 'logger_subsys' is missing 'subsys: NAME'")
         return nil
+    }
+}
+
+extension SectionReader {
+    /// Reads a log priority. As in Corosync, letter case is ignored, and `error` means `err`.
+    fileprivate mutating func priority(_ key: String) -> LoggingSettings.Priority? {
+        let names = LoggingSettings.Priority.allCases.map(\.rawValue).joined(separator: ", ")
+        return value(key, expected: "one of " + names) {
+            $0.lowercased() == "error" ? .error : LoggingSettings.Priority(rawValue: $0.lowercased())
+        }
     }
 }

@@ -5,7 +5,7 @@ extension SettingsReader {
         var reader = SectionReader(section, file: file)
         var settings = QuorumSettings()
         settings.provider = reader.choice("provider", of: QuorumSettings.Provider.self)
-        settings.expectedVotes = reader.integer("expected_votes", in: 1...100_000)
+        settings.expectedVotes = reader.integerOrDefault("expected_votes", in: 1...100_000)
         settings.isTwoNode = reader.flag("two_node") ?? false
         settings.waitForAll = reader.flag("wait_for_all")
         settings.lastManStanding = reader.flag("last_man_standing") ?? false

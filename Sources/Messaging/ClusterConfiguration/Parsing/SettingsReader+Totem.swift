@@ -10,7 +10,10 @@ extension SettingsReader {
             reader.report(.error, at: section.line, "section 'totem' is missing 'version: 2'")
         }
         settings.clusterName = reader.text("cluster_name")
-        settings.configVersion = reader.integer("config_version", in: 0...Int.max).map { UInt64($0) } ?? 0
+        // pcs stores this identifier for its own use. Corosync does not read it either.
+        reader.accept(["cluster_uuid"])
+        settings.configVersion =
+            reader.value("config_version", expected: "a number from 0 to \(UInt64.max)") { UInt64($0) } ?? 0
         settings.transport = reader.choice("transport", of: TotemSettings.Transport.self) ?? .knet
         settings.addressFamily =
             reader.choice("ip_version", of: TotemSettings.AddressFamily.self)
@@ -66,10 +69,12 @@ extension SettingsReader {
         settings.maxMessages = reader.integerOrDefault("max_messages", in: 1...16_384) ?? settings.maxMessages
         settings.missCount = reader.integerOrDefault("miss_count_const", in: 1...1000) ?? settings.missCount
         settings.cancelsTokenHoldOnRetransmit = reader.flag("cancel_token_hold_on_retransmit") ?? false
-        settings.netMTU = reader.integer("netmtu", in: 256...65_535)
+        // 65536 is the documented default for knet.
+        settings.netMTU = reader.integerOrDefault("netmtu", in: 256...65_536)
         settings.blocksUnlistedAddresses = reader.flag("block_unlisted_ips") ?? true
         settings.knetMTU = reader.integer("knet_mtu", in: 0...65_535) ?? 0
-        settings.dscp = reader.integer("ip_dscp", in: 0...63) ?? 0
+        let classes = "a number from 0 to 63, cs0 to cs7, af11 to af43, or ef"
+        settings.dscp = Int(reader.value("ip_dscp", expected: classes, parseDSCP) ?? 0)
     }
 
     private func readCompression(_ reader: inout SectionReader) -> TotemSettings.CompressionSettings? {
@@ -83,16 +88,25 @@ extension SettingsReader {
     private func readCrypto(_ reader: inout SectionReader) -> CryptoSettings {
         var crypto = CryptoSettings()
         crypto.isRequired = reader.flag("secauth")
-        crypto.cipher = reader.choice("crypto_cipher", of: CryptoSettings.Cipher.self)
+        crypto.cipher = reader.value(
+            "crypto_cipher", expected: "one of none, aes256, aes192, aes128", CryptoSettings.Cipher.init(name:))
         crypto.hash = reader.choice("crypto_hash", of: CryptoSettings.Hash.self)
         crypto.model = reader.choice("crypto_model", of: CryptoSettings.Model.self)
         crypto.key = reader.text("key")
         crypto.keyFile = reader.text("keyfile")
-        if let cipher = crypto.cipher, cipher != .none, crypto.hash == CryptoSettings.Hash.none {
+        if let cipher = crypto.cipher ?? (crypto.isRequired == true ? .aes256 : nil), cipher != .none,
+            crypto.hash == CryptoSettings.Hash.none
+        {
             reader.report(
                 .error, at: reader.line(of: "crypto_cipher"),
                 "crypto_cipher \(cipher.rawValue) requires a crypto_hash other than none, to authenticate packets"
             )
+        }
+        if crypto.isRequired == nil, crypto.cipher == nil, crypto.isRequested {
+            reader.report(
+                .warning, at: reader.line(of: "crypto_hash"),
+                "crypto_cipher is not set, so Lockstep uses aes256, but Corosync 3.1 does not encrypt. "
+                    + "To form a ring with Corosync nodes, set crypto_cipher on all nodes")
         }
         return crypto
     }
@@ -125,13 +139,15 @@ extension SettingsReader {
         let number = reader.integer("linknumber", in: 0...LinkSettings.countLimit - 1)
         let old = reader.integer("ringnumber", in: 0...LinkSettings.countLimit - 1)
         var link = LinkSettings(number: number ?? old ?? 0)
-        link.port = reader.integer("mcastport", in: 1...65_535).map { UInt16(clamping: $0) } ?? link.port
+        link.port = reader.integerOrDefault("mcastport", in: 1...65_535).map { UInt16(clamping: $0) } ?? link.port
         link.priority = reader.integer("knet_link_priority", in: 0...255).map { UInt8(clamping: $0) } ?? link.priority
-        link.pingInterval = reader.milliseconds("knet_ping_interval")
-        link.pingTimeout = reader.milliseconds("knet_ping_timeout")
+        link.pingInterval = reader.millisecondsOrDefault("knet_ping_interval")
+        link.pingTimeout = reader.millisecondsOrDefault("knet_ping_timeout")
         link.pingPrecision =
-            reader.integer("knet_ping_precision", in: 1...1_000_000).map { UInt32(clamping: $0) } ?? link.pingPrecision
-        link.pongCount = reader.integer("knet_pong_count", in: 1...255).map { UInt8(clamping: $0) } ?? link.pongCount
+            reader.integerOrDefault("knet_ping_precision", in: 1...1_000_000).map { UInt32(clamping: $0) }
+            ?? link.pingPrecision
+        link.pongCount =
+            reader.integerOrDefault("knet_pong_count", in: 1...255).map { UInt8(clamping: $0) } ?? link.pongCount
         link.protocolName = reader.choice("knet_transport", of: LinkSettings.TransportProtocol.self) ?? .udp
         let shared = ["mcastaddr", "broadcast", "ttl"]
         if transport == .udp { reader.accept(shared) }

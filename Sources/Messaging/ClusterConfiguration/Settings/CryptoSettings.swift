@@ -33,13 +33,22 @@ package struct CryptoSettings: Sendable, Equatable {
 
     /// Returns the algorithms to use, or `nil` if packets are neither encrypted nor authenticated.
     ///
-    /// Lockstep encrypts whenever a key exists, unless the file sets `secauth: off` or sets both algorithms to `none`.
+    /// Lockstep encrypts whenever a key exists, unless the file sets `secauth: off` or `crypto_hash: none`.
     /// (Corosync does not encrypt by default.) The default algorithms are AES-256 and SHA-256, as with `secauth: on`.
     package func choice(hasKey: Bool) -> Choice? {
         let isOn = isRequired ?? (hasKey || isRequested)
-        let cipher = cipher ?? (isOn ? .aes256 : .none)
+        let cipher = cipher ?? (isOn && hash != Hash.none ? .aes256 : .none)
         let hash = hash ?? (isOn ? .sha256 : .none)
         if cipher == .none && hash == .none { return nil }
         return Choice(model: model, cipher: cipher, hash: hash)
+    }
+}
+
+extension CryptoSettings.Cipher {
+    /// Parses a cipher name as Corosync (`aes256`) or kronosnet (`aes-256-cbc`) spells it.
+    init?(name: String) {
+        let aliases: [String: Self] = ["aes-128-cbc": .aes128, "aes-192-cbc": .aes192, "aes-256-cbc": .aes256]
+        guard let cipher = aliases[name] ?? Self(rawValue: name) else { return nil }
+        self = cipher
     }
 }

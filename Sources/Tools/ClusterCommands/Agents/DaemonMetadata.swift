@@ -17,9 +17,9 @@ package struct DaemonOptions: Sendable {
     package var options: @Sendable () -> [ConfigurationOption]
 
     package var document: XMLElement {
-        // For fence device options, the current names are the same as in 2.1.5.
         optionDocument(
-            name: tool.rawValue, title: "Options of " + subject, options(), usesCurrentNames: tool == .pacemakerFenced)
+            name: tool.rawValue, title: "Options of " + subject, options(),
+            legacyNames: tool == .pacemakerFenced ? .omitted : .listed)
     }
 }
 
@@ -47,18 +47,20 @@ package enum OptionList: String, CaseIterable {
     package static let ofAttributes: [OptionList] = [.cluster]
     package static let ofResources: [OptionList] = [.primitive, .fencing]
 
-    private var document: XMLElement {
+    private func document(_ api: APIVersion) -> XMLElement {
         switch self {
         case .cluster:
-            optionDocument(name: "cluster-options", title: "Cluster options", OptionTable.cluster.options)
+            optionDocument(
+                name: "cluster-options", title: "Cluster options", OptionTable.cluster.options,
+                legacyNames: api.deprecatesLegacyOptions ? .deprecated : .listed)
         case .primitive:
             optionDocument(
                 name: "primitive-meta", title: "Resource meta-attributes", OptionTable.resourceMeta.options,
-                usesCurrentNames: true)
+                legacyNames: .omitted)
         case .fencing:
             optionDocument(
                 name: "fence-attributes", title: "Options common to all fence devices", OptionTable.fenceDevice.options,
-                usesCurrentNames: true)
+                legacyNames: .omitted)
         }
     }
 
@@ -73,7 +75,7 @@ package enum OptionList: String, CaseIterable {
         guard let list = known.first(where: { $0.rawValue == name }) else {
             throw .usage("--list-options=\(name): expected \(known.map(\.rawValue).joined(separator: " or "))")
         }
-        var document = list.document
+        var document = list.document(output.api)
         document.withChild("parameters") { parameters in
             for index in parameters.children.indices {
                 let isSetByCluster = parameters.children[index]["name"].map(namesSetByCluster.contains) ?? false
@@ -91,8 +93,17 @@ package enum OptionList: String, CaseIterable {
 
 private let namesSetByCluster: Set<String> = ["cluster-infrastructure", "dc-version", "have-watchdog"]
 
+/// How an option list shows legacy names, such as `stonith-enabled`. pcs can set only the names that are listed.
+private enum LegacyNames {
+    case omitted
+    case listed
+    /// Listed with a reference to the current name. crmsh uses this to find an option under either name, but it also
+    /// warns about the legacy one. That suits only distributions whose own Pacemaker has the current names.
+    case deprecated
+}
+
 private func optionDocument(
-    name: String, title: String, _ options: [ConfigurationOption], usesCurrentNames: Bool = false
+    name: String, title: String, _ options: [ConfigurationOption], legacyNames: LegacyNames
 ) -> XMLElement {
     XMLElement(
         "resource-agent", ["name": name, "version": compatiblePacemakerVersion],
@@ -101,22 +112,26 @@ private func optionDocument(
             XMLElement("shortdesc", ["lang": "en"], text: title),
             XMLElement(
                 "parameters",
-                children: options.map { option in
-                    parameter(option, name: usesCurrentNames ? option.name : option.formerNames.last ?? option.name)
+                children: options.flatMap { option in
+                    (legacyNames == .omitted ? [option.name] : option.names).map { name in
+                        parameter(option, name: name, isDeprecated: legacyNames == .deprecated && name != option.name)
+                    }
                 }),
         ])
 }
 
-private func parameter(_ option: ConfigurationOption, name: String) -> XMLElement {
+private func parameter(_ option: ConfigurationOption, name: String, isDeprecated: Bool) -> XMLElement {
     var content = XMLElement("content", ["type": option.kind.documentType, "default": option.defaultValue])
     var explanation = option.purpose
     if case .choice(let words) = option.kind {
         content.children = words.map { XMLElement("option", ["value": $0]) }
         explanation += "  Allowed values: " + words.joined(separator: ", ")
     }
+    let replacement = XMLElement("replaced-with", ["name": option.name])
+    let deprecation = isDeprecated ? [XMLElement("deprecated", children: [replacement])] : []
     return XMLElement(
         "parameter", ["name": name],
-        children: [
+        children: deprecation + [
             XMLElement("longdesc", ["lang": "en"], text: explanation),
             XMLElement("shortdesc", ["lang": "en"], text: option.purpose), content,
         ])

@@ -35,7 +35,7 @@ package let crmFailcountProgram = Command(
     guard isDeletion || arguments.has("query") || arguments.has("get-value") else {
         throw CommandFailure.usage("no command specified: use --query or --delete")
     }
-    let node = try arguments.value("node") ?? arguments.value("uname") ?? session.localNodeName()
+    let node = try session.attributeTarget(arguments.value("node") ?? arguments.value("uname"))
     if isDeletion {
         try session.connection().perform(.cleanup(resource: resource, node: node))
         session.console.print("Cleaned up \(resource) on \(node)")

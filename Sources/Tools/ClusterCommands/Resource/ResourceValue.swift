@@ -12,7 +12,7 @@ package struct ResourceValue {
     /// `instance_attributes`, `meta_attributes` or `utilization`.
     package var setName: String
     /// The ID of the set to use, or `nil` for any.
-    var setID: String?
+    package private(set) var setID: String?
     /// The ID of the nvpair to use, or `nil` for any.
     var pairID: String?
 

@@ -57,7 +57,7 @@ package struct CRMMonRun {
 
     private func follow() throws {
         var agent = agent
-        try request.follow(session, every: min(interval, .seconds(1))) { text in
+        try request.follow(session, every: min(interval, .seconds(1)), isPrinted: file == nil && !isDaemon) { text in
             try agent?.look(at: session)
             try deliver(text)
         }

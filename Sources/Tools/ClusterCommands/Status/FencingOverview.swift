@@ -55,9 +55,11 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
                         .red))
             continue
         }
-        let testStatus = fencing.testStatus(of: name)
+        let testStatus = fencing.testStatus(of: name, history: events)
         say("  " + console.styled(testStatus.words, testStatus.isGood ? .green : .yellow))
-        if let last = events.last(where: { $0.target == name && $0.action != "on" }), !testStatus.isVerified(by: last) {
+        if let last = events.last(where: { $0.target == name && $0.action != "on" }),
+            !fencing.testStatus(of: name).isVerified(by: last)
+        {
             say("  last: " + FencingReport([last], view, .local).line(last))
         }
     }
@@ -76,6 +78,19 @@ private func device(_ fencing: FencingConfiguration, _ id: String, _ status: Clu
     let nodes = status.resources(named: id).flatMap(\.places).map(\.node)
     return "\(id) (\(device.agent)\(place.map { " at \($0)" } ?? ""), "
         + (nodes.isEmpty ? "not started" : "started on \(list(nodes, last: "and"))") + ")"
+}
+
+extension FencingConfiguration {
+    /// Returns a node's test status. If the node was never tested, its latest fencing action counts as the test,
+    /// provided that its current devices reported success and the node was gone by then.
+    func testStatus(of node: String, history: [FencingEvent]) -> TestStatus {
+        let recorded = testStatus(of: node)
+        guard recorded == .neverTested, let last = history.last(where: { $0.target == node && $0.action != "on" }),
+            last.state == .succeeded, last.wasGone, let time = last.completed,
+            ways(toFence: node).contains(where: { Set($0) == Set(last.devices) })
+        else { return recorded }
+        return .verified(time)
+    }
 }
 
 extension FencingConfiguration.TestStatus {

@@ -74,7 +74,11 @@ package let verifyCommand = Command("verify", "Check the configuration for error
 
 /// Prints a one-line status in the format of a Nagios plugin.
 package func showSimpleStatus(_ session: Session) throws {
-    let status = try session.status()
+    let status: ClusterStatus
+    do throws(CommandFailure) { status = try session.status() } catch {
+        // Status 2 means "critical" to Nagios.
+        throw CommandFailure(.invalidParameter, "CLUSTER CRIT: Connection to cluster failed: \(error.message)")
+    }
     func count(_ number: Int, _ what: String) -> String { "\(number) \(what)\(number == 1 ? "" : "s")" }
     let offline = status.nodes.filter { !$0.isOnline }.map { "offline node: \($0.name)" }
     guard offline.isEmpty, status.controller != nil else {

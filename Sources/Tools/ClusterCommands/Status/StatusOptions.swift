@@ -22,6 +22,7 @@ package let statusViewOptions: [CommandOption] = [
     CommandOption("show-node-attributes", "A", "Show node attributes"),
     CommandOption("hide-headers", "D", "Hide the cluster summary"),
     CommandOption("show-detail", "R", "Show node IDs, clone instances and failure details"),
+    CommandOption("show-description", "Show resource descriptions"),
     CommandOption("brief", "b", "Show only resource counts"),
 ]
 
@@ -54,6 +55,7 @@ extension StatusView {
             case "show-node-attributes": sections.insert(.attributes)
             case "hide-headers": sections.subtract(.summary)
             case "show-detail": showsDetails = true
+            case "show-description": showsDescriptions = true
             case "brief": isBrief = true
             case "quiet": sections.remove(.times)
             case "fence-history": try chooseFencing(value)

@@ -63,7 +63,9 @@ package struct StatusRequest {
             case .html: .html(title: title, refresh: refreshSeconds, stylesheet: stylesheet)
             case .none: .none
             }
-        var output = ToolOutput(form, request: requestText(commandLine), root: root)
+        // The legacy format with its own root element has a schema that no longer changes.
+        let api = format == .xml && root == nil ? session.facilities.apiVersion() : .oldest
+        var output = ToolOutput(form, request: requestText(commandLine), api: api, root: root)
         if includesDaemonStatus, activity != nil { output.add(daemonElement(at: now.seconds)) }
         var view = resolvingTags(status)
         if showsWarnings, !obstacles.isEmpty {
@@ -96,10 +98,15 @@ package struct StatusRequest {
     }
 
     /// Passes the status to `receive` now and whenever it changes, until the connection fails.
-    package func follow(_ session: Session, every interval: Duration, _ receive: (String) throws -> Void) throws {
+    ///
+    /// - Parameter isPrinted: Whether the status goes to standard output. If so, this returns when the terminal or pipe
+    ///   is closed. No SIGHUP arrives in that case if the program was started through sudo or in a container.
+    package func follow(
+        _ session: Session, every interval: Duration, isPrinted: Bool = true, _ receive: (String) throws -> Void
+    ) throws {
         var last = ""
         var seen: NodeStatus?
-        while true {
+        while !(isPrinted && session.facilities.interruptions.isOutputClosed()) {
             // Poll the activity, which is cheap and includes the CIB version.
             let activity = try session.connection().activity()
             if let activity, activity == seen {

@@ -22,7 +22,7 @@ package struct StatusWarnings {
     /// Problems that block the cluster now come first. If there are none, warnings about what would go wrong in a
     /// future failure take their place. Other warnings and reminders come last.
     func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
-        var lines = obstacles(present.status, activity)
+        var lines = obstacles(present.status, activity) + session.shutdownWarnings(present.status, activity)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += session.survivalWarnings(present) }
@@ -219,7 +219,10 @@ package struct StatusWarnings {
         else { return nil }
         if let danger = danger(in: fencing, status) { return danger }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        let untested = nodes.filter { !fencing.testStatus(of: $0).isGood }
+        var untested = nodes.filter { !fencing.testStatus(of: $0).isGood }
+        if !untested.isEmpty, let history = try? session.connection().fencing() {
+            untested.removeAll { fencing.testStatus(of: $0, history: history).isGood }
+        }
         // While a node cannot rely on the witness, a test would stop both nodes.
         guard let first = untested.first, nodes.count > 1, activity?.witness?.problems.isEmpty != false else {
             return nil

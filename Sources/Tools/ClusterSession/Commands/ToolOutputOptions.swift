@@ -27,7 +27,9 @@ extension Session {
                     stylesheet: arguments.value("html-stylesheet"))
             default: .text(isFancy: arguments.has("text-fancy"))
             }
-        return ToolOutput(form, isQuiet: arguments.has("quiet"), request: requestText(commandLine))
+        return ToolOutput(
+            form, isQuiet: arguments.has("quiet"), request: requestText(commandLine),
+            api: form == .xml ? facilities.apiVersion() : .oldest)
     }
 
     /// Finishes the output and prints it, or writes it to the file given by `--output-to`.

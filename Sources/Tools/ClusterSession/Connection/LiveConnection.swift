@@ -132,6 +132,7 @@ extension FencingEvent {
             executor: outcome.executor, client: outcome.client, origin: outcome.origin,
             completed: outcome.completed.seconds)
         wasGone = outcome.wasTargetGone
+        devices = outcome.devices
     }
 }
 

@@ -28,6 +28,20 @@ extension Session {
         return try connection().activity()?.node ?? facilities.hostName
     }
 
+    /// Returns the node whose attributes a tool works on, given the value of its `--node` option.
+    ///
+    /// `localhost`, `auto` and no value mean the local node. For an agent with `container-attribute-target=host`, they
+    /// mean the node that hosts its container.
+    package func attributeTarget(_ given: String?) throws(CommandFailure) -> String {
+        if let given, !["localhost", "auto"].contains(given.lowercased()) { return given }
+        if environment["OCF_RESKEY_CRM_meta_container_attribute_target"]?.lowercased() == "host",
+            let host = environment["OCF_RESKEY_CRM_meta_physical_host"]
+        {
+            return host
+        }
+        return try localNodeName()
+    }
+
     /// Returns the node given by `--node` or `--host-uname`, using the cluster's spelling if the node is known.
     package func nodeOption(_ arguments: Arguments) -> String? {
         (arguments.value("node") ?? arguments.value("host-uname")).map { name in

@@ -110,9 +110,9 @@ private func chosenNodes(_ arguments: Arguments, _ session: Session) throws(Comm
 /// Waits until the daemon has released its lock file.
 private func waitForDaemonExit(_ session: Session) throws(CommandFailure) {
     let path = NodeDirectory(root: session.root).lock
+    var progress = ShutdownProgress(of: "this node", session)
     while isLocked(path) {
-        let progress = (try? session.connection().activity())?.progressText ?? "the daemon is exiting"
-        session.console.progress("Stopping this node: \(progress)")
+        progress.show(try? session.connection().activity())
         session.facilities.pause(.milliseconds(100))
     }
     session.console.progress("")
@@ -157,8 +157,9 @@ extension Session {
     /// Waits until a node has left. There is no time limit, because resources may be slow to stop, but the user can
     /// interrupt.
     func waitForDeparture(of node: String) throws(CommandFailure) {
+        var progress = ShutdownProgress(of: node, self)
         while let activity = try connection().activity(), activity.members.contains(node) {
-            console.progress("Stopping \(node): \(activity.progressText)")
+            progress.show(activity)
             facilities.pause(.milliseconds(200))
             if facilities.interruptions.isWaiting() {
                 console.progress("")

@@ -4,6 +4,7 @@ extension ISO8601Tool {
     static let description = ToolDescription(
         name: "iso8601", summary: "Display and parse ISO 8601 dates and times",
         groups: [
+            ToolDescription.outputGroup,
             .init(
                 name: "commands", title: "Commands:", help: "Show command options",
                 options: [

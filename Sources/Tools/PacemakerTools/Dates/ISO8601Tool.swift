@@ -1,5 +1,6 @@
 internal import ClusterTypes
 internal import ToolReports
+internal import XMLTree
 
 /// Runs `iso8601`, which parses and prints dates, durations and periods.
 ///
@@ -12,7 +13,12 @@ internal import ToolReports
 package func runISO8601Tool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch ISO8601Tool.description.start(words, console) {
     case .done(let code): return code
-    case .arguments(let arguments): return ISO8601Tool(arguments, console).run().rawValue
+    case .arguments(let arguments):
+        guard var writer = ToolOutputWriter("iso8601", words, arguments, console) else {
+            return ExitCode.failure.rawValue
+        }
+        let code = ISO8601Tool(arguments, console).run(&writer.output)
+        return writer.finish(code)
     }
 }
 
@@ -36,15 +42,15 @@ struct ISO8601Tool {
                 ? .epoch : arguments.has("week") ? .week : arguments.has("ordinal") ? .ordinal : .calendar
     }
 
-    func run() -> ExitCode {
+    func run(_ output: inout ToolOutput) -> ExitCode {
         do {
-            let date = try readDate()
-            let duration = try readDuration()
-            try readPeriod()
+            let date = try readDate(&output)
+            let duration = try readDuration(&output)
+            try readPeriod(&output)
             var result = date
             if let date, let duration {
                 let later = date.adding(duration)
-                print("Duration ends at: " + later.text(style, showsOffset: true))
+                output.value("Duration ends at", "duration_ends", later.text(style, showsOffset: true))
                 result = later
             }
             if let result, let expected = arguments.value("expected"),
@@ -58,49 +64,55 @@ struct ISO8601Tool {
         }
     }
 
-    private func print(_ line: String) { console.write(.output, line + "\n") }
-
-    private func refuse(_ failure: CivilTimeFailure, _ what: String) -> CivilTimeFailure {
+    private func refuse(_ failure: CivilTimeFailure, _ what: String, _ output: inout ToolOutput) -> CivilTimeFailure {
         if arguments.verbosity > 0 { console.log(failure.origin, "error", failure.message) }
-        console.write(.error, "iso8601: \(what)\n")
+        output.problem("iso8601: \(what)")
         return failure
     }
 
-    private func readDate() throws(CivilTimeFailure) -> CivilTime? {
+    private func readDate(_ output: inout ToolOutput) throws(CivilTimeFailure) -> CivilTime? {
         guard let given = arguments.given.last(where: { $0.name == "now" || $0.name == "date" }) else { return nil }
         if given.name == "now" || given.value.lowercased() == "now" {
-            print("Current date/time: " + clock.time.text(style, showsOffset: showsOffset))
+            output.value("Current date/time", "date", clock.time.text(style, showsOffset: showsOffset))
             return clock.time
         }
         do {
             let date = try CivilTime(reading: given.value, clock: clock)
-            print("Date: " + date.text(style, showsOffset: showsOffset))
+            output.value("Date", "date", date.text(style, showsOffset: showsOffset))
             return date
         } catch {
-            throw refuse(error, "Invalid date/time specified: \(given.value)")
+            throw refuse(error, "Invalid date/time specified: \(given.value)", &output)
         }
     }
 
-    private func readDuration() throws(CivilTimeFailure) -> CivilDuration? {
+    private func readDuration(_ output: inout ToolOutput) throws(CivilTimeFailure) -> CivilDuration? {
         guard let text = arguments.value("duration") else { return nil }
         do {
             let duration = try CivilDuration(reading: text)
-            print("Duration: " + duration.text)
+            output.value("Duration", "duration", duration.text)
             return duration
         } catch {
-            throw refuse(error, "Invalid duration specified: \(text)")
+            throw refuse(error, "Invalid duration specified: \(text)", &output)
         }
     }
 
-    private func readPeriod() throws(CivilTimeFailure) {
+    private func readPeriod(_ output: inout ToolOutput) throws(CivilTimeFailure) {
         guard let text = arguments.value("period") else { return }
         do {
             let period = try CivilPeriod(reading: text, clock: clock)
             let ends = [period.start, period.end].map { $0.text(style, showsOffset: showsOffset) }
-            print("Period: " + ends.joined(separator: " to "))
+            output.item(
+                "Period: " + ends.joined(separator: " to "),
+                XMLElement("period", children: zip(["start", "end"], ends).map { XMLElement($0, text: $1) }))
         } catch {
-            throw refuse(error, "Invalid interval specified: \(text)")
+            throw refuse(error, "Invalid interval specified: \(text)", &output)
         }
+    }
+}
+
+extension ToolOutput {
+    fileprivate mutating func value(_ label: String, _ element: String, _ text: String) {
+        item("\(label): \(text)", XMLElement(element, text: text))
     }
 }
 

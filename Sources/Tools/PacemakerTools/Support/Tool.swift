@@ -20,8 +20,9 @@ extension ToolDescription {
             return .done(ExitCode.ok.rawValue)
         }
         if arguments.has("version") {
-            console.write(.output, ToolVersion.text)
-            return .done(ExitCode.ok.rawValue)
+            var writer = ToolOutputWriter(name, words, arguments, console)
+            writer?.output.reportVersion()
+            return .done(writer?.finish(.ok) ?? ExitCode.failure.rawValue)
         }
         return .arguments(arguments)
     }

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import SystemAccess
+internal import ToolReports
 
 extension ToolConsole {
     /// Returns a console that uses this host's terminal, files and clock.
@@ -18,6 +19,6 @@ extension ToolConsole {
                 localtime_r(&now, &local)
                 // Round to whole minutes, as UTC offsets are written.
                 return (Int64(now), Int64(local.tm_gmtoff) / 60 * 60)
-            })
+            }, apiVersion: { .installed })
     }
 }

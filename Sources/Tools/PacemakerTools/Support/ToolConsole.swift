@@ -16,6 +16,8 @@ package struct ToolConsole: Sendable {
     package var clusterCIB: @Sendable () -> Result<[UInt8], ToolCIBFailure>
     /// Returns the seconds since the epoch, and the local UTC offset in seconds.
     package var clock: @Sendable () -> (seconds: Int64, offset: Int64)
+    /// Returns the schema version for XML output.
+    var apiVersion: @Sendable () -> APIVersion = { .oldest }
 }
 
 /// The reason why the cluster's CIB is unavailable.

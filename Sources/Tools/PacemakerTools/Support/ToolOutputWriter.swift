@@ -19,7 +19,7 @@ struct ToolOutputWriter {
         }
         let program = console.program.split(separator: "/").last.map(String.init) == name ? console.program : name
         let request = requestText([program] + words)
-        output = ToolOutput(form, request: request)
+        output = ToolOutput(form, request: request, api: console.apiVersion())
         let destination = arguments.value("output-to")
         self.destination = destination == "-" ? nil : destination
         self.console = console

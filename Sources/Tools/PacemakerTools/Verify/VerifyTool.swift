@@ -21,7 +21,14 @@ package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
         guard var output = ToolOutputWriter("crm_verify", words, arguments, console) else {
             return ExitCode.failure.rawValue
         }
-        let code = VerifyTool(arguments: arguments, console: console).run()
+        let tool = VerifyTool(arguments: arguments, console: console) { message in
+            if output.output.form == .xml {
+                output.output.problem(message)
+            } else if !arguments.has("quiet") {
+                console.write(.error, message + "\n")
+            }
+        }
+        let code = tool.run()
         return output.finish(code)
     }
 }
@@ -29,6 +36,11 @@ package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
 private struct VerifyTool {
     let arguments: ToolArguments
     let console: ToolConsole
+    /// Reports a problem to the user.
+    let report: (String) -> Void
+
+    /// XML output always contains the details, because pcs shows them from there.
+    private var isXML: Bool { arguments.value("output-as") == "xml" }
 
     private struct Refusal: Error {
         var code: ExitCode
@@ -51,7 +63,7 @@ private struct VerifyTool {
             }
             return conclude(checkConfiguration(root, place))
         } catch {
-            console.write(.error, "crm_verify: \(error.message)\n")
+            report("crm_verify: \(error.message)")
             return error.code
         }
     }
@@ -94,7 +106,7 @@ private struct VerifyTool {
 
     private func parse(_ bytes: [UInt8], _ place: String) throws(Refusal) -> XMLElement? {
         do { return try XMLElement(parsing: bytes) } catch {
-            console.write(.error, position(place, error.line) + "parser error : \(error.message)\n")
+            report(position(place, error.line) + "parser error : \(error.message)")
             return nil
         }
     }
@@ -108,7 +120,7 @@ private struct VerifyTool {
     private func checkConfiguration(_ root: XMLElement, _ place: String) -> Verdict {
         if let failure = schemaFailure(root) {
             if !failure.message.isEmpty {
-                console.write(.error, position(place, failure.line) + failure.message + "\n")
+                report(position(place, failure.line) + failure.message)
             }
             log("main", .error, "CIB did not pass schema validation")
             return .faulty
@@ -117,16 +129,15 @@ private struct VerifyTool {
         do throws(CIBFailure) {
             let (form, warnings) = try CIBDocument.readableForm(of: root)
             readable = form
-            for warning in warnings where arguments.verbosity > 1 { console.write(.error, "WARNING: \(warning)\n") }
+            for warning in warnings where arguments.verbosity > 1 { report("WARNING: \(warning)") }
         } catch {
-            console.write(.error, "\(error.message)\n")
+            report("\(error.message)")
             return .faulty
         }
         if DeclaredSchema(readable) == .unchecked {
-            console.write(
-                .error,
+            report(
                 "Schema validation of configuration is disabled (enabling is encouraged and prevents common "
-                    + "misconfigurations)\n")
+                    + "misconfigurations)")
         }
         var verdict = Verdict.sound
         for problem in ConfigurationReview(readable).run() {
@@ -138,7 +149,7 @@ private struct VerifyTool {
             // Front ends pipe in the CIB, warn about such options themselves, and treat any additional output as an
             // error.
             if problem.severity == .warning, arguments.has("xml-pipe") { continue }
-            console.write(.error, "crm_verify: \(problem.severity.rawValue): \(problem.message)\n")
+            report("crm_verify: \(problem.severity.rawValue): \(problem.message)")
             if problem.severity == .error, verdict == .sound { verdict = .faulty }
         }
         for node in unfenceableNodes(readable) {
@@ -173,19 +184,19 @@ private struct VerifyTool {
     }
 
     private func log(_ origin: String, _ severity: CIBProblem.Severity, _ message: String) {
-        guard arguments.verbosity >= (severity == .error ? 1 : 2) else { return }
+        if isXML { return report("\(severity.rawValue): \(message)") }
+        guard !arguments.has("quiet"), arguments.verbosity >= (severity == .error ? 1 : 2) else { return }
         console.log(origin, severity.rawValue, message)
     }
 
     private func conclude(_ verdict: Verdict) -> ExitCode {
-        let hint = arguments.verbosity > 0 ? "" : "\n-V may provide more details"
+        let hint = arguments.verbosity > 0 || isXML ? "" : "\n-V may provide more details"
         switch verdict {
         case .sound: return .ok
         case .doubtful:
-            console.write(
-                .error, "crm_verify: Warnings found during check: config may not be valid\(hint)\n")
+            report("crm_verify: Warnings found during check: config may not be valid\(hint)")
         case .faulty:
-            console.write(.error, "crm_verify: Errors found during check: config not valid\(hint)\n")
+            report("crm_verify: Errors found during check: config not valid\(hint)")
         }
         return .configuration
     }
@@ -219,6 +230,7 @@ extension VerifyTool {
                     .init("S", "save-xml", "Save verified XML to named file (most useful with -L)", value: "FILE")
                 ]),
         ],
+        ownOptions: ToolDescription.commonOptions + [.init("q", "quiet", "Report the result only by the exit status")],
         epilogue: """
             Examples:
 

@@ -26,7 +26,9 @@ struct CloneLines {
             case .hidden: break
             }
         }
-        let title = StatusLine.title("Clone Set: \(clone.id) [\(traits.child)]" + bracketed(remarks), depth: depth)
+        let title = StatusLine.title(
+            "Clone Set: \(clone.id) [\(traits.child)]" + bracketed(remarks) + view.descriptionSuffix(clone),
+            depth: depth)
         if view.showsDetails { return lines.isEmpty ? [] : [title] + lines }
         func add(_ words: String, _ names: [String], _ emphasis: StatusView.Emphasis) {
             guard !names.isEmpty else { return }

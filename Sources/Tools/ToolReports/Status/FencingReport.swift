@@ -20,6 +20,8 @@ package struct FencingEvent: Sendable, Equatable {
     package var completed: Int64?
     /// Whether the target had already left the membership when the device responded.
     package var wasGone = false
+    /// The devices that carried out the action. A manual confirmation has none.
+    package var devices: [String] = []
 
     package init(
         target: String, action: String, state: State, executor: String? = nil, client: String, origin: String,

@@ -38,7 +38,8 @@ extension ToolOutput {
         XMLElement(
             "resource_history",
             [
-                "id": name, "orphan": "false", "migration-threshold": String(resource.threshold.value),
+                "id": name, "orphan": "false", "removed": "false",
+                "migration-threshold": String(resource.threshold.value),
                 "fail-count": resource.failCount > .zero ? String(resource.failCount.value) : nil,
                 "last-failure": resource.lastFailure > 0 ? clock.local(resource.lastFailure) : nil,
             ])

@@ -1,7 +1,7 @@
 internal import Agents
 import ClusterTypes
 package import Scheduler
-import XMLTree
+package import XMLTree
 
 extension ToolOutput {
     /// Reports the cluster status, with the sections that the view selects.
@@ -158,9 +158,7 @@ extension ToolOutput {
             item(
                 label: ticket.id,
                 state + (ticket.isStandby ? " [standby]" : "") + (time.map { " last-granted=\"\($0)\"" } ?? ""),
-                XMLElement(
-                    "ticket",
-                    ["id": ticket.id, "status": state, "standby": truth(ticket.isStandby), "last-granted": time]))
+                ticket.element(clock: clock))
         }
         end()
     }
@@ -190,5 +188,17 @@ extension String {
     /// Returns the text padded with trailing spaces to at least `width` bytes.
     package func padded(toBytes width: Int) -> String {
         self + String(repeating: " ", count: Swift.max(0, width - utf8.count))
+    }
+}
+
+extension Ticket {
+    /// Returns the ticket's status as `crm_mon` and `crm_ticket` print it in XML output.
+    package func element(clock: TimeText) -> XMLElement {
+        XMLElement(
+            "ticket",
+            [
+                "id": id, "status": isGranted ? "granted" : "revoked", "standby": truth(isStandby),
+                "last-granted": lastGranted.map { clock.local($0) },
+            ])
     }
 }

@@ -53,7 +53,8 @@ struct ResourceLines {
             remarks.append("\(count) member\(count == 1 ? "" : "s") inactive")
         }
         remarks += restrictions(group)
-        let title = StatusLine.title("Resource Group: \(group.id)" + bracketed(remarks), depth: depth)
+        let title = StatusLine.title(
+            "Resource Group: \(group.id)" + bracketed(remarks) + view.descriptionSuffix(group), depth: depth)
         if view.isBrief {
             let counted = group.members.filter { isNamed || view.names($0) }
             return counted.isEmpty ? [] : [title] + briefLines(counted, depth: depth + 1, showsInactive: true)
@@ -66,9 +67,10 @@ struct ResourceLines {
         _ resource: ResourceCondition, _ bundle: ResourceCondition.Bundle, _ depth: Int
     ) -> [StatusLine] {
         let isNamed = view.names(resource)
-        let title =
+        var title =
             "Container bundle\(bundle.replicas.count > 1 ? " set" : ""): \(resource.id) [\(bundle.image)]"
             + (resource.isUnique ? " (unique)" : "") + (management(resource).map { " (\($0))" } ?? "")
+        title += view.descriptionSuffix(resource)
         var lines: [StatusLine] = []
         for replica in bundle.replicas {
             if replica.container.isPartlyActive, !view.includesAnyNode(of: replica.container) { continue }
@@ -138,7 +140,9 @@ struct ResourceLines {
             text += " (\(view.words(failure.code))) "
         }
         text += bracketed(remarks(resource, place))
-        if isOnSeveralNodes || !showsNode, let description = resource.description {
+        if view.showsDescriptions {
+            text += view.descriptionSuffix(resource)
+        } else if isOnSeveralNodes || !showsNode, let description = resource.description {
             text += view.wording == .newest ? " (\(description))" : " \(description)"
         }
         if isOnSeveralNodes, showsResourceNode { text += " [ \(resource.places.map(\.node).joined(separator: " ")) ]" }

@@ -3,7 +3,7 @@ import XMLTree
 
 /// Formats nodes and resources as XML.
 ///
-/// - Source: nodes.rng and resources.rng of Pacemaker's API schemas, version 2.25.
+/// - Source: nodes.rng and resources.rng of Pacemaker's API schemas, version 2.42.
 struct StatusElements {
     let view: StatusView
 
@@ -38,7 +38,8 @@ struct StatusElements {
                     "group",
                     [
                         "id": resource.id, "number_resources": String(resource.members.count),
-                        "managed": truth(resource.isManaged), "disabled": truth(resource.isDisabled),
+                        "maintenance": truth(resource.isInMaintenance), "managed": truth(resource.isManaged),
+                        "disabled": truth(resource.isDisabled), "description": view.description(of: resource),
                     ], children: members)
         case .clone(let clone): return self.clone(resource, clone)
         case .bundle(let bundle): return self.bundle(resource, bundle)
@@ -54,11 +55,12 @@ struct StatusElements {
                 "id": resource.name, "resource_agent": "\(agent.standard ?? "")\(provider):\(agent.type ?? "")",
                 "role": pending ?? resource.role.description, "target_role": resource.targetRole,
                 "active": truth(resource.isActive), "orphaned": truth(resource.isOrphaned),
-                "blocked": truth(resource.isBlocked), "managed": truth(resource.isManaged),
+                "removed": truth(resource.isOrphaned), "blocked": truth(resource.isBlocked),
+                "maintenance": truth(resource.isInMaintenance), "managed": truth(resource.isManaged),
                 "failed": truth(resource.hasFailed), "failure_ignored": truth(resource.ignoresFailure),
                 "nodes_running_on": String(resource.places.count),
                 "pending": view.showsPending && resource.pending == "monitor" ? "Monitoring" : nil,
-                "locked_to": resource.lock?.node,
+                "locked_to": resource.lock?.node, "description": view.description(of: resource),
             ],
             children: resource.places.map {
                 XMLElement("node", ["name": $0.node, "id": $0.id, "cached": truth($0.isOnline)])
@@ -76,9 +78,11 @@ struct StatusElements {
             "clone",
             [
                 "id": resource.id, "multi_state": truth(resource.isPromotable), "unique": truth(resource.isUnique),
-                "managed": truth(resource.isManaged), "disabled": truth(resource.isDisabled),
+                "maintenance": truth(resource.isInMaintenance), "managed": truth(resource.isManaged),
+                "disabled": truth(resource.isDisabled),
                 "failed": truth(resource.hasFailed), "failure_ignored": truth(resource.ignoresFailure),
                 "target_role": resource.targetRole ?? resource.members.first?.targetRole,
+                "description": view.description(of: resource),
             ], children: instances.compactMap { inner.element($0) })
     }
 
@@ -97,8 +101,9 @@ struct StatusElements {
             "bundle",
             [
                 "id": resource.id, "type": bundle.technology, "image": bundle.image,
-                "unique": truth(resource.isUnique), "managed": truth(resource.isManaged),
-                "failed": truth(resource.hasFailed),
+                "unique": truth(resource.isUnique), "maintenance": truth(resource.isInMaintenance),
+                "managed": truth(resource.isManaged),
+                "failed": truth(resource.hasFailed), "description": view.description(of: resource),
             ], children: replicas)
     }
 }

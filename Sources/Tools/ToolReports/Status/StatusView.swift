@@ -76,6 +76,8 @@ package struct StatusView: Sendable {
     package var showsPending = true
     /// Whether to show node IDs, individual instances, implicit resources and the technical details of failures.
     package var showsDetails = false
+    /// Whether to show the descriptions of resources.
+    package var showsDescriptions = false
     /// Whether to show the node on which a primitive runs.
     package var showsResourceNodes = true
     /// If set, restricts the output to these nodes. Likewise, `resources` restricts it to those resources and their
@@ -119,6 +121,14 @@ extension StatusView {
         var view = self
         view.resources = nil
         return view
+    }
+
+    /// Returns a resource's description, or `nil` if it has none or descriptions are not shown.
+    func description(of resource: ResourceCondition) -> String? { showsDescriptions ? resource.description : nil }
+
+    /// Returns the description in the form in which it is appended to a line of text, or an empty string.
+    func descriptionSuffix(_ resource: ResourceCondition) -> String {
+        description(of: resource).map { " (\($0))" } ?? ""
     }
 
     func words(_ code: ResultCode) -> String {

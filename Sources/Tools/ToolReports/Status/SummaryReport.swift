@@ -109,6 +109,8 @@ extension ToolOutput {
             XMLElement(
                 "cluster_options",
                 [
+                    "fencing-enabled": truth(options.isFencingEnabled),
+                    "fencing-timeout-ms": String(options.fencingTimeout),
                     "stonith-enabled": truth(options.isFencingEnabled),
                     "symmetric-cluster": truth(options.isSymmetric), "no-quorum-policy": options.quorumPolicy,
                     "maintenance-mode": truth(options.isInMaintenance),
