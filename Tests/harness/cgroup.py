@@ -2,7 +2,7 @@
 import os
 import time
 
-from harness import read_file, write_file
+from harness import read_file, wait_until, write_file
 
 
 def unified_hierarchy():
@@ -17,6 +17,8 @@ def systemd_hierarchy():
 
 def remove_tree(path):
     """Removes a cgroup that has no processes left, along with its descendants."""
+    # Killed processes take a moment to leave.
+    wait_until(60, lambda: "populated 1" not in read_file(f"{path}/cgroup.events"))
     for directory, _, _ in os.walk(path, topdown=False):
         os.rmdir(directory)
 

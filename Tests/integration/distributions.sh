@@ -78,7 +78,7 @@ without_pacemaker() {
     wait_for 60 "$suite: the failover" service_on beta
     check_dlm beta
     check_shells beta
-    prints . beta pcs config checkpoint view 2
+    prints '^[0-9]*: date' beta pcs config checkpoint
     apt_get beta remove crmsh >/dev/null
     prints lockstep beta readlink /usr/sbin/crm
     machine_off beta
