@@ -72,6 +72,9 @@ for name in alpha beta; do
     disown
     first_boot $name
 done
+# The README's commands run without a route to the mirror.
+install_packages alpha --download-only --install-recommends lockstep lockstep-compat apache2
+cp "$disks"/alpha/root/var/cache/apt/archives/*.deb "$disks/beta/root/var/cache/apt/archives/"
 supply &
 supply=$!
 
@@ -95,7 +98,7 @@ while IFS= read -r line; do
         ;;
     *"cluster join "*) command="crm cluster join $token" ;;
     esac
-    for job in "${installing[@]}"; do wait "$job" || fail "not installed: $(cat "$scratch"/*.screen)"; done
+    for job in "${installing[@]}"; do wait "$job" || fail "not installed: $(tail -n 20 "$scratch"/*.screen)"; done
     installing=()
     type_there "$machine" "$command" </dev/null || status=$?
     screen=$scratch/$machine.screen
