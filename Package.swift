@@ -396,7 +396,7 @@ let package = Package(
                         "Agents", "APIMessages", "CIB", "CLinux", "ClusterCommands", "ClusterConfiguration",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
                         "JSONText", "NetworkAddresses", "PacemakerTools", "Scheduler", "SystemAccess", "TLSSessions",
-                        "ToolReports", "XMLTree",
+                        "ToolReports", "TransitionGraph", "XMLTree",
                     ]),
                 library(
                     "WebConsole",

@@ -576,6 +576,7 @@ components:
         lacks_device_votes: { type: boolean, description: Whether a quorum device is configured but is not voting for this partition }
         disk_failures: { $ref: "#/components/schemas/DiskFailures" }
         unreadable: { type: array, items: { type: string }, description: The nodes that are using a different cluster key }
+        disabled_at_boot: { type: array, items: { type: string }, description: The members on which systemd does not start the daemon at boot }
         pacemaker_nodes:
           type: array
           items: { type: string }

@@ -4,24 +4,10 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip unshare nsenter corosync pacemakerd /usr/sbin/crm /usr/lib/ocf/resource.d/heartbeat/Dummy
+need ip unshare nsenter /usr/lib/ocf/resource.d/heartbeat/Dummy
 
 # The nodes see the host's files with Lockstep on top, and without the host's own cluster configuration.
-plain=$scratch/plain layer=$scratch/named
-layer=$plain make_layer node
-# The nodes do not run systemd, so this script handles the one systemctl command that the page uses.
-cat >"$plain/usr/local/bin/systemctl" <<'SYSTEMCTL'
-#!/bin/bash
-[ "$1 $2" = "disable --now" ] || exit 1
-for unit in "${@:3}"; do
-    case $unit in pacemaker) name=pacemakerd ;; *) name=$unit ;; esac
-    pkill -TERM -x "$name"
-    while pgrep -x "$name" >/dev/null; do sleep 0.1; done
-done
-SYSTEMCTL
-chmod 755 "$plain/usr/local/bin/systemctl"
-cp -a "$plain" "$layer"
-LOCKSTEP_BIN=$bin DESTDIR=$layer "$top/packaging/install" names >/dev/null
+make_layer
 
 subnets=10.0.0 make_namespaces alpha beta gamma
 is_on() { clusterctl init "$1" >/dev/null; }
@@ -46,24 +32,6 @@ mark() {
     [ -n "$home" ] || fail "the service runs nowhere"
 }
 untouched() { [ -z "$home" ] || typed "$home" "test \$(date -r $state +%Y) = 2001" || fail "the service was touched by: $1"; }
-
-# Builds the cluster that a user would migrate from: Debian's daemons, crmsh, and the resource.
-start_pacemaker_pair() {
-    local name
-    for name in alpha beta gamma; do machine_off $name; rm -rf "${scratch:?}/$name"; done
-    layer=$plain
-    for name in alpha beta; do
-        machine_on $name
-        clusterctl print-conf alpha=10.0.0.1 beta=10.0.0.2 totem.cluster_name=old "${encrypted[@]}" quorum.two_node=1 |
-            typed $name 'cat >/etc/corosync/corosync.conf'
-        head -c 256 /dev/zero | tr '\0' k | typed $name 'umask 077; cat >/etc/corosync/authkey'
-        (typed $name 'exec corosync -f' >>"$scratch/$name.log" 2>&1 </dev/null &)
-        wait_for 20 "corosync on $name" typed $name 'corosync-cfgtool -s'
-        (typed $name 'exec pacemakerd -f' >>"$scratch/$name.log" 2>&1 </dev/null &)
-    done
-    wait_for 60 "Pacemaker's pair" online alpha "alpha beta"
-    add_service
-}
 
 add_service() {
     typed alpha "crm configure property stonith-enabled=false; crm configure primitive srv ocf:heartbeat:Dummy op monitor interval=10s
@@ -90,7 +58,6 @@ happens() {
         ;;
     "service runs") wait_for 20 "the service on one of two" runs alpha ;;
     "ten seconds") sleep 11 ;; # The page tells the reader to wait.
-    pacemaker) start_pacemaker_pair ;;
     *) fail "the page mentions '$1', which this test cannot do" ;;
     esac
 }

@@ -135,6 +135,7 @@ package struct ResourceManagerNode: Sendable {
             if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
+        case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
         case .shutdownRequested: perform([.beginShutdown])
         }
     }

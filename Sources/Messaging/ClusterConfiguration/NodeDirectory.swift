@@ -30,6 +30,8 @@ package struct NodeDirectory: Sendable, Equatable {
     package var state: String { place("var/lib/lockstep", system: "/var/lib/lockstep") }
     /// The directory for the CIB and its history.
     package var cib: String { state + "/cib" }
+    /// A file that exists while `crm cluster migrate` is unfinished.
+    package var migrationRecord: String { state + "/migration.xml" }
     /// Shadow CIBs, in the directory where Pacemaker's tools look for them.
     package var shadows: String { place("var/lib/pacemaker/cib", system: "/var/lib/pacemaker/cib") }
     /// Secret parameter values that are kept out of the CIB, in the same directory as in Pacemaker.

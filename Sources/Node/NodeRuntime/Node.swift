@@ -213,7 +213,7 @@ final class Node {
             AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond))
-        let watcher = try WatcherThread(log: log, manager: manager)
+        let watcher = try WatcherThread(isSystemNode: settings.directory.root == nil, log: log, manager: manager)
         threads.append(watcher.thread)
         try startManager(
             loopWorker, managerSettings,

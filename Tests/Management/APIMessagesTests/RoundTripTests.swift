@@ -65,6 +65,7 @@ private let requests: [ClientRequest] = [
         status.tokenTimeout = .seconds(3)
         status.pauses = [.init(node: "beta", kind: .stall, duration: .milliseconds(1700), age: .seconds(9))]
         status.delayedRestarts = [.init(resource: "web", node: "beta", failures: 4, wait: .milliseconds(1500))]
+        status.disabledAtBoot = ["beta"]
         (status.pacemakerNodes, status.excludedNodes, status.clockDifferences) = (["a"], ["c": "silent"], ["beta": -9])
         let outcome = FencingOutcome(
             requests: [], target: "a", action: .off, result: failed, executor: "beta", devices: [], origin: "beta",

@@ -30,6 +30,7 @@ enum MessageSamples {
             + [
                 .witnessProblem("no reply"), .witnessProblem(nil), .changeFiles(order(.setWitness(nil))),
                 .changeFiles(order(.setWitness(.init(lines: ["id: pair"], key: [1, 2])))),
+                .enabledAtBoot(false),
             ]
     }
 

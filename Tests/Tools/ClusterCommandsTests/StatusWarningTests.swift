@@ -19,6 +19,12 @@ import XMLTree
 
     private let pair = NodeStatus(node: "n1", members: ["n1", "n2"])
 
+    @Test func aNodeThatIsNotEnabledAtBootIsNamed() throws {
+        var activity = pair
+        activity.disabledAtBoot = ["n2"]
+        #expect(try attention(["property stonith-enabled=false"], activity).contains("not enabled at boot on n2"))
+    }
+
     @Test func nothingStartsWithoutAFenceDevice() throws {
         #expect(
             try attention(["primitive a Dummy"], pair).hasPrefix(

@@ -197,7 +197,7 @@ extension SimulatedCluster {
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
             .filesChanged,
-            .remoteLineChanged, .remoteClientReply, .loadMeasured, .watchdogConfigured:
+            .remoteLineChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let resource, let reason): trace(node, "\(resource): \(reason)")
         case .timerFired(let timer): trace(node, "manager's timer \(timer)")

@@ -84,6 +84,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var nodesWithOtherKey: [String]
     /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
     package var pacemakerNodes: [String] = []
+    /// The members on which systemd does not start the daemon at boot.
+    package var disabledAtBoot: [String] = []
     /// The nodes that are reachable but were excluded from the cluster. Maps each node name to the reason and the
     /// remedy.
     package var excludedNodes: [String: String] = [:]

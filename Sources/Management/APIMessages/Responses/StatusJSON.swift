@@ -28,6 +28,7 @@ extension NodeStatus {
             "members": .array(memberNodes.map(json)), "quorate": .bool(isQuorate),
             "waits_for_all": .bool(isWaitingForAll), "lacks_device_votes": .bool(lacksDeviceVotes),
             "unreadable": .array(nodesWithOtherKey.map(JSON.string)),
+            "disabled_at_boot": .array(disabledAtBoot.map(JSON.string)),
             "pacemaker_nodes": .array(pacemakerNodes.map(JSON.string)),
             "excluded": .object(
                 excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
@@ -71,6 +72,7 @@ extension NodeStatus {
             pendingActions.append(PendingAction(operation: operation, node: node))
         }
         lacksDeviceVotes = json["lacks_device_votes"]?.bool ?? false
+        disabledAtBoot = json.strings("disabled_at_boot")
         pacemakerNodes = json.strings("pacemaker_nodes")
         protocolVersion = json["protocol"]?.integer.flatMap { Int(exactly: $0) }
         tokenTimeout = json["token_ms"]?.integer.map { .milliseconds($0) }

@@ -46,6 +46,8 @@ extension ResourceManagerNode {
         case watchdogConfigured(WatchdogLimits?)
         /// The one-minute load average. It is reported about twice a minute.
         case loadMeasured(Double)
+        /// Whether systemd starts the daemon at boot. It is reported every few seconds, and never without systemd.
+        case bootSettingRead(isEnabled: Bool)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then
         /// `.exit(.shutDown)` follows.
         case shutdownRequested

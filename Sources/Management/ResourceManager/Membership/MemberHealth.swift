@@ -1,16 +1,18 @@
 import ClusterTypes
 
-/// The load and clock of each member, and the nodes whose packets cannot be authenticated.
+/// The load, clock and boot setting of each member, and the nodes whose packets cannot be authenticated.
 struct MemberHealth: Sendable {
     private(set) var loads = NodeLoads()
     private var clocks = MemberClocks()
     /// When a packet that could not be authenticated last arrived from each node. Such a node probably uses a different
     /// key.
     private var unreadable: [NodeID: Instant] = [:]
+    private(set) var disabledAtBoot: Set<NodeID> = []
 
     mutating func groupChanged() {
         loads.groupChanged()
         clocks.groupChanged()
+        disabledAtBoot = []
     }
 
     mutating func setProcessors(_ count: Int, of node: String) { loads.processors[node] = count }
@@ -19,6 +21,16 @@ struct MemberHealth: Sendable {
 
     mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) {
         clocks.record(time, of: node, at: now)
+    }
+
+    mutating func setEnabledAtBoot(_ isEnabled: Bool, on node: NodeID) {
+        if isEnabled { disabledAtBoot.remove(node) } else { disabledAtBoot.insert(node) }
+    }
+
+    /// Reports this node's boot setting unless the members already know it.
+    func bootSettingRead(_ isEnabled: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+        let isKnown = isEnabled != disabledAtBoot.contains(cluster.settings.node)
+        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 2 ? [.send(.enabledAtBoot(isEnabled))] : []
     }
 
     mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }

@@ -49,7 +49,7 @@ extension ManagerMessage {
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
-        case .activity, .execute, .shutDown, .load, .clock, .paused, .witnessProblem: .view
+        case .activity, .execute, .shutDown, .load, .clock, .paused, .witnessProblem, .enabledAtBoot: .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
             .changedFiles, .deviceCheckRequested, .deviceChecked:

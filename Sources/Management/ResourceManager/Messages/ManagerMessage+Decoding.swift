@@ -51,6 +51,7 @@ extension ManagerMessage {
             let (node, isStall) = (try NodeID(from: &reader), try reader.readFlag())
             return .paused(NodePause(node, isStall ? .stall : .silence, try reader.readDuration()))
         case .witnessProblem: return .witnessProblem(try reader.readOptionalText())
+        case .enabledAtBoot: return .enabledAtBoot(try reader.readFlag())
         case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)

@@ -46,6 +46,9 @@ extension ManagerMessage {
         case .witnessProblem(let problem):
             writer.write(Kind.witnessProblem.rawValue)
             writer.write(problem)
+        case .enabledAtBoot(let isEnabled):
+            writer.write(Kind.enabledAtBoot.rawValue)
+            writer.write(isEnabled)
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -107,7 +110,7 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
-        case paused, witnessProblem
+        case paused, witnessProblem, enabledAtBoot
     }
 }
 

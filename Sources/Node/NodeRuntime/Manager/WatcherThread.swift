@@ -1,6 +1,7 @@
 internal import Agents
 internal import EventLoop
 internal import ResourceWatching
+internal import SystemAccess
 
 /// The thread that watches this node's resources for signs of failure. Recovery does not depend on it, because the
 /// recurring monitors run in any case.
@@ -13,7 +14,8 @@ struct WatcherThread {
     let mailbox: Mailbox<Message>
     let thread: EventLoopThread
 
-    init(log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
+    /// Starts the thread. `isSystemNode` is whether the node uses the system paths, as `lockstepd.service` does.
+    init(isSystemNode: Bool, log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
         let worker = try LoopWorker<Message>()
         mailbox = worker.mailbox
         let watcher = ResourceWatcher(
@@ -24,6 +26,19 @@ struct WatcherThread {
             case .unwatch(let resource): watcher.unwatch(resource)
             }
         }
+        if isSystemNode, Directory.exists("/run/systemd/system") { Self.watchBootSetting(worker.loop, manager) }
         thread = try LoopWorker.start(worker, name: "resource watch")
+    }
+
+    /// Reports regularly whether the daemon is enabled at boot. This reads the disk, which the manager must not wait for.
+    private static func watchBootSetting(_ loop: EventLoop, _ manager: Mailbox<ManagerDriver.Message>) {
+        _ = loop.schedule(after: .seconds(5)) { [unowned loop] in
+            let units = "/etc/systemd/system"
+            let isEnabled = Directory.names(in: units).contains { name in
+                name.contains(".target.") && File.isRegular("\(units)/\(name)/lockstepd.service")
+            }
+            manager.post(.bootSettingRead(isEnabled: isEnabled))
+            watchBootSetting(loop, manager)
+        }
     }
 }

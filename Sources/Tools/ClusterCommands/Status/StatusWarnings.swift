@@ -36,7 +36,11 @@ package struct StatusWarnings {
         lines += session.linkWarnings(activity)
         if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
+        if let boot = bootWarning(activity) { lines.append(boot) }
         if let reminder = session.rollbackReminder { lines.append(reminder) }
+        if fileExists(nodeDirectory.migrationRecord) {
+            lines.insert("A migration is unfinished. To see its state, run: lockstep cluster migrate --dry-run", at: 0)
+        }
         return lines + session.longMaintenanceWarnings(present)
     }
 
@@ -114,6 +118,14 @@ package struct StatusWarnings {
             "\(names) \(nodes.count == 1 ? "is" : "are") running Pacemaker, so Lockstep does not fence nodes or start "
             + "resources. To finish the migration, set maintenance-mode=true in both Pacemaker and Lockstep, then run on "
             + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
+    }
+
+    /// Returns a warning if a member would stay out of the cluster after a reboot.
+    private func bootWarning(_ activity: NodeStatus) -> String? {
+        guard !activity.disabledAtBoot.isEmpty else { return nil }
+        let names = list(activity.disabledAtBoot, last: "and")
+        return "Lockstep is not enabled at boot on \(names), so it will not start after a reboot or fencing. On \(names), "
+            + "run: \(programName) cluster enable"
     }
 
     /// Returns a warning if the members' clocks differ.

@@ -2,7 +2,6 @@ internal import APIMessages
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
-internal import NetworkAddresses
 internal import ToolReports
 
 /// Changes the quorum device or the links on all nodes of a running cluster, and rolls back if a step fails.
@@ -45,17 +44,9 @@ final class CorosyncFileChange {
     ///
     /// - Throws: if the files differ, because the reload would then apply different settings on different nodes.
     func nodes() throws(CommandFailure) -> [QdeviceNode] {
-        let shared = SharedConfiguration(local.text, file: file)
-        return try settings.nodes.map { node throws(CommandFailure) in
-            // Nodes that joined with a token need not have resolvable names.
-            let login = (try? HostAddress.all(of: node.name)) == nil ? node.addresses.first?.address : nil
-            let host = ManagedHost(name: node.name, login: node.name == localNode ? nil : login ?? node.name)
-            let text = try host.run("cat \(shellWord(file))", to: "read \(file)")
-            if let difference = shared.differences(from: SharedConfiguration(text, file: file)).first {
-                throw CommandFailure(
-                    .configuration, "\(file) differs on \(node.name): \(difference)",
-                    advice: "To copy this node's file to the others, run: \(session.programName) corosync push")
-            }
+        try settings.nodes.map { node throws(CommandFailure) in
+            let host = ManagedHost(node, isLocal: node.name == localNode)
+            let text = try host.corosyncConfiguration(matching: local, session)
             return QdeviceNode(host: host, configuration: text)
         }
     }

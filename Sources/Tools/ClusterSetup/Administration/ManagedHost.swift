@@ -1,4 +1,7 @@
+internal import ClusterConfiguration
+internal import ClusterSession
 internal import CommandLineSupport
+internal import NetworkAddresses
 internal import SystemAccess
 internal import ToolReports
 
@@ -51,10 +54,38 @@ struct ManagedHost {
 
     /// Replaces a file atomically, keeping its owner and permissions.
     func replaceFile(_ path: String, with text: String) throws(CommandFailure) {
+        try run(Self.replacement(of: path, with: text), to: "write \(path)", input: text)
+    }
+
+    /// Returns the script behind `replaceFile`, which expects `text` on its standard input. A new file is private.
+    static func replacement(of path: String, with text: String) -> String {
         let (file, new) = (shellWord(path), shellWord(path + ".new"))
         // The size shows whether the connection was lost before all of the text had arrived.
-        try run(
-            "cp -p \(file) \(new); cat >\(new); [ $(wc -c <\(new)) = \(text.utf8.count) ]; sync \(new); mv \(new) \(file)",
-            to: "write \(path)", input: text)
+        return "[ ! -e \(file) ] || cp -p \(file) \(new); (umask 077; cat >\(new)); "
+            + "[ $(wc -c <\(new)) = \(text.utf8.count) ]; sync \(new); mv \(new) \(file); sync \"$(dirname \(file))\""
+    }
+}
+
+extension ManagedHost {
+    /// Creates the host of a cluster node.
+    init(_ node: ConfiguredNode, isLocal: Bool) {
+        // Nodes that joined with a token need not have resolvable names.
+        let address = isLocal || (try? HostAddress.all(of: node.name)) != nil ? nil : node.addresses.first?.address
+        self.init(name: node.name, login: isLocal ? nil : address ?? node.name)
+    }
+
+    /// Returns the text of the node's corosync.conf.
+    ///
+    /// - Throws: if a setting that all nodes must share differs from `local`.
+    func corosyncConfiguration(
+        matching local: LocalCorosyncConfiguration, _ session: Session
+    ) throws(CommandFailure) -> String {
+        let file = local.directory.configuration
+        let text = try run("cat \(shellWord(file))", to: "read \(file)")
+        let shared = SharedConfiguration(local.text, file: file)
+        guard let difference = shared.differences(from: SharedConfiguration(text, file: file)).first else { return text }
+        throw CommandFailure(
+            .configuration, "\(file) differs on \(name): \(difference)",
+            advice: "To copy this node's file to the others, run: \(session.programName) corosync push")
     }
 }

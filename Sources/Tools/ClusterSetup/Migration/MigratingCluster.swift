@@ -1,0 +1,178 @@
+internal import CIB
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import NetworkAddresses
+internal import Scheduler
+internal import SystemAccess
+internal import ToolReports
+internal import XMLTree
+
+/// Reads and changes the cluster as a whole, whichever stack is running it.
+struct MigratingCluster {
+    let nodes: [MigrationNode]
+    /// The node on which the command runs.
+    let local: MigrationNode
+    private let configuration: LocalCorosyncConfiguration
+    private let session: Session
+    /// How many seconds to wait for the cluster at each step.
+    private let timeout: Int
+
+    init(_ session: Session, timeout: Int) throws(CommandFailure) {
+        self.session = session
+        self.timeout = timeout
+        configuration = try LocalCorosyncConfiguration(session)
+        let configured = configuration.settings.nodes
+        let addresses = InterfaceAddress.ofLocalHost().map(\.address)
+        let own =
+            configured.first { [session.facilities.hostName, session.nodeName(Arguments(words: []))].contains($0.name) }
+            ?? configured.first { node in
+                let resolved = node.addresses.flatMap { (try? HostAddress.all(of: $0.address)) ?? [] }
+                return resolved.compactMap(\.text).contains(where: addresses.contains)
+            }
+        let owner = randomBytes(12).map { String($0, radix: 16) }.joined()
+        nodes = configured.map {
+            MigrationNode(id: String($0.id.rawValue), host: ManagedHost($0, isLocal: $0 == own), owner: owner)
+        }
+        guard let local = nodes.first(where: { $0.host.login == nil }) else {
+            throw CommandFailure(
+                .configuration, "this host is not in the nodelist of corosync.conf",
+                advice: "Run the command on a cluster node.")
+        }
+        self.local = local
+    }
+
+    func read(_ document: CIBDocument) -> MigrationCIB { MigrationCIB(document, at: session.facilities.now()) }
+
+    /// Describes what the scheduler of `stack` would do to services and nodes, given the CIB `root`.
+    func simulate(_ root: XMLElement, with stack: ClusterStack) throws -> [String] {
+        let cib = read(try CIBDocument(root))
+        return cib.disruptions(among: stack == .lockstep ? cib.lockstepActions : try local.pacemakerActions(for: root))
+    }
+
+    // MARK: - Checking
+
+    /// Examines the cluster without changing it.
+    ///
+    /// - Parameter states: The state of each of `nodes`.
+    /// - Returns: The findings, the live CIB, and the record with which the migration would begin.
+    func examine(
+        for destination: ClusterStack, _ states: [MigrationNode.State]
+    ) throws -> (MigrationChecks, MigrationCIB, MigrationRecord) {
+        for node in nodes {
+            try requireBothStacks(on: node)
+            _ = try node.host.corosyncConfiguration(matching: configuration, session)
+        }
+        let cib = read(try local.liveCIB())
+        var checks = MigrationChecks(destination: destination)
+        checks.check(configuration.settings, against: cib)
+        checks.check(cib)
+        checks.check(plannedActions: try simulate(cib.document.root, with: destination))
+        var record = MigrationRecord(origin: destination.other, maintenanceMode: cib.option("maintenance-mode"), nodes: [])
+        let own = try facts(of: local, for: destination, cib)
+        for (node, state) in zip(nodes, states) {
+            let found = node.id == local.id ? own : try facts(of: node, for: destination, cib)
+            checks.check(found, of: node.name, id: node.id, local: own)
+            record.nodes.append(
+                .init(
+                    id: node.id, boot: state.boot, wasEnabled: state.enabled.contains(record.origin),
+                    companions: found[.dependent].filter(MigrationFacts.restartableUnits.contains)))
+        }
+        return (checks, cib, record)
+    }
+
+    private func requireBothStacks(on node: MigrationNode) throws {
+        let report = try node.query(MigrationFacts.installationScript, to: "look for the cluster software")
+        guard let program = MigrationFacts(report: report)[.missing].first else { return }
+        let packages = program == "lockstepd" ? "./lockstep_*.deb" : "corosync pacemaker pacemaker-cli-utils"
+        throw CommandFailure(
+            .notInstalled, "a migration needs both Pacemaker and Lockstep, but \(node.name) lacks \(program)",
+            advice: "On \(node.name), run: apt install \(packages)")
+    }
+
+    private func facts(of node: MigrationNode, for destination: ClusterStack, _ cib: MigrationCIB) throws -> MigrationFacts {
+        let secrets = try cib.document.query(xpath: "//primitive").flatMap { primitive in
+            primitive.children("instance_attributes").flatMap(\.children).filter { $0["value"] == "lrm://" }
+                .map { "\(primitive.id ?? "")/\($0["name"] ?? "")" }
+        }
+        // Both stacks leave system services to the operating system.
+        let agents = cib.activeAgents(onNode: node.id).filter { !["systemd:", "service:", "lsb:"].contains(where: $0.hasPrefix) }
+        let script = MigrationFacts.script(
+            for: destination, agents: agents, secrets: secrets,
+            keyFile: configuration.settings.totem.crypto.keyFile ?? configuration.directory.authKey)
+        return MigrationFacts(report: try node.query(script, to: "check the node"))
+    }
+
+    // MARK: - Waiting
+
+    /// Polls until `obstacle` returns `nil`. An error counts as an obstacle, because the daemons may still be starting.
+    func wait(_ obstacle: () throws -> String?) throws(CommandFailure) {
+        let deadline = ContinuousClock.now + .seconds(timeout)
+        defer { session.console.progress("") }
+        while true {
+            let reason: String?
+            do { reason = try obstacle() } catch { reason = (error as? CommandFailure)?.message ?? "\(error)" }
+            guard let reason else { return }
+            guard ContinuousClock.now < deadline else {
+                throw CommandFailure(
+                    .timeout, "gave up after \(timeout) s: \(reason)", advice: "To wait longer, use --timeout.")
+            }
+            session.console.progress("Waiting: \(reason)")
+            session.facilities.pause(.milliseconds(500))
+        }
+    }
+
+    /// Waits until all nodes are online and the DC has been idle twice in a row, and returns the CIB.
+    func settle() throws -> MigrationCIB {
+        var wasIdle = false
+        try wait {
+            let isSecondTime = wasIdle
+            wasIdle = false
+            let cib = read(try local.liveCIB())
+            if let work = cib.unfinishedWork { return work }
+            let controller = shellWord(cib.status.controller?.name ?? "")
+            wasIdle = try local.query("timeout 10 crmadmin --status \(controller)", to: "query the DC").contains("S_IDLE")
+            return wasIdle && isSecondTime ? nil : "the DC is busy"
+        }
+        return read(try local.liveCIB())
+    }
+
+    // MARK: - Changing
+
+    /// Sets `maintenance-mode`, or removes the option if `value` is `nil`.
+    func setMaintenanceMode(_ value: String?) throws {
+        let change = value.map { "--update \(shellWord($0))" } ?? "--delete"
+        try local.change("crm_attribute --type crm_config --name maintenance-mode \(change)", to: "set maintenance-mode")
+    }
+
+    /// Restores the tickets and transient attributes of `saved`, and waits until they are in the CIB.
+    func restoreStatus(of saved: MigrationCIB, rebooted: Set<String>) throws {
+        let tickets = XMLElement("tickets", children: saved.validTickets(rebooted: rebooted))
+        for ticket in saved.tickets where ticket["granted"] == "true" && !tickets.children.contains(ticket) {
+            session.console.warning(
+                "the ticket \(ticket.id ?? "") is no longer granted, because it has expired or all nodes have rebooted")
+        }
+        try local.change(
+            "cibadmin --modify --scope status --xml-pipe", to: "restore the tickets",
+            input: XMLElement("status", children: [tickets]).formatted())
+        let attributes = saved.transientAttributes(except: rebooted)
+        let commands = attributes.map {
+            "attrd_updater --node=\(shellWord($0.node)) --name=\(shellWord($0.name)) --update=\(shellWord($0.value))\n"
+        }
+        try local.change("sh -e", to: "restore the transient attributes", input: commands.joined())
+        try wait {
+            let present = Set(read(try local.liveCIB()).transientAttributes(except: []).map { [$0.node, $0.name] })
+            return attributes.first { !present.contains([$0.node, $0.name]) }.map { "\($0.name) is not set on \($0.node)" }
+        }
+    }
+
+    /// Replaces the staging configuration with that of `saved`, keeping the options that describe the running stack.
+    func loadConfiguration(of saved: MigrationCIB, over staging: MigrationCIB) throws {
+        var options: [String: String] = [:]
+        for name in ["dc-version", "have-watchdog", "cluster-infrastructure"] { options[name] = staging.option(name) }
+        try local.change(
+            "cibadmin --replace --scope configuration --xml-pipe", to: "load the configuration",
+            input: try CIBDocument(saved.replacingOptions(options)).configuration.formatted())
+    }
+}

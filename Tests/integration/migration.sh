@@ -1,0 +1,77 @@
+#!/bin/bash
+# Migrates a pair from Pacemaker 2.1 (Debian 12) and 3.0 (Debian 13) to Lockstep and back, with the commands in docs/migration.md.
+# To test only one release, set SUITES.
+# shellcheck source-path=SCRIPTDIR source=../harness/migration-pair.sh
+. "$(dirname "$0")/../harness/migration-pair.sh"
+
+# follow_guide NODE STACK: runs the guide's commands for that node, which must lead to STACK.
+follow_guide() {
+    at "$1" sh -ec "$(sed -n "s/^$1# //p" "$top/docs/migration.md")" >"$output" 2>&1 || fail "the guide failed: $(cat "$output")"
+    runs "$2"
+    untouched
+    [ "$({ at alpha ls /run/systemd/system/nap.service.d || at beta ls /run/systemd/system/nap.service.d; } 2>/dev/null)" = "50-$2.conf" ] ||
+        fail "the systemd resource does not have the drop-in of $2"
+}
+
+survives_power_failure() {
+    cut_power alpha beta
+    boot alpha beta
+    remember
+    runs "$1"
+}
+
+test_refusals() {
+    at beta sh -ec 'mkdir /run/systemd/system/pacemaker.service.d
+        printf "[Service]\nKillMode=mixed\n" >/run/systemd/system/pacemaker.service.d/kill.conf
+        systemctl daemon-reload
+        systemd-run --quiet --unit=client --property=Requires=corosync.service sleep 3000'
+    migrate 107 alpha
+    said "would kill the resources on beta.*will stop client.service on beta"
+    at beta sh -ec 'systemctl stop client; rm -r /run/systemd/system/pacemaker.service.d; systemctl daemon-reload'
+}
+
+test_rollbacks() {
+    # Lockstep does not start on the second node.
+    at beta sh -ec 'mkdir /run/systemd/system/lockstepd.service.d
+        printf "[Service]\nExecStartPre=/bin/false\n" >/run/systemd/system/lockstepd.service.d/fail.conf'
+    migrate 1 alpha
+    said "could not start Lockstep on beta.*was rolled back"
+    at beta sh -ec 'rm -r /run/systemd/system/lockstepd.service.d; systemctl daemon-reload'
+    runs pacemaker
+    untouched
+
+    # An agent does not find its resource under Lockstep.
+    # shellcheck disable=SC2016
+    echo '[ "$1 $OCF_RESOURCE_INSTANCE $(lockstep-unit-names status)" != "monitor geo on" ] || exit 7' >"$scratch/shared/hook"
+    migrate 1 alpha
+    said "no longer found: geo.*Lockstep would start geo.*was rolled back"
+    rm "$scratch/shared/hook"
+    runs pacemaker
+    untouched
+}
+
+warns() { at alpha lockstep status | grep -q "not enabled at boot on beta"; }
+does_not_warn() { ! warns; }
+test_boot_warning() {
+    at beta lockstep cluster disable
+    wait_for 60 "the warning about beta" warns
+    at beta lockstep cluster enable
+    wait_for 60 "the warning to disappear" does_not_warn
+}
+
+for suite in ${SUITES:-bookworm trixie}; do
+    install_pair "$suite"
+    boot alpha beta
+    add_resources
+    test_refusals
+    test_rollbacks
+    follow_guide alpha lockstep
+    test_boot_warning
+    survives_power_failure lockstep
+    at alpha lockstep configure property batch-limit=17
+    follow_guide beta pacemaker
+    survives_power_failure pacemaker
+    [ "$(at alpha crm_attribute --quiet --query --name batch-limit)" = 17 ] || fail "a change made under Lockstep was lost"
+    check_safety
+    echo "$(at alpha pacemakerd --version | head -n 1): migrated, rolled back and returned without disturbing a resource"
+done
