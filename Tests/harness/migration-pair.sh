@@ -55,8 +55,10 @@ install_pair() {
 boot() {
     local node
     for node in "$@"; do machine_on "$node"; done
-    for node in "$@"; do wait_for 120 "$node to boot" has_booted "$node"; done
+    for node in "$@"; do wait_for 120 "$node to boot" await_boot "$node"; done
 }
+
+await_boot() { at "$1" timeout 100 systemctl is-system-running --wait || has_booted "$1"; }
 
 # cut_power NODE...
 cut_power() {
@@ -67,7 +69,9 @@ cut_power() {
     done
 }
 
-shows() { at alpha crm_mon -1 | grep -qE "$1"; }
+# Prints the status after a pause, so that polling leaves CPU time for the nodes.
+poll_status() { sleep 1 && at alpha crm_mon -1; }
+shows() { poll_status | grep -qE "$1"; }
 
 # Configures Pacemaker. No resource is sticky, so any change in the scheduler's input would move one.
 add_resources() {
@@ -97,12 +101,12 @@ END
 observe() {
     local node
     cat "$actions"
-    at alpha crm_mon -1 --include=none,resources,attributes,failures,failcounts
+    at alpha crm_mon -1 --include=none,resources,attributes,failures,failcounts | grep -v '^Status of pacemakerd'
     at alpha crm_ticket --ticket site --get-attr granted
     for node in alpha beta; do pgrep --ns "$(init $node)" --nslist pid -f '^(/bin/)?sleep [12]000000' || true; done
 }
 
-is_complete() { [ "$(at alpha crm_mon -1 | grep -cE 'Started (alpha|beta)$|romoted: ')" = 9 ]; }
+is_complete() { [ "$(poll_status | grep -cE 'Started (alpha|beta)$|romoted: ')" = 9 ]; }
 
 # Sets what a reboot loses, waits for all resources, and records the state for `untouched`.
 remember() {

@@ -50,7 +50,7 @@ test_rollbacks() {
     untouched
 }
 
-warns() { at alpha lockstep status | grep -q "not enabled at boot on beta"; }
+warns() { sleep 1 && at alpha lockstep status | grep -q "not enabled at boot on beta"; }
 does_not_warn() { ! warns; }
 test_boot_warning() {
     at beta lockstep cluster disable
