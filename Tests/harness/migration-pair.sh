@@ -56,6 +56,8 @@ boot() {
     local node
     for node in "$@"; do machine_on "$node"; done
     for node in "$@"; do wait_for 120 "$node to boot" await_boot "$node"; done
+    # A node may come back with another MAC address.
+    for node in alpha beta; do at $node ip neighbour flush all; done
 }
 
 await_boot() { at "$1" timeout 100 systemctl is-system-running --wait || has_booted "$1"; }

@@ -9,18 +9,22 @@ interrupt() {
     local line reached=""
     echo "to $1, at \"$2\": ${*:3}"
     : >"$output"
-    alpha_init=$(init alpha)
     while IFS= read -r line; do
         echo "$line" >>"$output"
-        if [ -z "$reached" ] && [[ $line =~ $2 ]]; then
+        # Find the process before it begins, because a search can take longer than a step.
+        if [ "$line" = ready ]; then
+            command_pid=$(pgrep --oldest --ns "$(init alpha)" --nslist pid -f '^sh -c echo ready')
+            : >"$scratch/shared/go"
+        elif [ -z "$reached" ] && [[ $line =~ $2 ]]; then
             reached=yes
             "${@:3}" </dev/null
         fi
-    done < <(at alpha sh -c "lockstep cluster migrate --to $1" 2>&1 </dev/null)
+    done < <(at alpha timeout 1h sh -c "echo ready; until rm /shared/go 2>&-; do sleep 0.2; done
+        exec lockstep cluster migrate --to $1" 2>&1 </dev/null)
     [ -n "$reached" ] || fail "the migration did not reach \"$2\": $(cat "$output")"
 }
 
-signal_command() { pkill "-$1" --ns "$alpha_init" --nslist pid -f '^lockstep cluster migrate'; }
+signal_command() { kill "-$1" "$command_pid"; }
 kill_command() { signal_command KILL; }
 # The command is paused meanwhile, so that the fault hits the intended step.
 cut_ssh() {

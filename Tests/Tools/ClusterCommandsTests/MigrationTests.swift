@@ -6,7 +6,10 @@ import XMLTree
 @testable import ClusterSetup
 
 @Suite struct MigrationTests {
-    private func cib(option: String = "batch-limit", value: String = "1", resources: String = "", history: String = "", states: String = "")
+    private func cib(
+        option: String = "batch-limit", value: String = "1", resources: String = "", history: String = "",
+        states: String = ""
+    )
         throws -> MigrationCIB
     {
         let text = """
@@ -32,7 +35,9 @@ import XMLTree
         return checks
     }
 
-    @Test(arguments: [("no-quorum-policy", "suicide"), ("enable-startup-probes", "no"), ("stonith-watchdog-timeout", "-1")])
+    @Test(arguments: [
+        ("no-quorum-policy", "suicide"), ("enable-startup-probes", "no"), ("stonith-watchdog-timeout", "-1"),
+    ])
     func unsafeOptionsAreRefused(name: String, value: String) throws {
         #expect(checks(try cib()).errors.isEmpty)
         #expect(checks(try cib(option: name, value: value)).errors.first?.hasPrefix(name) == true)
@@ -40,7 +45,8 @@ import XMLTree
 
     @Test func aConnectedRemoteNodeIsRefused() throws {
         let agent = #"id="r1" class="ocf" provider="pacemaker" type="remote""#
-        let start = #"<lrm_rsc_op id="r1_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0"/>"#
+        let start =
+            #"<lrm_rsc_op id="r1_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0"/>"#
         let connected = try cib(
             resources: "<primitive \(agent)/>", history: "<lrm_resource \(agent)>\(start)</lrm_resource>",
             states: #"<node_state id="r1" uname="r1" remote_node="true" in_ccm="true"/>"#)
@@ -54,7 +60,8 @@ import XMLTree
     ])
     func factsAreClassified(fact: String, errors: Int, risks: Int) {
         var checks = MigrationChecks(destination: .lockstep)
-        checks.check(MigrationFacts(report: "nodeID 2\n\(fact)\n"), of: "n2", id: "2", local: MigrationFacts(report: ""))
+        checks.check(
+            MigrationFacts(report: "nodeID 2\n\(fact)\n"), of: "n2", id: "2", local: MigrationFacts(report: ""))
         #expect(checks.errors.count == errors && checks.risks.count == risks)
     }
 

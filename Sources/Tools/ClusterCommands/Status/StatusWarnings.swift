@@ -124,7 +124,8 @@ package struct StatusWarnings {
     private func bootWarning(_ activity: NodeStatus) -> String? {
         guard !activity.disabledAtBoot.isEmpty else { return nil }
         let names = list(activity.disabledAtBoot, last: "and")
-        return "Lockstep is not enabled at boot on \(names), so it will not start after a reboot or fencing. On \(names), "
+        return
+            "Lockstep is not enabled at boot on \(names), so it will not start after a reboot or fencing. On \(names), "
             + "run: \(programName) cluster enable"
     }
 

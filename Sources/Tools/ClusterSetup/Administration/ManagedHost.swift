@@ -83,7 +83,9 @@ extension ManagedHost {
         let file = local.directory.configuration
         let text = try run("cat \(shellWord(file))", to: "read \(file)")
         let shared = SharedConfiguration(local.text, file: file)
-        guard let difference = shared.differences(from: SharedConfiguration(text, file: file)).first else { return text }
+        guard let difference = shared.differences(from: SharedConfiguration(text, file: file)).first else {
+            return text
+        }
         throw CommandFailure(
             .configuration, "\(file) differs on \(name): \(difference)",
             advice: "To copy this node's file to the others, run: \(session.programName) corosync push")

@@ -26,7 +26,9 @@ struct MigratingCluster {
         let configured = configuration.settings.nodes
         let addresses = InterfaceAddress.ofLocalHost().map(\.address)
         let own =
-            configured.first { [session.facilities.hostName, session.nodeName(Arguments(words: []))].contains($0.name) }
+            configured.first {
+                [session.facilities.hostName, session.nodeName(Arguments(words: []))].contains($0.name)
+            }
             ?? configured.first { node in
                 let resolved = node.addresses.flatMap { (try? HostAddress.all(of: $0.address)) ?? [] }
                 return resolved.compactMap(\.text).contains(where: addresses.contains)
@@ -69,7 +71,8 @@ struct MigratingCluster {
         checks.check(configuration.settings, against: cib)
         checks.check(cib)
         checks.check(plannedActions: try simulate(cib.document.root, with: destination))
-        var record = MigrationRecord(origin: destination.other, maintenanceMode: cib.option("maintenance-mode"), nodes: [])
+        var record = MigrationRecord(
+            origin: destination.other, maintenanceMode: cib.option("maintenance-mode"), nodes: [])
         let own = try facts(of: local, for: destination, cib)
         for (node, state) in zip(nodes, states) {
             let found = node.id == local.id ? own : try facts(of: node, for: destination, cib)
@@ -91,13 +94,17 @@ struct MigratingCluster {
             advice: "On \(node.name), run: apt install \(packages)")
     }
 
-    private func facts(of node: MigrationNode, for destination: ClusterStack, _ cib: MigrationCIB) throws -> MigrationFacts {
+    private func facts(of node: MigrationNode, for destination: ClusterStack, _ cib: MigrationCIB) throws
+        -> MigrationFacts
+    {
         let secrets = try cib.document.query(xpath: "//primitive").flatMap { primitive in
             primitive.children("instance_attributes").flatMap(\.children).filter { $0["value"] == "lrm://" }
                 .map { "\(primitive.id ?? "")/\($0["name"] ?? "")" }
         }
         // Both stacks leave system services to the operating system.
-        let agents = cib.activeAgents(onNode: node.id).filter { !["systemd:", "service:", "lsb:"].contains(where: $0.hasPrefix) }
+        let agents = cib.activeAgents(onNode: node.id).filter {
+            !["systemd:", "service:", "lsb:"].contains(where: $0.hasPrefix)
+        }
         let script = MigrationFacts.script(
             for: destination, agents: agents, secrets: secrets,
             keyFile: configuration.settings.totem.crypto.keyFile ?? configuration.directory.authKey)
@@ -132,7 +139,8 @@ struct MigratingCluster {
             let cib = read(try local.liveCIB())
             if let work = cib.unfinishedWork { return work }
             let controller = shellWord(cib.status.controller?.name ?? "")
-            wasIdle = try local.query("timeout 10 crmadmin --status \(controller)", to: "query the DC").contains("S_IDLE")
+            wasIdle = try local.query("timeout 10 crmadmin --status \(controller)", to: "query the DC").contains(
+                "S_IDLE")
             return wasIdle && isSecondTime ? nil : "the DC is busy"
         }
         return read(try local.liveCIB())
@@ -143,7 +151,8 @@ struct MigratingCluster {
     /// Sets `maintenance-mode`, or removes the option if `value` is `nil`.
     func setMaintenanceMode(_ value: String?) throws {
         let change = value.map { "--update \(shellWord($0))" } ?? "--delete"
-        try local.change("crm_attribute --type crm_config --name maintenance-mode \(change)", to: "set maintenance-mode")
+        try local.change(
+            "crm_attribute --type crm_config --name maintenance-mode \(change)", to: "set maintenance-mode")
     }
 
     /// Restores the tickets and transient attributes of `saved`, and waits until they are in the CIB.
@@ -163,7 +172,9 @@ struct MigratingCluster {
         try local.change("sh -e", to: "restore the transient attributes", input: commands.joined())
         try wait {
             let present = Set(read(try local.liveCIB()).transientAttributes(except: []).map { [$0.node, $0.name] })
-            return attributes.first { !present.contains([$0.node, $0.name]) }.map { "\($0.name) is not set on \($0.node)" }
+            return attributes.first { !present.contains([$0.node, $0.name]) }.map {
+                "\($0.name) is not set on \($0.node)"
+            }
         }
     }
 

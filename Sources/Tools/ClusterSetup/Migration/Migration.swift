@@ -38,12 +38,13 @@ struct Migration {
 
     private mutating func converge(on destination: ClusterStack) throws {
         let states = try cluster.nodes.map { try $0.state() }
+        if record.cib == nil, states.contains(where: { $0.running == nil }) { try start(record.origin) }
         if record.cib != nil {
             try adoptChanges(states)
         } else if destination == record.origin {
             return try finish(on: destination)
         } else {
-            try freeze(states)
+            try freeze()
         }
         guard let saved = record.cib.map(cluster.read) else { return }
         try save()
@@ -59,9 +60,8 @@ struct Migration {
 
     // MARK: - The steps
 
-    private mutating func freeze(_ states: [MigrationNode.State]) throws {
+    private mutating func freeze() throws {
         try save()
-        if states.contains(where: { $0.running == nil }) { try start(record.origin) }
         session.console.print("Entering maintenance mode")
         try cluster.wait { cluster.read(try cluster.local.liveCIB()).unfinishedWork }
         try cluster.setMaintenanceMode("true")
@@ -129,24 +129,25 @@ struct Migration {
         let live = try cluster.settle()
         session.console.print("Verifying that \(stack) will leave the resources as they are")
         let released = live.replacingOptions(["maintenance-mode": record.maintenanceMode ?? "false"])
-        let problems =
-            try live.differences(from: saved) + cluster.simulate(released, with: stack).map { "\(stack) would \($0)" }
+        let rebooted = try rebootedNodes()
+        let differences = live.differences(from: saved, rebooted: Set(rebooted.map(\.id)))
+        let problems = try differences + cluster.simulate(released, with: stack).map { "\(stack) would \($0)" }
         guard !problems.isEmpty else { return }
         let details = problems.map { "\n  " + $0 }.joined()
-        let rebooted = try rebootedNodes().map(\.name)
         // The resources of a rebooted node are down. Either stack would have to recover them, and the sooner the better.
-        guard session.options.forces || !rebooted.isEmpty else {
+        guard session.options.forces || !rebooted.isEmpty && differences.isEmpty else {
             throw CommandFailure(
                 .unsafe, "the resources would not stay as they were:" + details, advice: "To accept this, use --force.")
         }
-        let cause = rebooted.isEmpty ? "--force was given" : "\(list(rebooted, last: "and")) rebooted"
+        let cause = session.options.forces ? "--force was given" : "\(list(rebooted.map(\.name), last: "and")) rebooted"
         session.console.warning("accepting these changes because \(cause):" + details)
     }
 
     private mutating func finish(on stack: ClusterStack) throws {
         isCommitted = true
         let staysInMaintenance = Bool(flagText: record.maintenanceMode ?? "") == true
-        session.console.print(staysInMaintenance ? "Staying in maintenance mode, as before" : "Leaving maintenance mode")
+        session.console.print(
+            staysInMaintenance ? "Staying in maintenance mode, as before" : "Leaving maintenance mode")
         try cluster.setMaintenanceMode(record.maintenanceMode)
         let disabled = cluster.nodes.filter { stack == record.origin && recorded($0)?.wasEnabled == false }
         for node in disabled { try node.disable(stack) }
@@ -176,12 +177,13 @@ struct Migration {
         if let advice = failure?.advice { session.console.hint(advice) }
     }
 
-    /// Returns an error that says what each node is running, and how to go on.
+    /// Returns an error that says what each node is running, and how to continue.
     func unfinished() -> CommandFailure {
         let lines = cluster.nodes.map { node in
             guard let state = try? node.state() else { return "\n  \(node.name): unreachable" }
             let mode = (try? node.liveCIB()).map(cluster.read).map {
-                $0.isStaging ? "without resources" : $0.isInMaintenance ? "in maintenance mode" : "and managing resources"
+                $0.isStaging
+                    ? "without resources" : $0.isInMaintenance ? "in maintenance mode" : "and managing resources"
             }
             let running = state.running.map { "\($0) is running \(mode ?? "but not responding")" }
             return "\n  \(node.name): \(running ?? "no resource manager is running"); enabled at boot: "

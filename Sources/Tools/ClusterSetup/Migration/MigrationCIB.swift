@@ -156,9 +156,10 @@ struct MigrationCIB {
         }
     }
 
-    /// Describes how the state of the resources differs from that in `before`.
-    func differences(from before: MigrationCIB) -> [String] {
-        let (old, new) = (before.roles, roles)
+    /// Describes how the state of the resources differs from that in `before`. What ran on the nodes with the IDs in
+    /// `rebooted` is expected to be gone.
+    func differences(from before: MigrationCIB, rebooted: Set<String>) -> [String] {
+        let (old, new) = (before.roles(except: rebooted), roles(except: rebooted))
         return old.subtracting(new).sorted().map { "no longer found: \($0)" }
             + new.subtracting(old).sorted().map { "newly found: \($0)" }
             + Set(failures).subtracting(before.failures).sorted()
@@ -166,17 +167,20 @@ struct MigrationCIB {
 
     var failures: [String] { status.failures.map { "\($0.key) failed on \($0.node)" } }
 
-    private var roles: Set<String> {
+    private func roles(except nodes: Set<String>) -> Set<String> {
         Set(
             status.instances.filter { !$0.isFenceDevice && !$0.isOrphaned }.flatMap { instance in
-                instance.places.map { "\(baseName(instance.id)) (\(instance.role)) on \($0.node)" }
+                instance.places.filter { !nodes.contains($0.id) }.map {
+                    "\(baseName(instance.id)) (\(instance.role)) on \($0.node)"
+                }
             })
     }
 
     /// Returns the agents of the resources that are active on a node, as `CLASS[:PROVIDER]:TYPE`.
     func activeAgents(onNode id: String) -> [String] {
         let active = status.instances.filter { $0.places.contains { $0.id == id } }.compactMap(\.agent)
-        return Set(active.map { [$0.standard, $0.provider, $0.type].compactMap(\.self).joined(separator: ":") }).sorted()
+        return Set(active.map { [$0.standard, $0.provider, $0.type].compactMap(\.self).joined(separator: ":") })
+            .sorted()
     }
 }
 

@@ -26,8 +26,10 @@ struct MigrationNode {
     private static let ownerFile = "/run/lockstep-migration"
 
     /// Prefers Pacemaker's own tools, which work with both stacks. `real UNIT` fails for an alias of another unit.
+    /// Updating the unused SysV links would reload systemd twice per unit.
     private static let prelude = """
         PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin; unset CIB_file CIB_shadow CIB_user
+        export SYSTEMCTL_SKIP_SYSV=1
         property() { systemctl show --value -p "$1" "$2"; }
         real() { [ "$(property Id $1) $(property LoadState $1)" = "$1 loaded" ]; }
         stopped() { ! real $1 || property ActiveState $1 | grep -qx 'inactive\\|failed'; }
@@ -46,7 +48,8 @@ struct MigrationNode {
     }
 
     /// Runs a script that changes something, provided that the last `claim` was this command's.
-    func change(_ script: String, to purpose: String, input: String = "", advice: String? = nil) throws(CommandFailure) {
+    func change(_ script: String, to purpose: String, input: String = "", advice: String? = nil) throws(CommandFailure)
+    {
         let check = """
             grep -qx \(owner) \(Self.ownerFile) ||
                 { echo the node has rebooted, or another migration command has taken over; exit 1; }
@@ -97,7 +100,9 @@ struct MigrationNode {
 
     private func readCIB(_ command: String) throws(CommandFailure) -> CIBDocument {
         let text = try query(command, to: "read the CIB")
-        do { return try CIBDocument(parsing: Array(text.drop { $0 != "<" }.utf8)) } catch { throw CommandFailure(error) }
+        do { return try CIBDocument(parsing: Array(text.drop { $0 != "<" }.utf8)) } catch {
+            throw CommandFailure(error)
+        }
     }
 
     /// Returns what this node's Pacemaker scheduler would do with a CIB.
@@ -118,7 +123,8 @@ struct MigrationNode {
     func save(_ record: MigrationRecord) throws(CommandFailure) {
         let text = record.xml.formatted()
         try change(
-            "install -d -m 700 \(NodeDirectory.system.state); " + ManagedHost.replacement(of: Self.recordFile, with: text),
+            "install -d -m 700 \(NodeDirectory.system.state); "
+                + ManagedHost.replacement(of: Self.recordFile, with: text),
             to: "write \(Self.recordFile)", input: text)
     }
 
@@ -140,7 +146,7 @@ struct MigrationNode {
             """
             for unit in lockstepd.service pacemaker.service corosync.service; do
                 stopped $unit || { echo $unit is running again; exit 1; }
-                if real $unit && systemctl --quiet is-enabled $unit; then systemctl --quiet disable $unit; fi
+                if real $unit; then systemctl --quiet --no-reload disable $unit; fi
             done
             for file in /run/systemd/system/*.d/50-\(stack.other.rawValue).conf; do
                 [ -e "$file" ] || continue

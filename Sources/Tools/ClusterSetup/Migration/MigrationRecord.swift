@@ -29,7 +29,8 @@ struct MigrationRecord: Equatable {
         root.children = nodes.map { node in
             let companions = node.companions.joined(separator: " ")
             return XMLElement(
-                "host", ["id": node.id, "boot": node.boot, "enabled": String(node.wasEnabled), "companions": companions])
+                "host",
+                ["id": node.id, "boot": node.boot, "enabled": String(node.wasEnabled), "companions": companions])
         }
         if let cib { root.children.append(cib.root) }
         return root
