@@ -55,5 +55,5 @@ on n1 -F cluster stop >"$scratch/stop" 2>&1 &
 wait_for 30 "the status to explain the wait" status_says n1 "n1 is shutting down, but is waiting for disk .* resource manage web"
 wait_for 30 "the command to explain the wait" grep -q "resource manage web" "$scratch/stop"
 grep -q "cannot shut down" "$scratch/n1/daemon.log" || fail "the log does not explain the wait"
-on n1 resource manage web
+on n1 resource manage web 2>/dev/null
 wait_for 30 "n1 to stop" is_stopped n1

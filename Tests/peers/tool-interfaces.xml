@@ -1,8 +1,6 @@
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1" dc-uuid="1">
   <configuration>
-    <crm_config>
-      <cluster_property_set id="cib-bootstrap-options"><nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set>
-    </crm_config>
+    <crm_config/>
     <nodes>
       <node id="1" uname="alpha">
         <instance_attributes id="nodes-1">
@@ -13,6 +11,7 @@
       <node id="2" uname="beta"/>
     </nodes>
     <resources>
+      <primitive id="fence" class="stonith" type="fence_dummy"/>
       <primitive id="db" class="ocf" provider="pacemaker" type="Dummy" description="The database"/>
       <primitive id="held" class="ocf" provider="pacemaker" type="Dummy">
         <meta_attributes id="held-meta"><nvpair id="held-maintenance" name="maintenance" value="true"/></meta_attributes>

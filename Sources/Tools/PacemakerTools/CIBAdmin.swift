@@ -29,7 +29,7 @@ let cibadminProgram = Command(
         CommandOption("xml-pipe", "p", "Read XML from standard input"),
         CommandOption("allow-create", "c", "With -M or -R: create the element if it does not exist"),
         CommandOption("score", "With -M: treat NAME++ and NAME+=N as increments (default)"),
-        CommandOption("update-status", "Ignored: a change never makes the cluster probe all resources"),
+        CommandOption("update-status", "Ignored: node state and operation history cannot be edited"),
         CommandOption("force", "f", "Proceed despite warnings"),
         CommandOption("local", "l", "Ignored (accepted for compatibility)"),
         CommandOption("sync-call", "s", "Ignored (accepted for compatibility)"),
@@ -44,7 +44,7 @@ let cibadminProgram = Command(
         CommandOption("timeout", "t", value: "SECONDS", "Time limit for --wait"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
-    try session.wrapOutput(arguments) {
+    try wrapOutput(session, arguments) {
         try runCIBAdmin(session, arguments)
     } in: { text in
         arguments.has("md5-sum") || arguments.has("md5-sum-versioned")

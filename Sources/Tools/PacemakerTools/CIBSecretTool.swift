@@ -24,7 +24,7 @@ let cibsecretProgram = Command(
         .choice(["set", "get", "check", "stash", "unstash", "delete", "sync"]), .resource,
     ], takesRawWords: true
 ) { session, arguments in
-    try session.wrapOutput(arguments) {
+    try wrapOutput(session, arguments) {
         if arguments.words == ["sync"] { return try session.connection().perform(.shareSecrets) }
         try runSecretCommand(arguments.words, usesCIB: !arguments.has("no-cib"), session)
     } in: { text in

@@ -202,7 +202,7 @@ private func runAttributeProgram(
     switch request.action {
     case .query: try show(present, session, request, &output)
     case .update(let text):
-        if present.isEmpty, request.pattern == nil || !request.isTransient { throw .noSuchDevice }
+        if present.isEmpty, request.pattern == nil { throw .noSuchDevice }
         for pair in present { try change(pair.name, to: text, session, request) }
     case .delete:
         if request.pattern == nil, present.count > 1 {

@@ -24,7 +24,7 @@ let crmDiffProgram = Command(
         CommandOption("cib", "c", "Ignored (accepted for compatibility)"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
-    try session.wrapOutput(arguments) {
+    try wrapOutput(session, arguments) {
         try compareOrPatch(session, arguments)
     } in: { text in
         XMLElement(arguments.has("patch") ? "updated" : "patchset", text: text)
@@ -53,7 +53,7 @@ private func compareOrPatch(_ session: Session, _ arguments: Arguments) throws {
     var patch = CIBPatch(from: old, to: new)
     guard patch.changes.contains(where: { !$0.isMove || ordersCount }) else { return }
     if arguments.has("no-version") { (patch.source, patch.target) = (nil, nil) }
-    session.console.write(patch.xml.formatted())
+    session.console.write(patch.xml(resultingIn: new).formatted())
     throw ProgramExit(status: ExitCode.failure.rawValue)
 }
 

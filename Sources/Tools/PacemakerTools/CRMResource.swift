@@ -137,6 +137,7 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
         if output.form == .text(isFancy: false) { output = ToolOutput(.text(isFancy: true)) }
         var view = StatusView()
         (view.sections, view.showsInactive, view.showsResourceNodes) = (.resources, true, false)
+        view.showsDescriptions = output.form == .xml
         output.report(try session.status(), view, clock: .local)
     } else {
         return false

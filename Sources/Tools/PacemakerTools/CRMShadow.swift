@@ -32,7 +32,7 @@ let crmShadowProgram = Command(
         CommandOption("validate-with", "v", value: "SCHEMA", "With --create-empty: the schema to use"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
-    try session.wrapOutput(arguments) {
+    try wrapOutput(session, arguments) {
         try runShadowCommand(session, arguments)
     } in: { text in
         var shadow = XMLElement("shadow", ["instance": session.environment["CIB_shadow"]])
@@ -108,7 +108,7 @@ private func answer(_ query: String, _ name: String, _ session: Session, isXML: 
     default:
         let patch = try session.changes(ofShadow: name)
         guard !patch.changes.isEmpty else { return }
-        session.console.write(isXML ? patch.xml.formatted() : patch.text)
+        session.console.write(isXML ? try patch.xml(resultingIn: shadows.read(name)).formatted() : patch.text)
         throw ProgramExit(status: ExitCode.failure.rawValue)
     }
 }

@@ -52,9 +52,11 @@ let stonithAdminProgram = Command(
         CommandOption(
             "output-as", value: "FORMAT", choices: ["text", "xml", "html", "none"],
             "Output format: text, xml, html or none"),
+        CommandOption("html-cgi", "With --output-as=html: print a CGI header"),
     ] + outputFormatOptions.filter { $0.long != "output-as" } + htmlOutputOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
+    if case .html = output.form, arguments.has("html-cgi") { session.console.write("Content-Type: text/html\n\n") }
     if try !fence(session, arguments), try !registerFencing(session, arguments),
         try !showFencingHistory(session, arguments, &output),
         try !listDevices(session, arguments, &output), try !askDevice(session, arguments, &output)

@@ -23,6 +23,7 @@ import XMLTree
             request("monitor", interval: 10_000, [.init("state", "/tmp/s"), .init("OCF_CHECK_LEVEL", "10")]), root: "/n"
         )
         let variables = Dictionary(uniqueKeysWithValues: call.environment.map { ($0.name, $0.value) })
+        #expect(variables["HA_LOGTAG"] == nil, "shell agents then tag their messages with the resource name")
         let expected = [
             "OCF_ROOT": "/usr/lib/ocf", "OCF_RA_VERSION_MAJOR": "1", "OCF_RA_VERSION_MINOR": "1",
             "OCF_RESOURCE_INSTANCE": "d", "OCF_RESOURCE_TYPE": "Dummy", "OCF_RESOURCE_PROVIDER": "pacemaker",

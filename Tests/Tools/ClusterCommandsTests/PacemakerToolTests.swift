@@ -55,7 +55,7 @@ import XMLTree
         ("crm_attribute -G -n foo -N n9", "", .noSuchObject),
         ("crm_attribute --promotion=r -G", "scope=status  name=master-r value=10\n", .ok),
         ("crm_attribute --promotion r -G -q", "10\n", .ok), ("crm_attribute -p -G", "", .usage),
-        ("crm_attribute -P f.* -v 1 -N n2", "", .usage),
+        ("crm_attribute -P f.* -v 1 -N n2", "", .ok),
         ("crm_attribute -P f.* -N n2 -G", "scope=nodes  name=foo value=bar\n", .ok),
         ("crm_attribute -n foo -N n2 -v 5 -G", "scope=nodes  name=foo value=bar\n", .ok),
         ("crm_attribute -n foo -t nope -G", "", .protocolError),
@@ -234,7 +234,7 @@ import XMLTree
         var state: XMLElement? { cluster.stored.status.child("tickets")?.children.first { $0.id == "T" } }
         for line in ["crm_ticket -t T -g", "crm_ticket -t T -r", "crm_ticket -t T -S granted -v true"] {
             let refusal = try run(line, on: cluster)
-            #expect(refusal.status == ExitCode.insufficientPrivileges.rawValue && refusal.output.contains("--force"))
+            #expect(refusal.status == ExitCode.insufficientPrivileges.rawValue && refusal.errors.contains("--force"))
         }
         #expect(state == nil)
         #expect(try run("crm_ticket -t T -G granted", on: cluster).status == ExitCode.noSuchObject.rawValue)

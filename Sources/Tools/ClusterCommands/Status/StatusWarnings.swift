@@ -22,7 +22,8 @@ package struct StatusWarnings {
     /// Problems that block the cluster now come first. If there are none, warnings about what would go wrong in a
     /// future failure take their place. Other warnings and reminders come last.
     func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
-        var lines = obstacles(present.status, activity) + session.shutdownWarnings(present.status, activity)
+        var lines =
+            obstacles(present.status, activity) + shutdownWarnings(present.status, activity, programName: programName)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += session.survivalWarnings(present) }

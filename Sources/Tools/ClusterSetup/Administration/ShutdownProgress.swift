@@ -19,7 +19,8 @@ struct ShutdownProgress {
         if idlePolls == 10, let activity {
             session.invalidateCachedCIB()
             session.console.progress("")
-            for warning in (try? session.shutdownWarnings(session.status(), activity)) ?? [] {
+            let warnings = try? shutdownWarnings(session.status(), activity, programName: session.programName)
+            for warning in warnings ?? [] {
                 session.console.warning(warning)
             }
         }

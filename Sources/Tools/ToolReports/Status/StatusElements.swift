@@ -19,7 +19,11 @@ struct StatusElements {
                 "resources_running": String(node.running.count), "type": node.isRemote ? "remote" : "member",
             ])
         if case .guest(let launcher, _) = node.kind { element["id_as_resource"] = launcher }
-        if view.groupsByNode { element.children = node.running.compactMap { self.element($0) } }
+        if view.groupsByNode {
+            var inner = view
+            inner.showsDescriptions = true
+            element.children = node.running.compactMap { StatusElements(view: inner).element($0) }
+        }
         return element
     }
 

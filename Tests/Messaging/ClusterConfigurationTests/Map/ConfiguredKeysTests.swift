@@ -73,8 +73,10 @@ import Testing
         runtime.config.totem.hold (u32) = 370
         runtime.config.totem.interface.0.knet_ping_interval (u32) = 500
         runtime.config.totem.interface.0.knet_ping_timeout (u32) = 1000
+        runtime.config.totem.interface.0.mcastport (u16) = 5510
         runtime.config.totem.interface.1.knet_ping_interval (u32) = 300
         runtime.config.totem.interface.1.knet_ping_timeout (u32) = 900
+        runtime.config.totem.interface.1.mcastport (u16) = 5406
         runtime.config.totem.join (u32) = 50
         runtime.config.totem.knet_compression_level (i32) = 3
         runtime.config.totem.knet_compression_model (str) = zlib
