@@ -68,6 +68,7 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/reintroduced-bugs/run
 	@$(BIN)/lockstep-witness-model large rules
+	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/witness-guards/run
 	@Tests/integration/run --group long
 	@ROUNDS=50 Tests/integration/run lock-failures

@@ -2,8 +2,8 @@ internal import ClusterTypes
 internal import WitnessProtocol
 
 /// A step of a `PairModel`.
-enum PairEvent {
-    enum Action {
+enum PairEvent: Equatable {
+    enum Action: Equatable {
         case losePower, crash, shutDown, announceHandover, exit
         case start(NodeState.Defect)
         case receiveToken, receiveDuplicateToken, leaveRing, synchronise, receiveHandover

@@ -43,11 +43,6 @@ struct PairExploration {
     /// Describes the steps that lead to the last state.
     private static func trace(_ origins: [(parent: UInt32, event: PairEvent)], in model: PairModel) -> [String] {
         let path = sequence(first: origins.count - 1) { Int(origins[$0].parent) }.prefix { $0 != 0 }
-        var state = model.initialState
-        return path.reversed().map { index in
-            let old = state
-            model.apply(origins[index].event, to: &state)
-            return origins[index].event.text(from: old, to: state)
-        }
+        return model.trace(of: path.reversed().map { origins[$0].event })
     }
 }

@@ -38,6 +38,7 @@ extension PairModel {
     private func settle(_ index: Int, _ state: inout PairState) {
         let stage = state[index].stage
         if stage == .alone, state.tokenReceiver == UInt8(index) { state.tokenReceiver = nil }
+        if stage == .synchronised { state[index].arbiter?.synchronised() }
         guard let arbiter = state[index].arbiter else { return }
         if !faults.contains(.slowDisk) { state[index].disk = arbiter.memory }
         guard state[index].departure == .none else { return }
@@ -70,7 +71,6 @@ extension PairModel {
             guard state.first.defect == .none, state.second.defect == .none else { return }
             if !state.isCIBShared { (state.first.hasLatestCIB, state.second.hasLatestCIB) = (true, true) }
             (state.isCIBShared, state[index].stage) = (true, .synchronised)
-            state[index].arbiter?.synchronised()
         case .stopResources:
             (state[index].runsResources, state[index].hasStopReport) = (false, true)
             if !faults.contains(.delays) { apply(.reportStop, on: index, to: &state) }
@@ -179,7 +179,9 @@ extension PairModel {
             let situation = situation(of: index, in: state, hasLease: hasLease)
             state[index].arbiter?.received(record, for: request, situation)
             state[index].exchange = .idle
-            if case .replace(_, let new) = request, new == record, state[index].standing == .peerDown {
+            if case .replace(_, let new) = request, new == record, new.owner == NodeID(index: index),
+                state[index].standing == .peerDown
+            {
                 state[1 - index].isKeptOff = false
             }
         case (.giveUp(let leavesRequest), let exchange):

@@ -79,6 +79,16 @@ struct PairModel {
 
     func run(_ events: [PairEvent], on state: inout PairState) { for event in events { apply(event, to: &state) } }
 
+    /// Describes a sequence of steps from the initial state, with one line for each.
+    func trace(of events: [PairEvent]) -> [String] {
+        var state = initialState
+        return events.map { event in
+            let old = state
+            apply(event, to: &state)
+            return event.text(from: old, to: state)
+        }
+    }
+
     /// Forms a ring, and synchronises both nodes in it.
     func reunite(_ state: inout PairState) {
         apply(.formRing(firstReceiver: 0), to: &state)

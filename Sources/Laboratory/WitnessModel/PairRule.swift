@@ -1,16 +1,15 @@
 /// A rule that the arbiter's surroundings must follow, and that a `PairModel` can leave out. The guards inside the
 /// arbiter are removed by Tests/witness-guards/run.
 enum PairRule: String, CaseIterable {
-    case compareAndSwap, copyIsMarked
+    case compareAndSwap, copyIsMarked, requestsEndWithRecord
     case leaseBeginsAtPreviousToken, duplicateTokensAreIgnored, leaseCoversPings
     case waitIncludesLease, waitIncludesLatePing, waitIncludesDrift, waitBeginsAtStart
     case armedWatchdogMeansResources, stopIsReportedAlone, stopReportNamesItsRing
     case changesNeedWin, openingNeedsSameCIB, handoverIsOnDisk
-    case settingsAreCompared
+    case settingsAreCompared, claimNeedsSameSettings
 
     // No code enforces the following. They are the assumptions that docs/witness.md lists.
-    case snapshotIsOld, requestsEndWithRecord, noCrashAfterLatePing, disagreementIsOnDisk, confirmedNodeStaysOff
-    case claimNeedsSameSettings
+    case snapshotIsOld, noCrashAfterLatePing, disagreementIsOnDisk, confirmedNodeStaysOff
 
     /// A small model that is unsafe without this rule.
     var model: PairModel {

@@ -18,6 +18,12 @@ package struct WatchdogLimits: Sendable, Equatable {
         self.shortestSetting = shortestSetting
         self.shortestWait = shortestWait
     }
+
+    /// Creates the limits of a pair with a witness, whose winner waits for `takeover`.
+    package init(timeout: Duration, witnessTakeover takeover: Duration) {
+        self.init(timeout: timeout, shortestSetting: timeout * 2, shortestWait: takeover)
+        hasWitness = true
+    }
 }
 
 /// The properties of this node's partition (its Totem ring) that watchdog fencing depends on.

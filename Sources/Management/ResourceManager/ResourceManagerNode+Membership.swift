@@ -98,7 +98,7 @@ extension ResourceManagerNode {
     mutating func sendWitnessHints() {
         if let ring = quorum.view?.ring { perform(detection.announceWitnessProblem(in: ring, cluster)) }
         // A node that is alone must have probed and stopped its resources itself before it may report them as stopped.
-        let isIdle = activity == .idle && (quorum.view?.witness == .paired || controller.announced == .idle)
+        let isIdle = activity == .idle && controller.announced == .idle
         // For a moment after a new ring has formed, the replica still describes the previous one. The announcement
         // above ends that moment even if the group has not changed.
         let isDurable = replica.isDurable && quorum.isGroupCurrent

@@ -23,6 +23,7 @@ final class ServerConnection {
     private let keyFile: String
     private let resolver: BackgroundResolver
     private var key: WitnessKey?
+    private var challenge: UInt64 = 0
     private var hasFailed = false
     /// The evidence of the current exchange for why it has no reply.
     private var refusal: WitnessMessage.Refusal?
@@ -37,8 +38,16 @@ final class ServerConnection {
 
     func exchange(_ request: WitnessRequest) throws(WitnessFailure) -> Reply {
         let deadline = Instant.now() + Self.timeout
+        let sentChallenge = challenge
+        let reply = try attempt(request, until: deadline)
+        // The server has not carried out a request with an outdated challenge.
+        return request == .read || challenge == sentChallenge ? reply : try attempt(request, until: deadline)
+    }
+
+    private func attempt(_ request: WitnessRequest, until deadline: Instant) throws(WitnessFailure) -> Reply {
         let key = try currentKey()
-        let message = WitnessMessage(cluster: cluster, nonce: .random(in: .min ... .max), body: .request(request))
+        let message = WitnessMessage(
+            cluster: cluster, nonce: .random(in: .min ... .max), challenge: challenge, body: .request(request))
         guard let packet = key.seal(message) else {
             throw WitnessFailure(description: "libcrypto on this node cannot compute HMAC-SHA256")
         }
@@ -100,6 +109,7 @@ final class ServerConnection {
         else { return nil }
         if case .refusal(let reason) = message.body { refusal = reason }
         guard case .reply(let record, let clock) = message.body, key.hasSealed(packet) else { return nil }
+        challenge = message.challenge
         return Reply(record: record, clockDifference: clock - WallTime.now().sinceEpoch)
     }
 

@@ -20,9 +20,9 @@ package struct WitnessMessage: Sendable, Equatable {
     }
 
     /// The length of every packet. Replies are as long as requests, so a server cannot amplify an attack.
-    package static let packetSize = 184
+    package static let packetSize = 192
     private static let magic = Array("LSWT".utf8)
-    private static let format: UInt8 = 1
+    private static let format: UInt8 = 2
     private static let idSize = 64
     private enum Kind {
         static let read: UInt8 = 1
@@ -34,11 +34,16 @@ package struct WitnessMessage: Sendable, Equatable {
     package var cluster: String
     /// A random number that the reply repeats, so that an old reply cannot be replayed.
     package var nonce: UInt128
+    /// A random number that the server sends with every reply, and changes when it starts or finds that the record has
+    /// been lost or restored. It treats a `replace` with any other challenge as a `read`, so that delayed or replayed
+    /// requests cannot make an old record look current.
+    package var challenge: UInt64
     package var body: Body
 
-    package init(cluster: String, nonce: UInt128, body: Body) {
+    package init(cluster: String, nonce: UInt128, challenge: UInt64 = 0, body: Body) {
         self.cluster = cluster
         self.nonce = nonce
+        self.challenge = challenge
         self.body = body
     }
 
@@ -54,6 +59,7 @@ package struct WitnessMessage: Sendable, Equatable {
         cluster = String(decoding: id.prefix { $0 != 0 }, as: UTF8.self)
         guard WitnessSettings.isValid(id: cluster) else { throw reader.failure("invalid cluster ID") }
         nonce = try reader.read()
+        challenge = try reader.read()
         let (clock, first, second) = (try reader.readDuration(), try reader.readRecord(), try reader.readRecord())
         if kind == Kind.read {
             body = .request(.read)
@@ -84,6 +90,7 @@ package struct WitnessMessage: Sendable, Equatable {
         writer.append(Self.magic + [Self.format, kind])
         writer.append(Array((Array(cluster.utf8) + repeatElement(0, count: Self.idSize)).prefix(Self.idSize)))
         writer.write(nonce)
+        writer.write(challenge)
         writer.write(clock)
         writer.write(record: first)
         writer.write(record: second)

@@ -14,6 +14,12 @@ internal import WitnessProtocol
 /// clusters, and keeps nothing for unauthenticated senders. Each cluster's requests then run in order on one of the
 /// worker threads, which wait for the disk.
 final class WitnessServer: Sendable {
+    /// A cluster's record that is known to be on disk, and the challenge that a request needs to replace it.
+    private struct Confirmed {
+        var record: WitnessRecord?
+        var challenge: UInt64
+    }
+
     private static let workerCount = 16
     /// The most requests of one cluster that may wait. Further ones are dropped, and the nodes send them again.
     private static let backlogLimit = 16
@@ -24,8 +30,7 @@ final class WitnessServer: Sendable {
     /// A full pipe on standard error must not stall the server.
     private let logger: WorkQueue
     private let backlogs = Mutex<[String: Int]>([:])
-    /// The record of each cluster that is known to be on disk.
-    private let durable = Mutex<[String: WitnessRecord]>([:])
+    private let confirmed = Mutex<[String: Confirmed]>([:])
     /// Separate limits, so that unauthenticated senders cannot suppress the messages about registered clusters.
     private let senderLog = Mutex(LogRateLimiter())
     private let clusterLog = Mutex(LogRateLimiter())
@@ -94,35 +99,39 @@ final class WitnessServer: Sendable {
         }
         backlogs.withLock { $0[cluster, default: 0] += 1 }
         workers[Int(FNV1a(cluster.utf8).value % UInt64(workers.count))].submit { [self] in
-            let reply = WitnessMessage(cluster: cluster, nonce: message.nonce, body: answer(request, of: cluster))
+            let reply = answer(request, in: message)
             backlogs.withLock { $0[cluster] = $0[cluster].flatMap { $0 > 1 ? $0 - 1 : nil } }
             guard let packet = key.seal(reply) else { return warn("libcrypto cannot compute HMAC-SHA256", clusterLog) }
             send(packet, along: path)
         }
     }
 
-    private func answer(_ request: WitnessRequest, of cluster: String) -> WitnessMessage.Body {
+    private func answer(_ request: WitnessRequest, in message: WitnessMessage) -> WitnessMessage {
+        let cluster = message.cluster
         do {
             let old = try state.record(of: cluster)
             if old?.isRestored ?? File.isRegular(state.recordFile(cluster)) {
                 let problem = old == nil ? "damaged" : "a copy, such as one from a backup"
                 warn("cluster \(cluster): the record is \(problem); both nodes together will replace it", clusterLog)
             }
-            let new = request.applied(to: old)
+            let known = confirmed.withLock { $0[cluster] }.flatMap { $0.record == old ? $0 : nil }
+            let challenge = known?.challenge ?? .random(in: 1 ... .max)
+            let new = message.challenge == challenge ? request.applied(to: old) : old
             if let new, new != old { try state.write(new, of: cluster) }
             // A record that is only read can need this too, if an earlier server was killed or its sync failed.
-            if new != old || new != durable.withLock({ $0[cluster] }) {
-                durable.withLock { $0[cluster] = nil }
+            if new != old || known == nil {
+                confirmed.withLock { $0[cluster] = nil }
                 try Directory.sync(containing: state.recordFile(cluster))
-                durable.withLock { $0[cluster] = new }
+                confirmed.withLock { $0[cluster] = Confirmed(record: new, challenge: challenge) }
             }
             if let new, new.summary != old?.summary {
                 log("cluster \(cluster): the record is now \(new.owner == nil ? "" : "owned by ")\(new.summary)")
             }
-            return .reply(new, clock: WallTime.now().sinceEpoch)
+            let body = WitnessMessage.Body.reply(new, clock: WallTime.now().sinceEpoch)
+            return WitnessMessage(cluster: cluster, nonce: message.nonce, challenge: challenge, body: body)
         } catch {
             warn("cluster \(cluster): \(error)", clusterLog)
-            return .refusal(.storageFailed)
+            return WitnessMessage(cluster: cluster, nonce: message.nonce, body: .refusal(.storageFailed))
         }
     }
 

@@ -52,10 +52,7 @@ extension NodeSettings {
     /// messaging layer, because only the built-in one supports watchdog fencing.
     var watchdogLimits: WatchdogLimits? {
         if let times = cluster.witnessTimeouts {
-            var limits = WatchdogLimits(
-                timeout: times.watchdog, shortestSetting: times.watchdog * 2, shortestWait: times.takeover)
-            limits.hasWitness = true
-            return limits
+            return WatchdogLimits(timeout: times.watchdog, witnessTakeover: times.takeover)
         }
         guard transport != nil, let times = cluster.watchdogFencingTimeouts else { return nil }
         return WatchdogLimits(

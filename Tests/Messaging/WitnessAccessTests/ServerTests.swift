@@ -50,6 +50,32 @@ import WitnessProtocol
         #expect(try client.exchange(.read) == nil)
     }
 
+    @Test(arguments: [false, true]) func aRequestDoesNotOutliveALostRecord(restarts: Bool) throws {
+        try site.start()
+        let challenge = try send(.read, challenge: 0).challenge
+        let request = WitnessRequest.replace(nil, with: record(1))
+        _ = try send(request, challenge: challenge)
+        #expect(try site.client().exchange(.read) == record(1))
+        if restarts { site.kill() }
+        unlink(recordFile)
+        if restarts { try site.start() }
+        for _ in 0..<2 { _ = try send(request, challenge: challenge) }
+        #expect(try site.client().exchange(.read) == nil)
+    }
+
+    /// Sends one packet to the server, and returns its reply.
+    private func send(_ request: WitnessRequest, challenge: UInt64) throws -> WitnessMessage {
+        let message = WitnessMessage(cluster: "pair", nonce: 1, challenge: challenge, body: .request(request))
+        var packet = try #require(WitnessKey(text: keyText)?.seal(message))
+        let client = socket(AF_INET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        defer { close(client) }
+        _ = try HostAddress.all(of: "127.0.0.1", port: site.port)[0].withPointer { connect(client, $0, $1) }
+        Glibc.send(client, packet, packet.count, 0)
+        var waiting = pollfd(fd: client, events: Int16(POLLIN), revents: 0)
+        if poll(&waiting, 1, 60_000) == 1 { recv(client, &packet, WitnessMessage.packetSize, 0) }
+        return try WitnessMessage(packet: packet)
+    }
+
     @Test func eachProblemHasItsOwnText() throws {
         try site.start()
         let client = site.client("other")
@@ -92,9 +118,10 @@ import WitnessProtocol
         let queue = try WorkQueue(name: "impostor")
         queue.submit {
             defer { close(server) }
-            var (packet, source, length) = ([UInt8](repeating: 0, count: 184), sockaddr(), socklen_t(16))
+            let size = WitnessMessage.packetSize
+            var (packet, source, length) = ([UInt8](repeating: 0, count: size), sockaddr(), socklen_t(16))
             // The first request is lost.
-            for _ in 0..<2 { recvfrom(server, &packet, 184, 0, &source, &length) }
+            for _ in 0..<2 { recvfrom(server, &packet, size, 0, &source, &length) }
             guard let request = try? WitnessMessage(packet: packet) else { return }
             func message(_ body: WitnessMessage.Body, nonce: UInt128 = request.nonce) -> WitnessMessage {
                 WitnessMessage(cluster: "pair", nonce: nonce, body: body)

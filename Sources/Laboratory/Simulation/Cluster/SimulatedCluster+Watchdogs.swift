@@ -42,10 +42,7 @@ extension SimulatedCluster {
 
     var watchdogLimits: WatchdogLimits? {
         if witness != nil, case let times = SimulatedWitness.timeouts {
-            var limits = WatchdogLimits(
-                timeout: times.watchdog, shortestSetting: times.watchdog * 2, shortestWait: times.takeover)
-            limits.hasWitness = true
-            return limits
+            return WatchdogLimits(timeout: times.watchdog, witnessTakeover: times.takeover)
         }
         return watchdogFencingTimeouts.map { times in
             WatchdogLimits(

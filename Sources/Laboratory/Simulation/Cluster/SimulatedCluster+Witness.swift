@@ -19,6 +19,8 @@ struct SimulatedWitness {
     var unreachableUntil = [Instant.origin, .origin]
     /// What each node has on its own disk.
     var memories = [WitnessMemory(), WitnessMemory()]
+    /// When the stop operations end that the simulator has made fail.
+    var failingStopEnds: [Instant] = []
 
     init(seed: UInt64) {
         generator = SeededGenerator(seed: seed ^ 0x7769_746E)
@@ -117,6 +119,13 @@ extension SimulatedCluster {
     func surviveLossWithWitness() -> Bool {
         guard let isPartition = witness?.generator.chance(0.5), var loser = witness?.generator.below(2) else {
             return true
+        }
+        // A shutdown or a failed stop that is left over from the fault phase would take out the other node too.
+        if nodes.contains(where: \.isAskedToStop)
+            || witness?.failingStopEnds.contains(where: { now - $0 < token }) == true
+        {
+            advance(to: now + .seconds(3))
+            guard waitUntilSettled(for: .seconds(2)) != nil else { return false }
         }
         // Like a BMC that has lost power together with its node, a fence device must not hold up the recovery.
         deviceIsBrokenUntil = now + .seconds(60)

@@ -21,6 +21,7 @@ extension SimulatedCluster {
             if case .power = task, generator.chance(0.25) { ending = .exited(1) }
             if case .operation(let resource, "stop") = task, faultProfile.failsStops, adversary.chance(0.1) {
                 trace(node, "cannot stop \(resource)")
+                witness?.failingStopEnds.append(now + duration)
                 ending = .exited(1)
             }
         }

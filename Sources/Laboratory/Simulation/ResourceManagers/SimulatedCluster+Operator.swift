@@ -94,6 +94,8 @@ extension SimulatedCluster {
         guard let view = quorumChecker.view(of: nodes[node].id), view.isQuorate else { return false }
         // A response does not wait long for a hung disk.
         guard nodes.allSatisfy({ $0.diskHangsUntil < now + .seconds(-2) }) else { return false }
+        // A peer that is shutting down stores no more changes, and may claim the witness until it has handed over.
+        if witness != nil, nodes.contains(where: { $0.isAskedToStop && $0.manager == nil }) { return false }
         // A node with a new disk counts only if all nodes are present.
         let intactDiskCount = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
         let isMajority = view.members.count == nodes.count || intactDiskCount * 2 > nodes.count

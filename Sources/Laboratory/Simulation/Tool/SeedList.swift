@@ -8,6 +8,8 @@ struct SeedList {
     /// A word that a seed file can use in place of a scope. It selects the `cluster` scope with only the basic faults,
     /// as with `--mild`.
     private static let mild = "mild"
+    /// Another such word, which stands for `--hard --witness`.
+    private static let witness = "witness"
 
     /// The runs, in file order.
     private(set) var runs: [SimulationOptions] = []
@@ -17,15 +19,16 @@ struct SeedList {
             let content = line.prefix { $0 != "#" }
             let words = content.split(separator: " ")
             if words.isEmpty { continue }
-            let isMild = words[0] == Self.mild
+            let (isMild, hasWitness) = (words[0] == Self.mild, words[0] == Self.witness)
             guard words.count >= 2, let seed = UInt64(words[1]),
-                let scope = isMild ? .cluster : SimulationOptions.Scope(rawValue: String(words[0]))
+                let scope = isMild || hasWitness ? .cluster : SimulationOptions.Scope(rawValue: String(words[0]))
             else {
                 throw Failure(description: "line \(index + 1) must be a scope and a seed, not '\(line)'")
             }
             var run = SimulationOptions(seed: seed)
             run.scope = scope
             run.isMild = isMild
+            run.hasWitness = hasWitness
             runs.append(run)
         }
     }

@@ -5,6 +5,12 @@ import XMLTree
 
 /// Tells the messaging layer of a pair with a witness what only the resource manager knows. See docs/witness.md.
 struct WitnessHints: Sendable {
+    /// Examining the resources takes time in proportion to their number. For each one above `cheapResourceCount`, the
+    /// next examination of a running pair is put off by `pausePerResource`. A heartbeat triggers it at the latest.
+    private static let cheapResourceCount = 30
+    private static let pausePerResource = Duration.milliseconds(2)
+
+    private var nextExamination = Instant.origin
     private var synchronisedRing: RingID?
     private var isPreferred: Bool?
     /// The CIB version and the standing for which the resources were last examined.
@@ -24,13 +30,15 @@ struct WitnessHints: Sendable {
             synchronisedRing = view.ring
             hints.append(.synchronised(view.ring))
         }
-        guard isIdle, standing == .paired || standing == .lost,
+        // The preference must not wait for an idle DC, because one slow action can keep it busy for minutes.
+        guard standing == .paired ? cluster.now >= nextExamination : standing == .lost && isIdle,
             examined.map({ $0 != (cluster.document.version, standing) }) ?? true
         else { return hints }
         examined = (cluster.document.version, standing)
         let resources = readClusterStatus(cluster.schedulerInput).instances.filter {
             $0.definition["class"] != "stonith"
         }
+        nextExamination = cluster.now + Self.pausePerResource * max(resources.count - Self.cheapResourceCount, 0)
         if standing == .lost {
             let isStopped = Self.weight(of: cluster.settings.nodeName, resources) == (0, 0)
             return isStopped && cluster.options.staysStoppedWithoutQuorum ? [.resourcesStopped(view.ring)] : []

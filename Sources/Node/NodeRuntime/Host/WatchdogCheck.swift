@@ -10,6 +10,9 @@ internal import SystemAccess
 ///
 /// - Source: the kernel's Documentation/ABI/testing/sysfs-class-watchdog.
 struct WatchdogCheck {
+    /// Some kernels default to `nowayout=1`, with which even a clean stop of the daemon would reset the node.
+    private static let softdogOptions = ["nowayout=0", "soft_noboot=0"]
+
     let device: String
     let directory: NodeDirectory
 
@@ -21,6 +24,7 @@ struct WatchdogCheck {
         let etc = (directory.root ?? "") + "/etc"
         return [
             (etc + "/modules-load.d/lockstep-softdog.conf", "softdog\n"),
+            (etc + "/modprobe.d/lockstep-softdog.conf", "options softdog \(softdogOptions.joined(separator: " "))\n"),
             (
                 etc + "/systemd/system/lockstepd.service.d/softdog.conf",
                 "[Service]\nExecStartPre=-/sbin/modprobe softdog\n"
@@ -30,11 +34,12 @@ struct WatchdogCheck {
 
     /// Throws unless the device can be armed with this timeout, and disarmed again. It leaves nothing behind.
     func check(_ timeout: Duration) throws {
+        let wasLoaded = isSoftdog
+        // The options of a loaded module can be neither read nor changed. Unloading fails if it is in use.
+        if wasLoaded, mayLoadSoftdog, attribute("nowayout") != "0" { unloadSoftdog() }
         let hasLoaded = try loadIfMissing()
-        defer {
-            if hasLoaded { _ = try? Subprocess("/sbin/modprobe", ["-r", "softdog"]).capture(timeout: .seconds(10)) }
-        }
-        try requireStoppable()
+        defer { if hasLoaded, !wasLoaded { unloadSoftdog() } }
+        if !hasLoaded { try requireStoppable() }
         let descriptor = open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else {
             guard errno == EBUSY else { throw unusable("cannot be opened (\(SystemCallFailure.latest(path).reason))") }
@@ -43,9 +48,13 @@ struct WatchdogCheck {
         }
         let wanted = Int32(clamping: timeout.milliseconds / 1000)
         let supported = shortestTimeout(from: wanted, descriptor)
+        let survivesCrash = directory.root != nil || lockstep_watchdog_survives_close(descriptor) != 0
         let hasDisarmed = writeAll(descriptor, [UInt8(ascii: "V")])
         close(descriptor)
         guard hasDisarmed else { throw unusable("could not be disarmed, and may reset this node") }
+        guard survivesCrash else {
+            throw unusable("would stop if lockstepd crashed (no magic close). Choose another with --watchdog")
+        }
         guard let supported else { throw unusable("accepts no timeout from \(wanted) s to 10 min") }
         guard supported == wanted else {
             throw unusable("does not accept \(wanted) s: \(WitnessSettings.longerTimeoutPhrase)\(supported)")
@@ -55,7 +64,7 @@ struct WatchdogCheck {
     /// Loads `softdog` if the device is missing. If the device is `softdog`, makes sure that it is loaded at boot.
     func install() throws {
         _ = try loadIfMissing()
-        guard attribute("identity") == WitnessSettings.softdogIdentity else { return }
+        guard isSoftdog else { return }
         for file in Self.bootFiles(directory) {
             try Directory.create(
                 String(file.path[..<(file.path.lastIndex(of: "/") ?? file.path.endIndex)]), mode: 0o755)
@@ -67,13 +76,24 @@ struct WatchdogCheck {
         }
     }
 
+    private var mayLoadSoftdog: Bool { directory.root == nil && device == WitnessSettings.defaultWatchdogDevice }
+
+    private var isSoftdog: Bool {
+        if let identity = attribute("identity") { return identity == WitnessSettings.softdogIdentity }
+        // A kernel without CONFIG_WATCHDOG_SYSFS lists its watchdogs, but not their attributes.
+        return directory.root == nil && Directory.exists("/sys/module/softdog")
+            && Directory.names(in: "/sys/class/watchdog") == ["watchdog0"]
+    }
+
+    private func unloadSoftdog() {
+        _ = try? Subprocess("/sbin/modprobe", ["-r", "softdog"]).capture(timeout: .seconds(10))
+    }
+
     /// Returns whether it had to load `softdog`.
     private func loadIfMissing() throws -> Bool {
         if access(path, F_OK) == 0 { return false }
-        guard directory.root == nil, device == WitnessSettings.defaultWatchdogDevice else {
-            throw unusable("does not exist")
-        }
-        let result = try? Subprocess("/sbin/modprobe", ["softdog"]).capture(
+        guard mayLoadSoftdog else { throw unusable("does not exist") }
+        let result = try? Subprocess("/sbin/modprobe", ["softdog"] + Self.softdogOptions).capture(
             includingErrors: true, timeout: .seconds(10))
         if access(path, F_OK) == 0 { return true }
         let reason = String(decoding: result?.output ?? [], as: UTF8.self).split(separator: "\n").last
