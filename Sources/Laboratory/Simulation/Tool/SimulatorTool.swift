@@ -106,7 +106,7 @@ package enum SimulatorTool {
         options.allowsHostileUsers = arguments.allowsHostileUsers
         options.hasQuorumDevice = arguments.hasQuorumDevice
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
-        options.hasWitness = arguments.hasWitness && options.scope == .cluster
+        options.hasWitness = (arguments.hasWitness || options.hasWitness) && options.scope == .cluster
         options.usesAIS = arguments.usesAIS && options.scope == .cluster
         options.isMild = arguments.isMild || (listed != nil && options.isMild)
         return options

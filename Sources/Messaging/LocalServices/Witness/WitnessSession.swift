@@ -49,14 +49,15 @@ struct WitnessSession: Sendable {
     var hasWithdrawn: Bool { watchdog.isDisarmed }
 
     /// Why this node cannot rely on the witness, apart from the witness being unreachable.
-    var problem: String? {
+    func problem(at now: Instant) -> String? {
         if let problem = watchdog.problem { return problem }
         if agrees == false { return "the other node has different witness settings, or its watchdog does not work" }
         if arbiter.distrustsWitness {
             return
                 "the witness has lost its record or was restored from a backup, and is not trusted until both nodes reach it"
         }
-        guard agrees == true, !arbiter.isOpen else { return nil }
+        // Without a lease, a claim is the normal beginning of a failover.
+        guard agrees == true, !arbiter.isOpen, let leaseStart, now - leaseStart < timeouts.lease else { return nil }
         return "only one node may take over until both nodes have reached the witness and have the same CIB on disk"
     }
 
