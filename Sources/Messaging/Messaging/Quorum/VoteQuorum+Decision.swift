@@ -90,7 +90,9 @@ extension VoteQuorum {
     /// Returns the log message for gaining or losing quorum.
     func report(of view: QuorumView) -> MessagingReport {
         let votes = "\(view.votes) of \(view.expectedVotes) votes, \(view.quorum) needed"
-        return if view.witness != nil, view.witness != .paired {
+        return if view.witness == .undecided {
+            .init(.notice, "this node is waiting for the other node or the witness")
+        } else if view.witness != nil, view.witness != .paired {
             .init(.notice, "this node is alone, and has \(view.isQuorate ? "quorum" : "no quorum")")
         } else if view.isQuorate {
             .init(.notice, "this partition has quorum: \(votes)")
