@@ -15,7 +15,10 @@ enum MessageSamples {
     static func samples(for version: UInt16) -> [ClusterMessage] {
         replicaMessages.map { .replica($0) }
             + (managerMessages + [.hello(fullHello)] + (version >= 2 ? addedInVersion2 : [])).map { .manager($0) }
+            + (version >= 3 ? addedInVersion3 : [])
     }
+
+    private static var addedInVersion3: [ClusterMessage] { [.manager(.enabledAtBoot(false))] }
 
     private static var addedInVersion2: [ManagerMessage] {
         var hello = fullHello
@@ -30,7 +33,6 @@ enum MessageSamples {
             + [
                 .witnessProblem("no reply"), .witnessProblem(nil), .changeFiles(order(.setWitness(nil))),
                 .changeFiles(order(.setWitness(.init(lines: ["id: pair"], key: [1, 2])))),
-                .enabledAtBoot(false),
             ]
     }
 

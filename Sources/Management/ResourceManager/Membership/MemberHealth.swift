@@ -30,7 +30,7 @@ struct MemberHealth: Sendable {
     /// Reports this node's boot setting unless the members already know it.
     func bootSettingRead(_ isEnabled: Bool, in cluster: ClusterView) -> [ComponentEffect] {
         let isKnown = isEnabled != disabledAtBoot.contains(cluster.settings.node)
-        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 2 ? [.send(.enabledAtBoot(isEnabled))] : []
+        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 3 ? [.send(.enabledAtBoot(isEnabled))] : []
     }
 
     mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }

@@ -11,7 +11,7 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
     case manager(ManagerMessage)
 
     /// The protocol versions that this build can speak.
-    static let versions: ClosedRange<ProtocolVersion> = 1...2
+    static let versions: ClosedRange<ProtocolVersion> = 1...3
 
     var lifetime: MessageLifetime {
         switch self {

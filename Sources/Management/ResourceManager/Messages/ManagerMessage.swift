@@ -30,7 +30,7 @@ enum ManagerMessage: Sendable, Equatable {
     case paused(NodePause)
     /// Why the sender cannot rely on the witness, or `nil` if it can again. Since protocol version 2.
     case witnessProblem(String?)
-    /// Whether the sender's daemon is enabled at boot, which is assumed in each new view. Since protocol version 2.
+    /// Whether the sender's daemon is enabled at boot, which is assumed in each new view. Since protocol version 3.
     case enabledAtBoot(Bool)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
