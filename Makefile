@@ -24,7 +24,7 @@ REPORT = .build/integration-report
 # Most Python scripts have no file name extension.
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
-.PHONY: help demo check-compiler programs libraries build test test-long test-recorded test-cluster test-offline test-low-priority lint unit agents \
+.PHONY: help demo check-compiler programs libraries build test test-long test-machines test-recorded test-cluster test-offline test-low-priority lint unit agents \
 	simulate fuzz integration chaos compare-scenarios bench install uninstall package clean
 
 help: ## list the targets
@@ -77,6 +77,10 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@for nodes in 2 3 5; do Tests/chaos/run --scenario overload --nodes $$nodes --times 10 || exit; done
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
 	@echo "make test-long: nothing failed"
+
+test-machines: package ## follow the guides on machines with their own kernel, and inject faults; ONLY=SCENARIO
+	@tools/packages machines
+	@Tests/machines/run $(ONLY)
 
 test-recorded: build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }

@@ -148,6 +148,37 @@ class Network:
             self.outages.append((*pair, self._outage_begins.pop(pair), now))
 
 
+class TapNetwork(Network):
+    """A network of virtual machines, which have tap devices instead of namespaces. The host has an address on each link."""
+
+    def mac(self, node, link):
+        return f"52:54:00:00:{link:02x}:{self.hosts[node]:02x}"
+
+    def host_address(self, link):
+        return next(iter(self.addresses.values()))[link].rpartition(".")[0] + ".254"
+
+    def create(self):
+        super().create()
+        run("ip", "link", "set", "lo", "up")
+        for link in range(self.links):
+            # Otherwise, the bridge's MAC address changes when a cable is pulled.
+            run("ip", "link", "set", self.bridge(link), "address", f"52:54:00:00:{link:02x}:fe")
+            run("ip", "address", "add", f"{self.host_address(link)}/24", "dev", self.bridge(link))
+
+    def attach(self, node):
+        for link in range(self.links):
+            run("ip", "tuntap", "add", self.port(node, link), "mode", "tap")
+            # User-mode Linux drops packets that are larger than the MTU.
+            run("ip", "link", "set", self.port(node, link), "master", self.bridge(link), "gso_max_segs", "1", "up")
+
+    def detach(self, node):
+        for link in range(self.links):
+            run("ip", "link", "delete", self.port(node, link), check=False)
+
+    def set_cable(self, node, is_plugged):
+        run("ip", "link", "set", self.port(node), *(["master", self.bridge()] if is_plugged else ["nomaster"]))
+
+
 def both_ways(some, others):
     """Returns all (sender, receiver) pairs between two groups of nodes."""
     return [pair for one, other in itertools.product(some, others) for pair in ((one, other), (other, one))]
