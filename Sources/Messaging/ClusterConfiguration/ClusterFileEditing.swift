@@ -98,7 +98,7 @@ extension ClusterSettings {
             editor.set("expected_votes", in: "quorum", to: String(max(1, expected + votes)))
         }
         if present.totem.configVersion > 0 {
-            editor.set("config_version", in: "totem", to: String(present.totem.configVersion + 1))
+            editor.set("config_version", in: "totem", to: String(min(present.totem.configVersion, .max - 1) + 1))
         }
         let result = editor.text
         _ = try parsed(result, file: present.file)
@@ -168,7 +168,7 @@ extension ClusterSettings {
                 inSectionAt: sections(at: ["totem"], in: text).first?.line)
         }
         if present.totem.configVersion > 0 {
-            editor.set("config_version", in: "totem", to: String(present.totem.configVersion + 1))
+            editor.set("config_version", in: "totem", to: String(min(present.totem.configVersion, .max - 1) + 1))
         }
         _ = try parsed(editor.text, file: file)
         return editor.text
