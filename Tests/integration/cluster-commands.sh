@@ -4,7 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need unshare nsenter /usr/lib/ocf/resource.d/heartbeat/Dummy
+need script unshare nsenter /usr/lib/ocf/resource.d/heartbeat/Dummy
 
 make_layer
 printf '127.0.0.1 localhost\n10.97.0.1 alpha\n10.97.0.2 beta\n' >"$layer/etc/hosts"
@@ -32,6 +32,8 @@ prints 'alpha offline .* d \( (alpha -> )?beta' "printf 'cibstatus\nnode alpha o
 prints 'WITHOUT quorum' "crm cib new trial && crm -c trial cibstatus quorum false && crm -c trial status"
 prints 'granted="true"' "printf 'ticket t grant\nrun\nsave saved.xml\n' | crm cibstatus; cat saved.xml"
 prints 'with quorum.*Online: \[ alpha beta \].*Started alpha $' "crm_mon -1"
+
+prints 'discarded' "printf 'prim typed Dummy\nquit\nn\n' | script -qc 'crm configure | cat' /dev/null"
 
 before=$(ring_id)
 prints 'only connected link' "crm corosync link remove 0"

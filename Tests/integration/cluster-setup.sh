@@ -7,7 +7,7 @@ need unshare /usr/lib/ocf/resource.d/heartbeat/Dummy
 
 make_namespaces alpha beta gamma delta
 mkdir "$scratch/bin"
-ln -s "$bin/lockstep" "$scratch/bin/crm"
+for name in crm lockstep; do ln -s "$bin/lockstep" "$scratch/bin/$name"; done
 # crm NODE COMMAND...: typed on that machine, which has a host name and directories of its own.
 crm() {
     local node=$1

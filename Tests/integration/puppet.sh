@@ -4,7 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need puppet /usr/share/puppet/modules/corosync /usr/sbin/crm /usr/sbin/pacemakerd /usr/lib/ocf/resource.d/pacemaker/Stateful
+need puppet /usr/share/puppet/modules/{corosync,augeas_core} /usr/sbin/crm /usr/sbin/pacemakerd /usr/lib/ocf/resource.d/pacemaker/Stateful
 
 files=$top/Tests/integration/puppet
 LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/compare-sessions" --sides pacemaker,shell --must-succeed --limit 900 \

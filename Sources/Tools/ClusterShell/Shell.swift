@@ -23,7 +23,7 @@ func runScript(_ text: String, named name: String, startingAt level: CommandLeve
 ///
 /// On a terminal, errors are printed and the shell continues. Otherwise the first error stops it.
 func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws {
-    var shell = Shell(session, level, isInteractive: session.console.isTerminal)
+    var shell = Shell(session, level, isInteractive: session.console.readsTerminal)
     let console = session.console
     var pending = ""
     var lineNumber = 0

@@ -45,6 +45,9 @@ package final class Console {
         self.sink = sink
     }
 
+    /// Whether a person types the input, even if the output is redirected.
+    package var readsTerminal: Bool { isTerminal || secretReader != nil }
+
     private func emit(_ stream: Stream, _ text: String) {
         if !isMuted { sink(stream, text) }
     }

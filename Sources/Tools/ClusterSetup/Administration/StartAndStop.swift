@@ -35,17 +35,20 @@ let clusterRestartCommand = Command(
     let (local, others) = try chosenNodes(arguments, session)
     // Check first that the daemons can be started again.
     if local { try requireStartableDaemon(session) }
-    for node in others { _ = try shellOutput(on: node, "true") }
+    for node in others { _ = try shellOutput(on: node, "lockstepd --check") }
     let names = list(others + (local ? ["this node"] : []), last: "and")
     try confirm(
         session,
         "The resources on \(names) will be \(arguments.has("all") ? "stopped" : "moved away") during the restart.")
     if !others.isEmpty || !hasServiceManager(session) { try stop(local: local, others, session) }
     // A daemon that has left the cluster may still be exiting, and `start` would take it for running.
-    for node in others { _ = try shellOutput(on: node, "lockstep cluster restart") }
-    guard local else { return }
-    if hasServiceManager(session) { return try runServiceManager("restart") }
-    try startDaemon(session, enables: false)
+    let failed = others.filter { (try? shellOutput(on: $0, "lockstep cluster restart")) == nil }
+    if local { try hasServiceManager(session) ? runServiceManager("restart") : startDaemon(session, enables: false) }
+    guard failed.isEmpty else {
+        throw CommandFailure(
+            .failure, "could not start \(list(failed, last: "and")) again",
+            advice: "To retry, run: \(session.programName) cluster start \(failed.joined(separator: " "))")
+    }
 }
 
 /// Builds `cluster enable` or `cluster disable`.

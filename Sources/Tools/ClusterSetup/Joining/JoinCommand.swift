@@ -191,7 +191,7 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
 
 /// Runs `crm cluster invite` over SSH on `host`, an existing cluster node, and returns the invitation token.
 private func invitation(of host: String) throws(CommandFailure) -> InvitationToken {
-    let lines = try shellOutput(on: host, "crm cluster invite --quiet")
+    let lines = try shellOutput(on: host, "lockstep cluster invite --quiet")
     guard let word = lines.split(whereSeparator: \.isWhitespace).last else {
         throw CommandFailure(.protocolError, "\(host) did not return an invitation token")
     }
@@ -201,7 +201,7 @@ private func invitation(of host: String) throws(CommandFailure) -> InvitationTok
 /// Invites another host and runs the join command on it over SSH.
 func addOverSSH(_ host: String, _ session: Session) throws(CommandFailure) {
     let token = try openInvitation(session, Arguments(words: []), for: .seconds(120))
-    _ = try shellOutput(on: host, "crm cluster join -", input: token.text)
+    _ = try shellOutput(on: host, "lockstep cluster join -", input: token.text)
 }
 
 /// Runs a command as root on another host and returns its output. SSH prompts and errors go to this terminal.
