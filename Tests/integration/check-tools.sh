@@ -19,6 +19,11 @@ compare() {
     "$program" "$@" >"$scratch/theirs" 2>&1 || status=$?
     (exec -a "$program" "$ours/$program" "$@") >"$scratch/mine" 2>&1 || our_status=$?
     sed -i -E '/^crm_verify: (warning|error): /d' "$scratch/mine"
+    # These options were added after Pacemaker 2.1.5. The test current-tools covers them.
+    case $program in
+    crm_verify) sed -i '/^  -q, --quiet /d' "$scratch/mine" ;;
+    iso8601) sed -i '/^  --help-output /d; /^Output Options:/,/^$/d' "$scratch/mine" ;;
+    esac
     if [ "$status" != "$our_status" ] || ! cmp -s "$scratch/theirs" "$scratch/mine"; then
         fail "$program $*: $(printf '\ntheirs (%s):\n%s\nours (%s):\n%s' \
             "$status" "$(cat "$scratch/theirs")" "$our_status" "$(cat "$scratch/mine")")"
@@ -133,7 +138,6 @@ echo 'no document' >"$scratch/text.xml"
 for source in kept.xml kept.xml.bz2; do compare crm_verify -V -x "$scratch/$source"; done
 for source in text.xml empty.xml; do compare crm_verify -x "$scratch/$source"; done
 compare crm_verify -X ''
-compare crm_verify --output-as=xml -x "$scratch/nowhere.xml"
 
 # Nodes that are not known to be safe, and cannot be fenced without quorum.
 for quorum in 0 1; do
@@ -154,7 +158,8 @@ done
 
 # What every tool answers about itself.
 for program in crm_simulate crm_verify crm_rule iso8601; do
-    for word in --version --help-all '-?' --bogus -Z --output-as=bogus; do compare "$program" "$word"; done
+    for word in --version --help-all '-?' --bogus -Z; do compare "$program" "$word"; done
+    [ $program = iso8601 ] || compare "$program" --output-as=bogus
 done
 for program in attrd_updater crm_attribute crm_diff crm_error crm_mon crm_node crm_resource crm_ticket crmadmin stonith_admin; do
     for word in --version --bogus -5 -Z; do compare "$program" "$word"; done

@@ -82,7 +82,8 @@ interview() {
 -s uidgid.config.uid.4321 u8 1
 -d uidgid.gid.4321
 LINES
-        echo "== the map" && in_node n1 corosync-cmapctl 2>&1 | grep -v 'runtime\.services\..*x (u64)'
+        # Corosync has the effective mcastport only since 3.1.10.
+        echo "== the map" && in_node n1 corosync-cmapctl 2>&1 | grep -v -e '^runtime\.config\..*mcastport' -e 'runtime\.services\..*x (u64)'
         echo "== the names of statistics"
         in_node n1 corosync-cmapctl -m stats 2>&1 | sed 's/ = .*//; s/service0\..*0x[0-9a-f]*/service0/'
         for options in -s -l -i -H "-a -l" "-o n -l" "-o i -lH" -sp -lp -V "-o z" "-e 0" "-e x" "-v -1" "-n 0" \

@@ -3,7 +3,8 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// Compares the configuration map for a file with the output of `corosync-cmapctl` on Corosync 3.1.7.
+/// Compares the configuration map for a file with the output of `corosync-cmapctl` on Corosync 3.1.7, plus the
+/// effective `mcastport` keys of 3.1.10.
 @Suite struct ConfiguredKeysTests {
     @Test func theMapIsThatOfCorosync() throws {
         let settings = try ClusterSettings.parse(text, file: "corosync.conf").settings
