@@ -10,8 +10,8 @@ import Testing
         var writableVariables = 0
     }
 
-    /// Plain records with one field for each documented option. Splitting them would only hide where an option is kept.
-    static let records: Set<String> = ["TotemSettings", "SimulateOptions"]
+    /// Plain records with one field for each documented option or API field. Splitting them would only hide the fields.
+    static let records: Set<String> = ["TotemSettings", "SimulateOptions", "NodeStatus"]
 
     /// Measures the top-level types in formatted source code. Comments and blank lines are not counted.
     static func typeSizes(in files: [[Substring]]) -> [String: TypeSize] {

@@ -46,7 +46,7 @@ import XMLTree
     @Test func aConnectedRemoteNodeIsRefused() throws {
         let agent = #"id="r1" class="ocf" provider="pacemaker" type="remote""#
         let start =
-            #"<lrm_rsc_op id="r1_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0"/>"#
+            #"<lrm_rsc_op id="r1_last_0" transition-key="1:1:0:x" operation="start" call-id="1" rc-code="0" op-status="0" interval="0"/>"#
         let connected = try cib(
             resources: "<primitive \(agent)/>", history: "<lrm_resource \(agent)>\(start)</lrm_resource>",
             states: #"<node_state id="r1" uname="r1" remote_node="true" in_ccm="true"/>"#)
