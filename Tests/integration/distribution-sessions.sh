@@ -39,7 +39,7 @@ for suite in ${SUITES:-bookworm trixie testing}; do
             for node in n1 n2; do first_boot $node; done
             for node in n1 n2; do at $node systemctl start pacemaker; done
             wait_for 120 "$suite: the pair of the side $side" is_pair_online
-            "$top/Tests/scenario-runner/compare-sessions" --node "$(init n1)" --keep "${KEEP:-$scratch}/$suite" --sides "$side" "$file" \
+            "$top/Tests/scenario-runner/compare-sessions" --node "$(init n1)" --keep "${KEEP:-$scratch}/$suite" --sides "$side" --limit 300 "$file" \
                 >"$scratch/output" 2>&1 || status=1
             sed "1s/^/$suite: /" "$scratch/output"
         done
