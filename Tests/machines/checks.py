@@ -12,7 +12,7 @@ class Failure(Exception):
 
 
 def note(text):
-    print(time.strftime("%T"), text, flush=True)
+    print(f"{time.strftime('%T')} {text}\n", end="", flush=True)  # One write, because several threads report.
 
 
 def expect(condition, problem):
