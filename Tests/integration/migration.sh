@@ -14,7 +14,10 @@ follow_guide() {
 }
 
 survives_power_failure() {
+    check_safety
     cut_power alpha beta
+    # beta is right to fence alpha, which loses power first.
+    : >"$actions"
     boot alpha beta
     remember
     runs "$1"
