@@ -83,7 +83,8 @@ type_there() {
     "$top/Tests/harness/answer-prompts" "continue? [Y/n]=" "Fence agent:=fence_ipmilan" "for alpha:=10.0.0.101" "for beta:=10.0.0.102" \
         "name:=admin" "passphrase:=swordfish" "(y/n)=y" -- \
         nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --net --wdns=/root -- \
-        env -i HOME=/root TERM=dumb LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2" >"$scratch/$1.screen" 2>&1
+        env -i HOME=/root TERM=dumb DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+        sh -c "$2" >"$scratch/$1.screen" 2>&1
 }
 began=$(date +%s) count=0 installing=()
 while IFS= read -r line; do
