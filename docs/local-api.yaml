@@ -10,9 +10,9 @@ info:
 
     Root, the daemon's own user and members of the group `haclient` can use the API. All other users get status 403. If the
     cluster option `enable-acl` is true, members of `haclient` get 403 for anything that their ACLs do not allow (see
-    docs/access.md). Root and `hacluster` can act with another user's permissions by sending the header `Lockstep-User: NAME`.
+    docs/how-to/access.md). Root and `hacluster` can act with another user's permissions by sending the header `Lockstep-User: NAME`.
 
-    A client has one minute to finish sending a request, and one minute to read the response. docs/access.md lists the limits
+    A client has one minute to finish sending a request, and one minute to read the response. docs/how-to/access.md lists the limits
     on the size and cost of a request.
 servers:
   - url: http://localhost
@@ -106,7 +106,7 @@ paths:
 
         `quorate` reports whether the change is durable. It is true if no node that lacks the change can act for the cluster,
         because the members form a quorate majority or all other nodes are known to be down. If it is false, the change is lost
-        if the cluster later continues with the CIB of nodes that are unreachable now (see docs/cib-durability.md).
+        if the cluster later continues with the CIB of nodes that are unreachable now (see docs/explanation/cib-durability.md).
 
         A member that cannot write the change, or needs more than 5 s, is listed in `disk_failures`. The request still succeeds,
         but `quorate` is false. A request that sets a permanent node attribute also gets this response if there are such members.
@@ -611,7 +611,7 @@ components:
               next_attempt_in_ms: { type: integer }
         witness:
           type: object
-          description: Present if the cluster has a witness (docs/witness.md)
+          description: Present if the cluster has a witness (docs/how-to/witness.md)
           required: [standing, problems]
           properties:
             standing: { type: string, enum: [paired, undecided, won, peer-down, lost] }

@@ -1,6 +1,6 @@
 """The one harness for real clusters. Integration tests, scenarios, chaos and benchmarks all build their nodes with it.
 
-docs/testing.md describes the modules. Shell tests use the harness through `clusterctl`.
+docs/development/testing.md describes the modules. Shell tests use the harness through `clusterctl`.
 """
 import os
 import shutil

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Every kind of bad CIB gets the message and the exit status that docs/differences.md promises.
+# Every kind of bad CIB gets the message and the exit status that docs/reference/differences.md promises.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

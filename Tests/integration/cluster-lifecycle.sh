@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs every command of docs/cluster-lifecycle.md in order on three container nodes. A resource must keep running throughout.
+# Runs every command of docs/how-to/cluster-lifecycle.md in order on three container nodes. A resource must keep running throughout.
 # HTML comments in that page specify what happens between the commands.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
@@ -86,6 +86,6 @@ while IFS= read -r line; do
         [ -z "${home:-}" ] || untouched "$line"
         ;;
     esac
-done <"$top/docs/cluster-lifecycle.md"
+done <"$top/docs/how-to/cluster-lifecycle.md"
 runs alpha || fail "in the end the service does not run"
-echo "$count commands of docs/cluster-lifecycle.md typed; the service ran through them"
+echo "$count commands of docs/how-to/cluster-lifecycle.md typed; the service ran through them"

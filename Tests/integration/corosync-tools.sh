@@ -7,7 +7,7 @@
 need_root
 need setpriv corosync corosync-cmapctl corosync-cfgtool corosync-quorumtool corosync-cpgtool corosync-keygen
 
-# What differs on purpose: docs/corosync-tools.md has the reasons.
+# What differs on purpose: docs/reference/corosync-tools.md has the reasons.
 known_differences='service\.4|runtime\.services\.pload|^lockstep\.|stats\.knet\.node1\.'
 
 configure() {

@@ -77,7 +77,7 @@ test_reboots() {
 
 test_lost_node() {
     interrupt lockstep "^Preparing.*alpha" crash beta
-    at alpha sh -ec "$(sed -n '/^systemctl stop/,/^mv /p' "$top/docs/migration.md")" >"$output" 2>&1 ||
+    at alpha sh -ec "$(sed -n '/^systemctl stop/,/^mv /p' "$top/docs/how-to/migration.md")" >"$output" 2>&1 ||
         fail "the guide's commands for a lost node failed: $(cat "$output")"
     wait_for 120 "alpha to take over" shows 'app.*Started alpha$'
     check_safety

@@ -1,12 +1,12 @@
 #!/bin/bash
-# Migrates a pair from Pacemaker 2.1 (Debian 12) and 3.0 (Debian 13) to Lockstep and back, with the commands in docs/migration.md.
+# Migrates a pair from Pacemaker 2.1 (Debian 12) and 3.0 (Debian 13) to Lockstep and back, with the commands in docs/how-to/migration.md.
 # To test only one release, set SUITES.
 # shellcheck source-path=SCRIPTDIR source=../harness/migration-pair.sh
 . "$(dirname "$0")/../harness/migration-pair.sh"
 
 # follow_guide NODE STACK: runs the guide's commands for that node, which must lead to STACK.
 follow_guide() {
-    at "$1" sh -ec "$(sed -n "s/^$1# //p" "$top/docs/migration.md")" >"$output" 2>&1 || fail "the guide failed: $(cat "$output")"
+    at "$1" sh -ec "$(sed -n "s/^$1# //p" "$top/docs/how-to/migration.md")" >"$output" 2>&1 || fail "the guide failed: $(cat "$output")"
     runs "$2"
     untouched
     [ "$({ at alpha ls /run/systemd/system/nap.service.d || at beta ls /run/systemd/system/nap.service.d; } 2>/dev/null)" = "50-$2.conf" ] ||

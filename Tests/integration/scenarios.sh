@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs all scenarios on Lockstep and compares them with the results recorded on Debian's Corosync and Pacemaker (docs/scenarios.md).
+# Runs all scenarios on Lockstep and compares them with the results recorded on Debian's Corosync and Pacemaker (docs/development/scenarios.md).
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -11,7 +11,7 @@ done
 cp "$top/Tests/Tools/SimulateCommandTests/Scenarios/cib.xml" "$scratch/cases/injections.xml"
 ln -s "$bin/lockstep" "$scratch/crm_simulate"
 
-# What differs because of changes after Pacemaker 2.1.5; docs/simulate.md has the reasons.
+# What differs because of changes after Pacemaker 2.1.5; docs/reference/simulate.md has the reasons.
 known=()
 for options in status attributes tickets; do known+=("$options/maintenance-mode"); done
 for options in scores scores-fancy scores-xml quiet artifacts all-actions; do

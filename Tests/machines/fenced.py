@@ -108,7 +108,7 @@ class DRBDWithNFS(StorageScenario):
     """Gamma writes through NFS. Its open file must survive every fault."""
 
     def set_up(self):
-        self.pair.follow(guides.commands("docs/drbd-nfs.md"))
+        self.pair.follow(guides.commands("docs/how-to/drbd-nfs.md"))
         self.pair.wait_until_healthy()
         self.pair.gamma.run("touch /mnt/records")
 
@@ -136,7 +136,7 @@ class GFS2(StorageScenario):
     path = "/srv/shared/records"
 
     def set_up(self):
-        self.pair.follow(guides.commands("docs/gfs2.md"))
+        self.pair.follow(guides.commands("docs/how-to/gfs2.md"))
         self.pair.wait_until_healthy()
         self.pair.alpha.run(f"touch {self.path}; sync")
 

@@ -121,7 +121,7 @@ class Witness:
     def removal(self):
         with self.pair.expecting_boots():
             cluster = self.pair.gamma.run("ls /var/lib/lockstep-witness/*/key").split("/")[-2]
-            self.pair.follow(guides.commands("docs/witness.md", "Removing a witness"))
+            self.pair.follow(guides.commands("docs/how-to/witness.md", "Removing a witness"))
             time.sleep(WATCHDOG_WAIT)
         expect(web_server_answers(), "the web server has stopped")
         expect(cluster not in self.pair.gamma.run("lockstep-witness list"), "the witness still lists the cluster")
@@ -131,7 +131,7 @@ class Witness:
     def nfs_directory(self):
         with self.pair.expecting_boots():
             self.pair.type(self.pair.alpha, "crm fencing remove witness")
-            self.pair.follow(guides.commands("docs/witness-server.md", "An example with NFS"))
+            self.pair.follow(guides.commands("docs/how-to/witness-server.md", "An example with NFS"))
             self._wait_until_protected()
         for step in (self.power_loss, self.partition, self.witness_loss, self.cable_pull, self.reboot_both):
             step()

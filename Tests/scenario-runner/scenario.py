@@ -1,4 +1,4 @@
-"""Reads and writes scenario files: steps and their recorded results. docs/scenarios.md describes the format."""
+"""Reads and writes scenario files: steps and their recorded results. docs/development/scenarios.md describes the format."""
 import difflib
 import os
 import re

@@ -64,7 +64,7 @@ class ScenarioPlayer:
                     # Such a monitor may run only after the cluster already counts as idle.
                     time.sleep(1)
                 return answers + self.outcome()
-        raise ValueError(f"\"{step.words}\" is not a valid step; docs/scenarios.md lists them")
+        raise ValueError(f"\"{step.words}\" is not a valid step; docs/development/scenarios.md lists them")
 
     def configure(self, step):
         """Adds crm shell lines to the configuration."""
