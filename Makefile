@@ -25,7 +25,7 @@ REPORT = .build/integration-report
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long test-machines test-recorded test-cluster test-offline test-low-priority lint unit agents \
-	simulate fuzz integration chaos compare-scenarios bench install uninstall package clean
+	simulate fuzz integration chaos compare-scenarios bench install uninstall package docs clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -99,6 +99,7 @@ lint: ## check the format of the sources, the C headers, the scripts, and the wo
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@flake8 $(PYTHON_FILES)
 	@tools/prose --self-test && tools/prose
+	@tools/quoted-messages
 	@Tests/reintroduced-bugs/run --check
 	@! grep -rnIE 'type[", ]+bridge|netns[", ]+add' Benchmarks Tests --exclude=network.py || { echo "Only Tests/harness/network.py may create bridges and namespaces."; exit 1; }
 
@@ -163,6 +164,16 @@ uninstall: programs libraries ## remove the installed files, but keep the config
 package: programs libraries ## build the Debian packages in .build/packages
 	@tools/packages package
 	@packaging/build
+
+docs: .build/docs-tools/installed ## build the documentation site in .build/site, and check its links
+	@.build/docs-tools/bin/mkdocs build
+	@echo "Open file://$(CURDIR)/.build/site/index.html"
+
+.build/docs-tools/installed: tools/docs-requirements.txt
+	@tools/packages docs
+	@python3 -m venv --clear $(@D)
+	@$(@D)/bin/pip install --quiet --no-compile --requirement $<
+	@touch $@
 
 clean: ## remove all build output
 	rm -rf .build

@@ -9,7 +9,7 @@ def of_round(statistics):
 
 
 def of_run(rounds):
-    """Returns the summary in the form that docs/development/testing.md quotes."""
+    """Returns the summary of all rounds."""
     if not rounds:
         return "no round was completed"
     faults = collections.Counter()

@@ -1,12 +1,23 @@
 #!/bin/bash
 # Tests the Debian packages on freshly installed containers that run systemd. Two of them become a pair with verified fencing and a web
-# server, using only the commands in the README. On a third, the package is installed, upgraded while a resource runs, protected from removal
-# while it runs, removed and purged.
+# server, and fail over, using only the commands in the tutorial. On a third, the package is installed, upgraded while a resource runs,
+# protected from removal while it runs, removed and purged.
 # shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
 . "$(dirname "$0")/../harness/debian-nodes.sh"
 need lintian curl python3 cc pkg-config
 clusterctl network "$bridge" 10.0.0 alpha beta gamma boards=100
 trap '[ -z "${supply:-}" ] || kill "$supply" 2>/dev/null || true; remove_nodes' EXIT
+
+# tutorial SECTION: prints the tutorial's commands and its comments for this test, except for those in the given section.
+tutorial() { sed "/^### $1/,/^##/d" "$top/docs/tutorial.md" | grep -E '^((alpha|beta|gamma)#|<!--) ' | tr -s ' '; }
+setup_commands() { tutorial "$1" | sed '/^<!-- protected/,$d'; }
+# The README repeats both variants. This test types the one with a fence device, and Tests/machines the one with a witness.
+diff <(setup_commands "With a witness") <(grep -E '^(alpha|beta)# ' "$top/README.md" | tr -s ' ') ||
+    fail "the README's quick start differs from the tutorial"
+diff <(setup_commands "With a fence device") <(sed -nE 's/^on (alpha|beta|gamma): +/\1# /p' "$top/README.md") ||
+    fail "the README's commands for a witness differ from the tutorial"
+count=$(setup_commands "With a witness" | wc -l)
+[[ "$count" =~ ^[1-6]$ ]] || fail "the README needs $count commands for a protected service"
 
 # Prepare Debian while the packages are built.
 "$top/Tests/harness/debian-tree" bookworm >/dev/null 2>&1 &
@@ -22,7 +33,7 @@ done >"$scratch/files"
 taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^\(lib\)\?lockstep') || true
 [ -z "$taken" ] || fail "files of other packages: $taken"
 
-# 1. The pair of the README. Each node has a BMC, of which only the power switch is simulated.
+# 1. The pair of the tutorial. Each node has a BMC, of which only the power switch is simulated.
 first_boot boards
 apt_get boards install python3-pyghmi >"$scratch/boards.log" 2>&1 || fail "no boards: $(tail "$scratch/boards.log")"
 power=$disks/boards/root/root
@@ -72,7 +83,7 @@ for name in alpha beta; do
     disown
     first_boot $name
 done
-# The README's commands run without a route to the mirror.
+# The tutorial's commands run without a route to the mirror.
 install_packages alpha --download-only --install-recommends lockstep lockstep-compat apache2
 cp "$disks"/alpha/root/var/cache/apt/archives/*.deb "$disks/beta/root/var/cache/apt/archives/"
 supply &
@@ -86,11 +97,33 @@ type_there() {
         env -i HOME=/root TERM=dumb DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin \
         sh -c "$2" >"$scratch/$1.screen" 2>&1
 }
-began=$(date +%s) count=0 installing=()
+proven() { [ "$(at beta crm fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ]; }
+answers() { nsenter --target "$(init boards)" --net curl -sf -m 1 http://10.0.0.10/ | grep -q Apache; }
+both() { at beta crm status | grep -q 'Online: \[ alpha beta \]'; }
+serves() { at beta crm resource locate web | grep -qw "$1" && answers; }
+# follow_comment TEXT: does or checks what the tutorial describes in words at this point.
+follow_comment() {
+    case $1 in
+    protected)
+        wait_for 60 "both nodes to pass the fencing test: $(cat "$screen")" proven
+        wait_for 60 "the web server" answers
+        took=$(($(date +%s) - began))
+        wait_for 60 "alpha to be back" both
+        ! at beta crm status | grep -q Attention || fail "something is still to be done: $(at beta crm status)"
+        ;;
+    "serving on "*) wait_for 60 "the web server on ${1##* }" serves "${1##* }" ;;
+    "power off "*) touch "$power/${1##* }.off" ;;
+    *) fail "unknown comment in the tutorial: $1" ;;
+    esac
+}
+began=$(date +%s) installing=()
 while IFS= read -r line; do
+    if [[ $line =~ ^'<!-- '(.*)' -->'$ ]]; then
+        follow_comment "${BASH_REMATCH[1]}" </dev/null
+        continue
+    fi
     machine=${line%%#*} status=0
     read -r command <<<"${line#*#}"
-    count=$((count + 1))
     case $command in
     "apt "*) # An administrator would install on both nodes in parallel.
         type_there "$machine" "$command" </dev/null &
@@ -104,19 +137,12 @@ while IFS= read -r line; do
     type_there "$machine" "$command" </dev/null || status=$?
     screen=$scratch/$machine.screen
     { echo "$line" && cat "$screen"; } >>"${SCREENS:-/dev/null}"
-    # The last command powers off the node on which it runs.
+    # The fencing test powers off the node on which it runs.
     case $status/$command in 0/* | */"crm fencing setup") ;; *) fail "$line: status $status: $(cat "$screen")" ;; esac
     ! grep -q "crm cluster join" "$screen" || token=$(tr -d '\r' <"$screen" | sed -n 's/^crm cluster join //p')
-done < <(grep -E '^(alpha|beta)# ' "$top/README.md")
-[[ "$count" =~ ^[1-6]$ ]] || fail "the README needs $count commands for a protected service"
-proven() { [ "$(at beta crm fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ]; }
-answers() { nsenter --target "$(init boards)" --net curl -sf -m 1 http://10.0.0.10/ | grep -q Apache; }
-both() { at beta crm status | grep -q 'Online: \[ alpha beta \]'; }
-wait_for 60 "both nodes to pass the fencing test: $(cat "$screen")" proven
-wait_for 60 "the web server" answers
-took=$(($(date +%s) - began))
-wait_for 60 "alpha to be back" both
-at beta crm status | grep -q Attention && fail "something is still to be done: $(at beta crm status)"
+done < <(tutorial "With a witness")
+at beta crm history outages web 2>&1 | grep 'because alpha was lost' >/dev/null || fail "the history lacks the failover"
+wait_for 60 "alpha to be back after the failover" both
 for name in alpha beta; do
     [ "$(at $name systemctl is-enabled apache2)" = disabled ] || fail "systemd starts the web server on $name as well"
 done

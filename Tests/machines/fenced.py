@@ -78,7 +78,7 @@ class QuickStart(FencedScenario):
         self.pair.follow(guides.commands("README.md", "Quick start"))
         expect(self.pair.beta.run("crm fencing status").count("tested successfully") == 2, "the fencing tests were not recorded")
         self.pair.wait_for_status(self.pair.beta, "Attention", is_shown=False)
-        for (_, command), node in zip(guides.commands("README.md", "Test a failover"), ["beta", None, "alpha", None], strict=True):
+        for (_, command), node in zip(guides.commands("docs/tutorial.md", "Move the web server"), ["beta", None, "alpha", None], strict=True):
             self.pair.type(self.pair.alpha, command)
             if node:
                 wait_for(f"the web server on {node}", lambda: self.pair.address.holder == node and web_server_answers())
