@@ -26,7 +26,8 @@ extra:
 plugins:
   - search:
       # Punctuation and words such as "how" are ignored, so that questions and pasted messages find their pages.
-      separator: '[\s\-,:;!?=()"/]+|\.(?!\d)'
+      # A single hyphen does not separate words, so that an option's name is one search term.
+      separator: '[\s,:;!?=()"/]+|--|\.(?!\d)'
       pipeline: [stopWordFilter]
       # By default, one word in a title outweighs a paragraph that has all of the words.
       fields: {title: {boost: 20.0}}

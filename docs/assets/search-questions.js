@@ -8,6 +8,9 @@
   Worker.prototype.postMessage = function (message) {
     if (typeof message.data !== "string") return send.call(this, message);
     const words = message.data.toLowerCase().split(/[\s?]+/).filter((word) => word && !filler.has(word));
-    return send.call(this, { ...message, data: words.join(" ") || message.data });
+    // The query parser splits a name such as no-quorum-policy at its hyphens. A boosted pattern finds the whole name.
+    const names = words.filter((word) => /^\w+(-\w+)+$/.test(word)).map((name) => name.replaceAll("-", "*") + "^100");
+    const query = [...words, ...names].join(" ");
+    return send.call(this, { ...message, data: query || message.data });
   };
 }
