@@ -25,7 +25,7 @@ REPORT = .build/integration-report
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long test-machines test-recorded test-cluster test-offline test-low-priority lint unit agents \
-	simulate fuzz integration chaos compare-scenarios bench install uninstall package docs clean
+	simulate fuzz integration chaos compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -94,7 +94,7 @@ test-low-priority:
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/harness/debian-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@flake8 $(PYTHON_FILES)
@@ -102,6 +102,10 @@ lint: ## check the format of the sources, the C headers, the scripts, and the wo
 	@tools/quoted-messages
 	@Tests/reintroduced-bugs/run --check
 	@! grep -rnIE 'type[", ]+bridge|netns[", ]+add' Benchmarks Tests --exclude=network.py || { echo "Only Tests/harness/network.py may create bridges and namespaces."; exit 1; }
+
+reference: programs ## regenerate the pages in docs/reference that come from the code
+	@tools/packages reference
+	@tools/reference/generate
 
 unit: ## run the unit tests
 	@$(SWIFT) test --skip InCases

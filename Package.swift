@@ -412,8 +412,8 @@ let package = Package(
                     [
                         "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages", "CIB", "ClusterClient",
                         "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
-                        "CommandLineSupport", "ConfigurationLanguage", "LineEditing", "PacemakerTools", "ToolReports",
-                        "WebConsole",
+                        "CommandLineSupport", "ConfigurationLanguage", "JSONText", "LineEditing", "PacemakerTools",
+                        "ToolReports", "WebConsole",
                     ]),
                 library(
                     "AISCommands",

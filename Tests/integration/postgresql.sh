@@ -1,119 +1,71 @@
 #!/bin/bash
-# Replicated PostgreSQL as in the PostgreSQL Automatic Failover guide, with Debian's unmodified packages: a switchover, a failure of the
-# primary, and its return as a standby, while a client keeps inserting rows.
-# shellcheck source-path=SCRIPTDIR source=library.sh
-. "$(dirname "$0")/library.sh"
-need /usr/lib/ocf/resource.d/heartbeat/{pgsqlms,IPaddr2}
-programs=$(find /usr/lib/postgresql -name initdb -printf '%h\n' 2>/dev/null | sort -V | tail -n 1)
-need "$programs/initdb" "$programs/psql"
+# Follows docs/how-to/postgresql.md with Debian's unmodified packages: a switchover, a failure of the primary, and its return as a standby,
+# while a client keeps inserting rows.
+# shellcheck source-path=SCRIPTDIR source=../harness/guide-nodes.sh
+. "$(dirname "$0")/../harness/guide-nodes.sh"
+need /usr/lib/ocf/resource.d/heartbeat/{pgsqlms,IPaddr2} pg_createcluster
+version=$(find /usr/lib/postgresql -name initdb 2>/dev/null | cut -d / -f 5 | sort -V | tail -n 1)
+psql=/usr/lib/postgresql/$version/bin/psql
+need "$psql"
 
-address=10.97.0.50
-own_folder=/var/lib/postgresql
-# shellcheck disable=SC2016 # For start_node.
-node_mounts='mount --bind "$directory/disk" /var/lib/postgresql'
-data=$own_folder/data
-make_pair
+at_boot="install -d -o postgres /run/postgresql"
+create_cluster
+# Replace the host's databases with what a new installation has.
+for node in alpha beta; do
+    succeeds $node "rm -rf /etc/postgresql/* /var/lib/postgresql/*; pg_createcluster --start $version main -- --no-sync"
+done
 
-# at_home NODE COMMAND...: as the user postgres, on the node's own disk.
-at_home() {
-    # shellcheck disable=SC2016
-    in_node "$1" unshare -m sh -c 'mount --bind "$1" "$2" && cd "$2" && shift 2 && exec runuser -u postgres -- "$@"' \
-        sh "$scratch/$1/disk" $own_folder "${@:2}"
-}
-sql() { in_node client "$programs/psql" -X -A -t -q -w -h "$address" -U postgres -c "$1"; }
-promoted_on() { on n1 status 2>/dev/null | grep -q "Promoted: \[ $1 \]" || on n2 status 2>/dev/null | grep -q "Promoted: \[ $1 \]"; }
-replicates() { [ "$(sql "select count(*) from pg_stat_replication where state = 'streaming'" 2>/dev/null)" = 1 ]; }
-# copy_from ADDRESS NODE: makes the node's disk a standby of the server there.
-copy_from() {
-    rm -rf "$scratch/$2/disk/data"
-    at_home "$2" "$programs/pg_basebackup" -h "$1" -U postgres -D "$data" -X stream
-    at_home "$2" sed -i "s/application_name=n[12]/application_name=$2/" "$data/postgresql.conf"
-    at_home "$2" touch "$data/standby.signal"
-}
-
-# 1. By hand, as the guide says: a primary, and a copy of it.
-for node in n1 n2; do install -d -o postgres "$scratch/$node/disk"; done
-at_home n1 "$programs/initdb" -D "$data" -A trust >/dev/null
-cat >>"$scratch/n1/disk/data/postgresql.conf" <<CONF
-listen_addresses = '*'
-unix_socket_directories = '$own_folder'
-primary_conninfo = 'host=$address user=postgres application_name=n1'
-CONF
-echo "host all,replication postgres 10.97.0.0/24 trust" >>"$scratch/n1/disk/data/pg_hba.conf"
-at_home n1 "$programs/pg_ctl" -D "$data" -w -l $own_folder/log start >/dev/null
-copy_from 10.97.0.1 n2
-at_home n1 "$programs/pg_ctl" -D "$data" -w stop >/dev/null
-
-# 2. The cluster takes over.
-start_pair
-cat >"$scratch/lines" <<LINES
-primitive fence-n1 stonith:fence_lockstep_demo params root=$scratch/n1 pcmk_host_list=n1
-primitive fence-n2 stonith:fence_lockstep_demo params root=$scratch/n2 pcmk_host_list=n2
-primitive pgsqld ocf:heartbeat:pgsqlms params bindir=$programs pgdata=$data pghost=$own_folder \\
-    op start timeout=60s op stop timeout=60s op promote timeout=30s op demote timeout=120s op notify timeout=60s \\
-    op monitor interval=15s timeout=10s role=Master op monitor interval=16s timeout=10s role=Slave
-ms pgsql-ha pgsqld meta notify=true
-primitive pgsql-master-ip ocf:heartbeat:IPaddr2 params ip=$address cidr_netmask=24 op monitor interval=10s
-colocation ip-with-master inf: pgsql-master-ip pgsql-ha:Master
-order promote-then-ip Mandatory: pgsql-ha:promote pgsql-master-ip:start symmetrical=false
-order demote-then-stop-ip Mandatory: pgsql-ha:demote pgsql-master-ip:stop symmetrical=false
-LINES
-on n1 configure load update "$scratch/lines" || fail "the guide's configuration is refused"
-wait_for 60 "n1, which was the primary, to be promoted" promoted_on n1
-wait_for 30 "replication" replicates
-sql "create table rows (number int)"
-
-# 3. A client writes all the time, and notes what was acknowledged.
-# shellcheck disable=SC2016
-(in_node client timeout 300 bash -c '
-    number=0
-    while [ -d "$2" ] && [ ! -e "$2/enough" ]; do
-        number=$((number + 1))
-        if PGCONNECT_TIMEOUT=1 timeout 2 "$1/psql" -X -q -w -h "$3" -U postgres -c "insert into rows values ($number)" 2>/dev/null
-        then echo "$number" >>"$2/written"
-        else echo "$number" >>"$2/refused"
-        fi
-        sleep 0.02
-    done' bash "$programs" "$scratch" "$address" &)
-touch "$scratch/written" "$scratch/refused"
+sql() { PGPASSWORD=CHANGE-ME-TOO PGSSLMODE=disable PGCONNECT_TIMEOUT=2 in_node client timeout 10 "$psql" -XAtqw -h 10.0.0.10 -U shop -c "$1"; }
+slowly() { "$@" || ! sleep 0.5; }
+both_can_be_promoted() { [ "$(typed alpha "crm cib query" | grep -c 'name="master-postgres" value="100[01]"')" = 2 ]; }
+replicates() { [ "$(sql "select count(*) from pg_stat_replication")" = 1 ]; }
 written() { wc -l <"$scratch/written"; }
-refused() { wc -l <"$scratch/refused"; }
-goes_on() { [ "$(written)" -gt "$((before + 10))" ]; }
-missing() { comm -23 <(head -n "$1" "$scratch/written" | sort) <(sql "select number from rows" | sort) | wc -l; }
-before=0
-wait_for 20 "the first rows" goes_on
+has_written() { [ "$(written)" -ge "$1" ]; }
 
-# 4. A planned switch loses nothing.
-before=$(written) errors=$(refused) begin=$(date +%s%N)
-on n1 resource move pgsql-ha n2 || fail "crm resource move ended with exit status $?"
-wait_for 60 "n2 to be promoted" promoted_on n2
-before=$(written)
-wait_for 30 "new rows on n2" goes_on
-echo "a planned switch took $((($(date +%s%N) - begin) / 1000000)) ms, and $(($(refused) - errors)) writes"
-lost=$(missing "$(written)")
-[ "$lost" = 0 ] || fail "$lost acknowledged rows are missing after a planned switch"
-on n2 resource clear pgsql-ha 2>/dev/null
-wait_for 60 "n1 to follow n2" replicates
+# Inserts rows until the test ends, and notes those that were acknowledged.
+write_rows() {
+    local number
+    for number in $(seq 5000); do
+        [ -d "$scratch" ] || return 0
+        if sql "insert into rows values ($number)"; then echo "$number" >&3; fi
+        sleep 0.2
+    done 3>>"$scratch/written"
+}
 
-# The agent on the primary tells every 15 s whether the standby may take over.
-may_follow() { on n1 cib query | grep -c 'name="master-pgsqld" value="[1-9]' | grep -q 2; }
-wait_for 60 "n1 to be fit for promotion" may_follow
+# expect_rows COUNT: the client must be writing again, and the first COUNT acknowledged rows must exist.
+expect_rows() {
+    local lost
+    wait_for 60 "new rows" has_written $(($(written) + 5))
+    lost=$(comm -23 <(head -n "$1" "$scratch/written" | sort) <(sql "select number from rows" | sort) | wc -l)
+    [ "$lost" = 0 ] || fail "$lost of the first $1 acknowledged rows are missing"
+}
 
-# 5. The primary dies. What it had not sent yet is lost, as everywhere with asynchronous replication; no more than that is.
-before=$(written) errors=$(refused) begin=$(date +%s%N)
-sent=$((before - 20))
-power_off n2
-ip -n "$(namespace_of n2)" addr del "$address/24" dev eth0
-wait_for 60 "n1 to be promoted" promoted_on n1
-before=$(written)
-wait_for 30 "new rows on n1" goes_on
-echo "the death of the primary cost $((($(date +%s%N) - begin) / 1000000)) ms, and $(($(refused) - errors)) writes"
-lost=$(missing "$sent")
-[ "$lost" = 0 ] || fail "$lost acknowledged rows are missing that the standby had long before"
+# The nodes have no systemd, so nothing starts at boot.
+run_step() { [ "$2" = "crm cluster disable" ] || type_command "$1" "${2//15/$version}"; }
 
-# 6. It comes back as a copy of the new one.
-copy_from $address n2
-start_node n2
-wait_for 60 "n2 to follow n1" replicates
-promoted_on n1 || fail "n1 did not stay the primary when n2 came back"
-touch "$scratch/enough"
+happens() {
+    case $1 in
+    *" is the primary") wait_for 60 "${1%% *} to be promoted" slowly typed alpha "crm status | grep -F 'Promoted: [ ${1%% *} ]'" ;;
+    "the standby is ready")
+        wait_for 60 "replication" slowly replicates
+        wait_for 60 "the standby's promotion score" slowly both_can_be_promoted
+        ;;
+    "a client starts writing")
+        sql "create table rows (number int)"
+        touch "$scratch/written"
+        write_rows >/dev/null 2>&1 &
+        expect_rows 5
+        ;;
+    "no rows are lost") expect_rows "$(written)" ;;
+    "the primary fails")
+        # Replication is asynchronous, so the last rows may be lost.
+        replicated=$(($(written) - 5))
+        machine_off beta
+        ;;
+    "no replicated rows are lost") expect_rows "$replicated" ;;
+    *) common_event "$1" ;;
+    esac
+}
+
+follow_guide docs/how-to/postgresql.md
+echo "$count commands of docs/how-to/postgresql.md typed; a client wrote $(written) rows"

@@ -2,8 +2,8 @@
 import contextlib
 import time
 
-import guides
 from checks import expect, note, wait_for
+from harness import guides
 from observers import Writer, web_server_answers
 
 

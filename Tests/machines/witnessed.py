@@ -1,8 +1,8 @@
 """The scenario without a fence device: a witness on gamma, and the softdog of each node's kernel."""
 import time
 
-import guides
 from checks import expect, wait_for
+from harness import guides
 from machine import SOFTDOG_RESET
 from observers import web_server_answers
 

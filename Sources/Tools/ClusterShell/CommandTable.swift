@@ -18,7 +18,7 @@ package let plainCommands: [Command] = [
     statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
     reportCommand, superviseCommand, lockCommand, lockGuardianCommand, keygenCommand,
     completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand, amfAgentCommand,
-    helpCommand,
+    tablesCommand, helpCommand,
     stopCommand,
 ]
 

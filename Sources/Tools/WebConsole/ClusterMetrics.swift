@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import ClusterCommands
 internal import ClusterTypes
 internal import JSONText
@@ -7,8 +8,6 @@ internal import XMLTree
 
 /// The cluster's Prometheus metrics. They use the names and labels of ha_cluster_exporter, so that its dashboards and
 /// alerts keep working. Additional metrics have the prefix `lockstep_`.
-///
-/// - Source: ha_cluster_exporter 1.4, doc/metrics.md and the expressions of its dashboards.
 struct ClusterMetrics {
     let status: ClusterStatus
     /// The output of `lockstep messaging --output-as=json`, or `null` if it is unavailable.
@@ -16,8 +15,9 @@ struct ClusterMetrics {
     let outages: [Outage]
     /// The constraints in the CIB.
     let constraints: [XMLElement]
-    /// The nodes that cannot rely on the witness, or `nil` if there is no witness.
-    var witnessProblems: Set<String>?
+    let fencing: [FencingReadiness]
+    /// The daemon's own status, or `nil` if it is unavailable.
+    let activity: NodeStatus?
 
     var text: String {
         var metrics = MetricsText()
@@ -25,13 +25,8 @@ struct ClusterMetrics {
         addResources(&metrics)
         addMessaging(&metrics)
         addRecoveries(&metrics)
-        if let witnessProblems {
-            metrics.begin(
-                "lockstep_witness_healthy", .gauge, "Whether the node can rely on the witness and its watchdog")
-            for node in status.nodes where node.kind == .member && node.isOnline {
-                metrics.add("lockstep_witness_healthy", ["node": node.name], !witnessProblems.contains(node.name))
-            }
-        }
+        addFencing(&metrics)
+        addMemberHealth(&metrics)
         metrics.finish()
         return metrics.text
     }
@@ -39,8 +34,7 @@ struct ClusterMetrics {
     // MARK: Nodes and resources
 
     private func addNodes(_ metrics: inout MetricsText) {
-        let nodes = "ha_cluster_pacemaker_nodes"
-        metrics.begin(nodes, .gauge, "Whether the node has the given status")
+        metrics.begin(.nodes)
         for node in status.nodes {
             let states: KeyValuePairs = [
                 "online": node.isOnline, "standby": node.isStandby, "standby_onfail": node.isStandbyAfterFailure,
@@ -49,57 +43,49 @@ struct ClusterMetrics {
             ]
             for (state, isSo) in states {
                 metrics.add(
-                    nodes, ["node": node.name, "status": state, "type": node.kind == .member ? "member" : "remote"],
-                    isSo)
+                    ["node": node.name, "status": state, "type": node.kind == .member ? "member" : "remote"], isSo)
             }
         }
-        let attributes = "ha_cluster_pacemaker_node_attributes"
-        metrics.begin(attributes, .gauge, "Node attributes; the value is always 1")
+        metrics.begin(.nodeAttributes)
         for node in status.nodes {
             for attribute in node.attributes {
-                metrics.add(attributes, ["node": node.name, "name": attribute.name, "value": attribute.value], true)
+                metrics.add(["node": node.name, "name": attribute.name, "value": attribute.value], true)
             }
         }
-        metrics.begin("ha_cluster_pacemaker_stonith_enabled", .gauge, "Whether fencing is enabled")
-        metrics.add("ha_cluster_pacemaker_stonith_enabled", status.summary.options.isFencingEnabled)
-        metrics.begin(
-            "ha_cluster_pacemaker_maintenance_mode_enabled", .gauge, "Whether the cluster is in maintenance mode")
-        metrics.add("ha_cluster_pacemaker_maintenance_mode_enabled", status.summary.options.isInMaintenance)
+        metrics.begin(.fencingEnabled)
+        metrics.add(status.summary.options.isFencingEnabled)
+        metrics.begin(.maintenanceMode)
+        metrics.add(status.summary.options.isInMaintenance)
         if let lastChange {
-            metrics.begin(
-                "ha_cluster_pacemaker_config_last_change", .gauge,
-                "Time of the last configuration change, in seconds since 1970")
-            metrics.add("ha_cluster_pacemaker_config_last_change", lastChange)
+            metrics.begin(.lastChange)
+            metrics.add(lastChange)
         }
     }
 
     private func addResources(_ metrics: inout MetricsText) {
-        metrics.begin("ha_cluster_pacemaker_resources", .gauge, "Whether the resource has the given status")
+        metrics.begin(.resources)
         var known: Set<String> = []
         for resource in status.resources { add(resource, group: "", clone: "", &known, &metrics) }
+        metrics.begin(.resourceEnabled)
+        var listed: Set<String> = []
+        for (name, isEnabled) in status.resources.flatMap(\.enabledStates) where listed.insert(name).inserted {
+            metrics.add(["resource": name], isEnabled)
+        }
         let histories = status.histories.flatMap { node in node.resources.map { (node.node, $0) } }
-        // The suffix `_count` is reserved for histograms, so this metric declares no type.
-        metrics.begin("ha_cluster_pacemaker_fail_count", .unknown, "Fail count of the resource on the node")
+        metrics.begin(.failCount)
         for (node, resource) in histories {
-            metrics.add(
-                "ha_cluster_pacemaker_fail_count", ["node": node, "resource": resource.name],
-                Self.value(resource.failCount))
+            metrics.add(["node": node, "resource": resource.name], Self.value(resource.failCount))
         }
-        metrics.begin(
-            "ha_cluster_pacemaker_migration_threshold", .gauge,
-            "Number of failures after which the resource leaves the node")
+        metrics.begin(.migrationThreshold)
         for (node, resource) in histories {
-            metrics.add(
-                "ha_cluster_pacemaker_migration_threshold", ["node": node, "resource": resource.name],
-                Self.value(resource.threshold))
+            metrics.add(["node": node, "resource": resource.name], Self.value(resource.threshold))
         }
-        metrics.begin("ha_cluster_pacemaker_location_constraints", .gauge, "Score of the location constraint")
+        metrics.begin(.locationConstraints)
         for constraint in constraints where constraint.name == "rsc_location" {
             guard let id = constraint.id, let resource = constraint["rsc"], let node = constraint["node"],
                 let score = TextValue.score(constraint["score"]).map(Self.value)
             else { continue }
             metrics.add(
-                "ha_cluster_pacemaker_location_constraints",
                 [
                     "constraint": id, "node": node, "resource": resource,
                     "role": (constraint["role"] ?? "started").lowercased(),
@@ -131,7 +117,6 @@ struct ClusterMetrics {
             guard known.insert("\(resource.name) \(place) \(role)").inserted else { continue }
             for (state, isSo) in states {
                 metrics.add(
-                    "ha_cluster_pacemaker_resources",
                     [
                         "agent": agent.shortName, "clone": clone, "group": group, "managed": "\(resource.isManaged)",
                         "node": place, "resource": resource.name, "role": role, "status": state,
@@ -155,35 +140,58 @@ struct ClusterMetrics {
         score.isInfinite ? .infinity : score.isMinusInfinite ? -.infinity : Double(score.value)
     }
 
+    // MARK: Fencing and health
+
+    private func addFencing(_ metrics: inout MetricsText) {
+        metrics.begin(.fencingConfigured)
+        for target in fencing { metrics.add(["node": target.node], target.isConfigured) }
+        metrics.begin(.fencingTested)
+        for target in fencing { metrics.add(["node": target.node], target.isTested) }
+        metrics.begin(.lastFencing)
+        for target in fencing {
+            for case (let result, let time?) in [("succeeded", target.lastSuccess), ("failed", target.lastFailure)] {
+                metrics.add(["node": target.node, "result": result], Double(time))
+            }
+        }
+    }
+
+    private func addMemberHealth(_ metrics: inout MetricsText) {
+        guard let activity else { return }
+        let online = status.nodes.filter { $0.kind == .member && $0.isOnline }.map(\.name)
+        if let witness = activity.witness {
+            metrics.begin(.witnessHealthy)
+            for node in online { metrics.add(["node": node], witness.problems[node] == nil) }
+        }
+        metrics.begin(.cibWritable)
+        for node in online { metrics.add(["node": node], !activity.diskFailures.contains { $0.node == node }) }
+    }
+
     // MARK: Messaging
 
     private func addMessaging(_ metrics: inout MetricsText) {
-        metrics.begin("ha_cluster_corosync_quorate", .gauge, "Whether this node's partition is quorate")
-        metrics.add("ha_cluster_corosync_quorate", messaging["quorum"]?["quorate"]?.bool ?? status.summary.isQuorate)
+        metrics.begin(.quorate)
+        metrics.add(messaging["quorum"]?["quorate"]?.bool ?? status.summary.isQuorate)
         guard let quorum = messaging["quorum"], let nodes = messaging["nodes"]?.array else { return }
         func figure(_ json: JSON?) -> Double { Double(json?.integer ?? 0) }
-        metrics.begin(
-            "ha_cluster_corosync_quorum_votes", .gauge, "Expected votes, total votes and votes needed for quorum")
+        metrics.begin(.quorumVotes)
         for (type, key) in [
             ("expected_votes", "expected_votes"), ("highest_expected", "expected_votes"), ("quorum", "quorum"),
             ("total_votes", "total_votes"),
-        ] { metrics.add("ha_cluster_corosync_quorum_votes", ["type": type], figure(quorum[key])) }
-        metrics.begin("ha_cluster_corosync_member_votes", .gauge, "Number of votes of the member")
+        ] { metrics.add(["type": type], figure(quorum[key])) }
+        metrics.begin(.memberVotes)
         for node in nodes where node["votes"] != nil {
             let id = "\(node["id"]?.integer ?? 0)"
             metrics.add(
-                "ha_cluster_corosync_member_votes",
                 ["node_id": id, "node": node["name"]?.string ?? id, "local": "\(node["local"]?.bool ?? false)"],
                 figure(node["votes"]))
         }
         let links = Dictionary(grouping: nodes.flatMap { $0["links"]?.array ?? [] }) { $0["number"]?.integer ?? 0 }
         let healthy = links.mapValues { $0.allSatisfy { $0["connected"]?.bool == true } }
-        metrics.begin("ha_cluster_corosync_ring_errors", .gauge, "Number of faulty links")
-        metrics.add("ha_cluster_corosync_ring_errors", Double(healthy.values.count { !$0 }))
-        metrics.begin("ha_cluster_corosync_rings", .gauge, "Whether the link connects this node to all other nodes")
+        metrics.begin(.faultyLinks)
+        metrics.add(Double(healthy.values.count { !$0 }))
+        metrics.begin(.links)
         for (number, isHealthy) in healthy.sorted(by: { $0.key < $1.key }) {
             metrics.add(
-                "ha_cluster_corosync_rings",
                 [
                     "ring_id": messaging["ring"]?["id"]?.string ?? "", "node_id": "\(messaging["node"]?.integer ?? 0)",
                     "number": "\(number)", "address": links[number]?.first?["source"]?.string ?? "",
@@ -196,16 +204,23 @@ struct ClusterMetrics {
     private func addRecoveries(_ metrics: inout MetricsText) {
         let limits = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800]
         let over = Dictionary(grouping: outages.filter(\.isOver), by: \.resource).sorted { $0.key < $1.key }
-        metrics.begin(
-            "lockstep_recovery_seconds", .histogram, "Duration of each outage of the resource")
+        metrics.begin(.recovery)
         for (resource, outages) in over {
-            metrics.add("lockstep_recovery_seconds", ("resource", resource), outages.map(\.seconds), limits: limits)
+            metrics.add(("resource", resource), outages.map(\.seconds), limits: limits)
         }
         let spans = Dictionary(grouping: outages.flatMap(\.spans), by: \.milestone.phase).sorted { $0.key < $1.key }
-        metrics.begin("lockstep_recovery_phase_seconds", .histogram, "Time spent in each phase of a recovery")
+        metrics.begin(.recoveryPhase)
         for (phase, spans) in spans {
-            metrics.add("lockstep_recovery_phase_seconds", ("phase", phase), spans.map(\.seconds), limits: limits)
+            metrics.add(("phase", phase), spans.map(\.seconds), limits: limits)
         }
+    }
+}
+
+extension ResourceCondition {
+    /// The name of each primitive in this resource, and whether neither it nor a parent is disabled.
+    fileprivate var enabledStates: [(name: String, isEnabled: Bool)] {
+        if case .primitive = kind { return [(name, !isDisabled)] }
+        return parts.flatMap(\.enabledStates).map { ($0.name, $0.isEnabled && !isDisabled) }
     }
 }
 

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import CIB
 internal import ClusterClient
+internal import ClusterCommands
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
@@ -229,11 +230,12 @@ final class ClusterWebBackend: WebBackend {
         do {
             let session = session(for: nil, CapturedOutput())
             let document = try session.connection().document()
+            let snapshot = try session.clusterSnapshot(of: document, withDetails: true)
             let text = try ClusterMetrics(
-                status: session.status(of: document, withDetails: true), messaging: messaging(),
+                status: snapshot.status, messaging: messaging(),
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? [],
-                witnessProblems: session.connection().activity()?.witness.map { Set($0.problems.keys) }
+                fencing: session.fencingReadiness(snapshot), activity: session.connection().activity()
             ).text
             let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")

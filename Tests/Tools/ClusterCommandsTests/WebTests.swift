@@ -23,27 +23,27 @@ import XMLTree
 
     @Test func figuresAreWrittenAsBothFormatsReadThem() {
         var metrics = MetricsText()
-        metrics.begin("up", .gauge, "Whether")
-        metrics.add("up", ["name": "a\"b\\c\nd"], true)
-        metrics.add("up", -.infinity)
-        metrics.begin("fails_count", .unknown, "How often")
-        metrics.begin("time_seconds", .histogram, "How long")
-        metrics.add("time_seconds", ("to", "x"), [0.25, 2, 2], limits: [1, 2])
+        metrics.begin(.cibWritable)
+        metrics.add(["name": "a\"b\\c\nd"], true)
+        metrics.add(-.infinity)
+        metrics.begin(.failCount)
+        metrics.begin(.recovery)
+        metrics.add(("to", "x"), [0.25, 2, 2], limits: [1, 2])
         metrics.finish()
         #expect(
             metrics.text == """
-                # HELP up Whether
-                # TYPE up gauge
-                up{name="a\\"b\\\\c\\nd"} 1
-                up -Inf
-                # HELP fails_count How often
-                # HELP time_seconds How long
-                # TYPE time_seconds histogram
-                time_seconds_bucket{to="x",le="1.0"} 1
-                time_seconds_bucket{to="x",le="2.0"} 3
-                time_seconds_bucket{to="x",le="+Inf"} 3
-                time_seconds_sum{to="x"} 4.25
-                time_seconds_count{to="x"} 3
+                # HELP lockstep_cib_writable Whether an online node can write the CIB to its disk
+                # TYPE lockstep_cib_writable gauge
+                lockstep_cib_writable{name="a\\"b\\\\c\\nd"} 1
+                lockstep_cib_writable -Inf
+                # HELP ha_cluster_pacemaker_fail_count Fail count of the resource on the node
+                # HELP lockstep_recovery_seconds Duration of each outage of the resource
+                # TYPE lockstep_recovery_seconds histogram
+                lockstep_recovery_seconds_bucket{to="x",le="1.0"} 1
+                lockstep_recovery_seconds_bucket{to="x",le="2.0"} 3
+                lockstep_recovery_seconds_bucket{to="x",le="+Inf"} 3
+                lockstep_recovery_seconds_sum{to="x"} 4.25
+                lockstep_recovery_seconds_count{to="x"} 3
                 # EOF
 
                 """)

@@ -30,17 +30,12 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
     var lacksMajority = false
     for name in nodes {
         console.print(console.styled(name, .bold))
-        var ways = fencing.ways(toFence: name)
-        if ways.joined().contains(FencingConfiguration.watchdog), activity?.witness == nil,
-            settings?.votes(of: nodes.filter { $0 != name }, among: nodes).isMajority == false
-        {
-            ways.removeAll { $0.contains(FencingConfiguration.watchdog) }
-            if ways.isEmpty {
-                lacksMajority = true
-                let reason = "its watchdog does not count, because the other nodes are not a majority"
-                say("  " + console.styled("cannot be fenced: \(reason)", .red))
-                continue
-            }
+        let ways = fencing.usableWays(toFence: name, among: nodes, settings, activity)
+        if ways.isEmpty, !fencing.ways(toFence: name).isEmpty {
+            lacksMajority = true
+            let reason = "its watchdog does not count, because the other nodes are not a majority"
+            say("  " + console.styled("cannot be fenced: \(reason)", .red))
+            continue
         }
         for (index, way) in ways.enumerated() {
             let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
@@ -80,7 +75,25 @@ private func device(_ fencing: FencingConfiguration, _ id: String, _ status: Clu
         + (nodes.isEmpty ? "not started" : "started on \(list(nodes, last: "and"))") + ")"
 }
 
+/// What `fencing status` shows for one node, for monitoring.
+package struct FencingReadiness {
+    package let node: String
+    package let isConfigured: Bool
+    package let isTested: Bool
+    /// When fencing of the node last succeeded and last failed, in seconds since 1970.
+    package let lastSuccess: Int64?
+    package let lastFailure: Int64?
+}
+
 extension FencingConfiguration {
+    /// Returns `ways(toFence:)`, but without the watchdog if the other nodes have neither a majority nor a witness.
+    fileprivate func usableWays(
+        toFence node: String, among nodes: [String], _ settings: ClusterSettings?, _ activity: NodeStatus?
+    ) -> [[String]] {
+        let lacksMajority = settings?.votes(of: nodes.filter { $0 != node }, among: nodes).isMajority == false
+        return ways(toFence: node).filter { !$0.contains(Self.watchdog) || !lacksMajority || activity?.witness != nil }
+    }
+
     /// Returns a node's test status. If the node was never tested, its latest fencing action counts as the test,
     /// provided that its current devices reported success and the node was gone by then.
     func testStatus(of node: String, history: [FencingEvent]) -> TestStatus {
@@ -132,6 +145,24 @@ extension ClusterSnapshot {
 }
 
 extension Session {
+    /// Returns the state of fencing for each cluster node.
+    package func fencingReadiness(_ present: ClusterSnapshot) throws(CommandFailure) -> [FencingReadiness] {
+        let fencing = present.fencing()
+        let events = try connection().fencing()
+        let activity = try connection().activity()
+        let settings = try? LocalCorosyncConfiguration(self).settings
+        let nodes = try fencedNodes([], present.status)
+        return nodes.map { node in
+            let results = events.filter { $0.target == node && $0.action != "on" && $0.state != .pending }
+            let hasPassed = fencing.testStatus(of: node, history: events).isGood
+            return FencingReadiness(
+                node: node, isConfigured: !fencing.usableWays(toFence: node, among: nodes, settings, activity).isEmpty,
+                isTested: hasPassed && fencing.failedFencingTest(of: node) == nil,
+                lastSuccess: results.last { $0.state == .succeeded }?.completed,
+                lastFailure: results.last { $0.state != .succeeded }?.completed)
+        }
+    }
+
     /// Returns the nodes named in a `fencing` command, or all cluster nodes if none are named.
     package func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
         let known = status.nodes.filter { $0.kind == .member }.map(\.name)

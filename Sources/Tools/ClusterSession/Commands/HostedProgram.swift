@@ -61,7 +61,8 @@ extension HostedProgram {
         if let root = session.options.root { setenv("LOCKSTEP_ROOT", root, 1) }
         var words = Array(words)
         let namesFile = words.contains { $0.hasPrefix("-x") || $0.hasPrefix("--xml") || $0.hasPrefix("-X") }
-        guard readsCIB, !namesFile, !words.contains("--help"), !words.contains("-h") else {
+        let asksForHelp = words.contains { $0.hasPrefix("--help") || ["-h", "-?", "--version", "-$"].contains($0) }
+        guard readsCIB, !namesFile, !asksForHelp else {
             return try ProgramExit.check(run(words))
         }
         words.removeAll { $0 == "-L" || $0 == "--live-check" }

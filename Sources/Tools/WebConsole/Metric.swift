@@ -1,0 +1,89 @@
+/// A family of Prometheus metrics; the raw value is its name. docs/reference/metrics.md is generated from this table.
+///
+/// - Source: for the `ha_cluster_` metrics, ha_cluster_exporter 1.4: doc/metrics.md and its dashboards.
+package enum Metric: String, CaseIterable {
+    case nodes = "ha_cluster_pacemaker_nodes"
+    case nodeAttributes = "ha_cluster_pacemaker_node_attributes"
+    case fencingEnabled = "ha_cluster_pacemaker_stonith_enabled"
+    case maintenanceMode = "ha_cluster_pacemaker_maintenance_mode_enabled"
+    case lastChange = "ha_cluster_pacemaker_config_last_change"
+    case resources = "ha_cluster_pacemaker_resources"
+    case failCount = "ha_cluster_pacemaker_fail_count"
+    case migrationThreshold = "ha_cluster_pacemaker_migration_threshold"
+    case locationConstraints = "ha_cluster_pacemaker_location_constraints"
+    case quorate = "ha_cluster_corosync_quorate"
+    case quorumVotes = "ha_cluster_corosync_quorum_votes"
+    case memberVotes = "ha_cluster_corosync_member_votes"
+    case faultyLinks = "ha_cluster_corosync_ring_errors"
+    case links = "ha_cluster_corosync_rings"
+    case resourceEnabled = "lockstep_resource_enabled"
+    case recovery = "lockstep_recovery_seconds"
+    case recoveryPhase = "lockstep_recovery_phase_seconds"
+    case fencingConfigured = "lockstep_fencing_configured"
+    case fencingTested = "lockstep_fencing_tested"
+    case lastFencing = "lockstep_fencing_last_timestamp_seconds"
+    case witnessHealthy = "lockstep_witness_healthy"
+    case cibWritable = "lockstep_cib_writable"
+
+    package enum Kind: String {
+        case gauge, histogram
+        /// OpenMetrics calls this `unknown`. Both formats accept such a metric without a `TYPE` line.
+        case untyped
+    }
+
+    package var kind: Kind {
+        switch self {
+        case .recovery, .recoveryPhase: .histogram
+        // The suffix `_count` is reserved for histograms.
+        case .failCount: .untyped
+        default: .gauge
+        }
+    }
+
+    /// The names of the labels, and a description without a final period. The test of the monitoring guide compares
+    /// the labels with those that a cluster exports.
+    package var documentation: (labels: [String], help: String) {
+        switch self {
+        case .nodes:
+            (
+                ["node", "status", "type"],
+                "Whether the node has the status online, standby, standby_onfail, maintenance, pending, unclean, "
+                    + "shutdown, expected_up or dc"
+            )
+        case .nodeAttributes: (["node", "name", "value"], "Node attributes; the value is always 1")
+        case .fencingEnabled: ([], "Whether fencing is enabled")
+        case .maintenanceMode: ([], "Whether the cluster is in maintenance mode")
+        case .lastChange: ([], "Time of the last configuration change, in seconds since 1970")
+        case .resources:
+            (
+                ["agent", "clone", "group", "managed", "node", "resource", "role", "status"],
+                "Whether the resource has the status active, orphaned, blocked, failed or failure_ignored"
+            )
+        case .failCount: (["node", "resource"], "Fail count of the resource on the node")
+        case .migrationThreshold: (["node", "resource"], "Number of failures after which the resource leaves the node")
+        case .locationConstraints: (["constraint", "node", "resource", "role"], "Score of the location constraint")
+        case .quorate: ([], "Whether this node's partition is quorate")
+        case .quorumVotes: (["type"], "Number of votes: expected_votes, highest_expected, total_votes or quorum")
+        case .memberVotes: (["node_id", "node", "local"], "Number of votes of the member")
+        case .faultyLinks: ([], "Number of faulty links")
+        case .links:
+            (["ring_id", "node_id", "number", "address"], "Whether the link connects this node to all other nodes")
+        case .resourceEnabled: (["resource"], "Whether target-role allows the resource to be fully active")
+        case .recovery: (["resource"], "Duration of each outage of the resource")
+        case .recoveryPhase:
+            (
+                ["phase"],
+                "Time spent in each phase of a recovery: until the failure is detected (notice), quorum is regained "
+                    + "(quorum), the node is fenced (fence), the resource has stopped (stop), its start begins "
+                    + "(decide), and it is running (start)"
+            )
+        case .fencingConfigured: (["node"], "Whether a fence device or watchdog is configured to fence the node")
+        case .fencingTested: (["node"], "Whether fencing of the node was tested successfully with its current devices")
+        case .lastFencing:
+            (["node", "result"], "Time at which fencing of the node last succeeded or failed, in seconds since 1970")
+        case .witnessHealthy:
+            (["node"], "Whether an online node can rely on the witness and its watchdog; absent without a witness")
+        case .cibWritable: (["node"], "Whether an online node can write the CIB to its disk")
+        }
+    }
+}
