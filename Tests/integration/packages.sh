@@ -231,8 +231,8 @@ dpkg-deb -Znone -b "$scratch/later" "$disks/gamma/root/root/later.deb" >/dev/nul
 install install ./later.deb >"$scratch/upgrade.log" 2>&1 || fail "no upgrade: $(cat "$scratch/upgrade.log")"
 untouched "the upgrade"
 [ "$(daemon)" = "$first" ] || fail "the upgrade has restarted the daemon"
-# The commands that the upgrade prints must work as they are.
-advice=$(tr -d '\r' <"$scratch/upgrade.log" | sed -n 's/^  \(lockstep maintenance on;.*\)/\1/p')
+# The command that the upgrade prints must work as it is.
+advice=$(tr -d '\r' <"$scratch/upgrade.log" | sed -n 's/^  \(lockstep cluster upgrade\)/\1/p')
 [ -n "$advice" ] || fail "the upgrade does not say how to continue: $(cat "$scratch/upgrade.log")"
 inside sh -ec "$advice" >"$scratch/advice" 2>&1 || fail "\"$advice\" does not work: $(cat "$scratch/advice"; inside journalctl -n 30 -u lockstepd)"
 [ "$(daemon)" != "$first" ] || fail "the daemon is still the old one"

@@ -1,74 +1,110 @@
 #!/bin/bash
-# Real builds with different protocol versions. A pair is upgraded node by node to a build that also speaks a next version, without
-# restarting its resource; a build with no version in common is turned away while the other node keeps working.
+# Runs the commands of docs/how-to/upgrade.md on three Debian nodes with systemd and SSH. Under HTTP load, one command upgrades their
+# package from the previous protocol version. Then the nodes are drained and rebooted, and one of them does not come back at first.
 #
-# The other builds are made from a copy of these sources, in which the next version has another message format.
-# shellcheck source-path=SCRIPTDIR source=library.sh
-. "$(dirname "$0")/library.sh"
-need swift curl /usr/lib/ocf/resource.d/pacemaker/Dummy
+# LOCKSTEP_PREVIOUS can name a directory with the `lockstepd` and `lockstep` of the previous protocol version. By default, they are built from
+# these sources, limited to that version.
+# shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
+. "$(dirname "$0")/../harness/debian-nodes.sh"
+need ssh-keygen python3 curl
+# shellcheck source=../harness/daemon-variant.sh
+. "$top/Tests/harness/daemon-variant.sh"
+# shellcheck source=../harness/upgrade-trio.sh
+. "$top/Tests/harness/upgrade-trio.sh"
+shell() { at "$1" sh -c "PATH=/usr/local/bin:\$PATH; $2"; }
 
-messages=Sources/Management/ResourceManager/Messages/ClusterMessage.swift
-current=$(sed -n 's/.*static let versions.*\.\.\.\([0-9]*\)$/\1/p' "$top/$messages")
-next=$((current + 1))
-copy=$top/.build/upgrade
-mkdir -p "$copy"
-rm -rf "$copy/Sources" "$copy/Tests"
-cp -a "$top"/{Package.swift,Sources,Tests,tools} "$copy"
+previous=${LOCKSTEP_PREVIOUS:-$scratch/previous}
+[ -n "${LOCKSTEP_PREVIOUS:-}" ] || build_variant previous 1 $((current - 1))
+build_packages
+dpkg-deb -R "$packages"/lockstep_*.deb "$scratch/old"
+sed -i 's/^Version: .*/&~previous/' "$scratch/old/DEBIAN/control"
+cp "$previous/lockstepd" "$scratch/old/usr/sbin/"
+cp "$previous/lockstep" "$scratch/old/usr/bin/"
+dpkg-deb -Znone -b "$scratch/old" "$scratch/old.deb" >/dev/null
+# A debug build needs the toolchain's libraries.
+runtime=$(ldd "$previous/lockstepd" | sed -n 's|.*=> \(.*\)/libswiftCore.so .*|\1|p')
 
-# build NAME LOWEST HIGHEST
-build() {
-    sed -e "s/\(static let versions.*= \).*/\1$2...$3/" \
-        -e "/func write(to writer/a if version > $current { writer.write(UInt8(170)) }" \
-        -e "/init(from reader/a if version > $current { _ = try reader.read(UInt8.self) }" "$top/$messages" >"$copy/$messages"
-    swift build --package-path "$copy" --product lockstepd >"$scratch/build.log" 2>&1 || fail "$(tail -n 20 "$scratch/build.log")"
-    mkdir "$scratch/$1"
-    cp "$copy/.build/debug/lockstepd" "$bin/lockstep" "$scratch/$1"
-}
-build next "$current" $next
-build incompatible $next $next
-
-speaks() { curl -s --unix-socket "$scratch/$1/run/lockstep.sock" http://localhost/v1/status | grep -q "\"protocol\":$2,"; }
-stop_node() {
-    kill "$(daemon_of "$1")"
-    wait_for 30 "$1 to stop" is_stopped "$1"
-}
-
-write_configuration n1=127.65.43.1 n2=127.65.43.2
-recording_fence_agent
-set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
-start_pair
-on n1 configure load update - >/dev/null 2>&1 <<LINES
-primitive f stonith:fence_record params pcmk_host_list="n1 n2"
-primitive d ocf:pacemaker:Dummy params state=$scratch/state-on-n1 op monitor interval=1s
-location only d resource-discovery=never -inf: n2
-LINES
-wait_for 20 "the resource on n1" runs_on n1 d n1
-
-for step in "n2 $current" "n1 $next"; do
-    read -r node version <<<"$step"
-    on n1 --wait maintenance on >/dev/null 2>&1
-    stop_node "$node"
-    bin=$scratch/next start_node "$node"
-    wait_for 30 "$node to rejoin with protocol version $version" speaks "$node" "$version"
-    on "$node" --wait maintenance off >/dev/null 2>&1
-    wait_for 20 "both nodes online" both_online n1
-    speaks n1 "$version" || fail "n1 does not use protocol version $version"
+# The migration tests use the same system, so it is installed only once.
+use_debian bookworm corosync crmsh openssh-server pacemaker pacemaker-cli-utils pcs
+clusterctl network "$bridge" 10.0.0 "${nodes[@]}" client=100
+ssh-keygen -q -t ed25519 -N '' -f "$scratch/key"
+for node in "${nodes[@]}"; do
+    new_disk "$node"
+    root=$disks/$node/root
+    rm -f "$root"/etc/systemd/system/multi-user.target.wants/{pcsd,corosync,pacemaker}* "$root"/etc/corosync/corosync.conf
+    rm -rf "$root"/var/lib/apt/lists/*
+    install -D -m 600 "$scratch/key" "$root/root/.ssh/id_ed25519"
+    cp "$scratch/key.pub" "$root/root/.ssh/authorized_keys"
+    printf 'StrictHostKeyChecking no\nLogLevel error\n' >"$root/root/.ssh/config"
+    printf '[Service]\nExecStart=/bin/sleep 2000000\n' >"$root/etc/systemd/system/nap.service"
+    ln -s /usr/bin/lockstep "$root/usr/local/bin/crm"
+    cp "$scratch/old.deb" "$root/root/"
+    [ -z "$runtime" ] || mount --mkdir --bind -o ro "$runtime" "$root$runtime"
+    machine_on "$node"
 done
-[ "$(grep -c 'action-started.*d_st\(art\|op\)_0' "$scratch/n1/daemon.log")" = 1 ] || fail "the resource was restarted"
+slowly() { sleep 2 && "$@"; }
+for node in "${nodes[@]}"; do
+    wait_for 180 "$node to boot" slowly has_booted "$node"
+    exits 0 "$node" "dpkg -i old.deb && rm old.deb"
+done
+form_cluster "primitive nap systemd:nap op monitor interval=30s"
 
-# Back to the current build on n1, which the incompatible build cannot talk to.
-on n1 --wait maintenance on >/dev/null 2>&1
-stop_node n1
-start_node n1
-wait_for 30 "n1 to rejoin with protocol version $current" speaks n1 "$current"
-on n1 --wait maintenance off >/dev/null 2>&1
-stop_node n2
-bin=$scratch/incompatible start_node n2
-refusal="n2 cannot join the cluster: .* supports protocol version $next, but the other nodes need version.* $current"
-wait_for 30 "n1 to turn n2 away" status_says n1 "$refusal"
-wait_for 30 "n2's daemon to exit" is_stopped n2
-grep -q "$refusal" "$scratch/n2/daemon.log" || fail "n2's log gives no reason"
-rm "$scratch/state-on-n1"
-wait_for 30 "n1 to recover the resource" test -e "$scratch/state-on-n1"
-[ ! -s "$scratch/fenced" ] || fail "a node was fenced: $(cat "$scratch/fenced")"
-echo "upgraded from protocol version $current to $next without a restart; an incompatible build was turned away"
+# guide HEADING: runs the commands below that heading.
+guide() {
+    local node command lines
+    lines=$(cd "$top/Tests" && python3 -c 'import sys; from harness import guides
+for names, command in guides.commands("docs/how-to/upgrade.md", sys.argv[1]): print(*names, command)' "$1")
+    while read -r node command; do exits 0 "$node" "$command" </dev/null; done <<<"$lines"
+}
+speaks() { curl -s --unix-socket "/proc/$(init alpha)/root/run/lockstep/lockstep.sock" http://localhost/v1/status | grep -q "\"protocol\":$1,"; }
+services() {
+    local node
+    for node in "${nodes[@]}"; do pgrep --ns "$(init "$node")" --nslist pid -f '^/bin/sleep 2000000|http\.server' || true; done
+}
+
+speaks $((current - 1)) || fail "the previous daemons do not use protocol version $((current - 1))"
+running=$(services)
+start_load
+guide "Upgrading Lockstep"
+speaks "$current" || fail "the upgraded daemons do not use protocol version $current"
+guide "Restarting"
+stop_load
+[ "$(services)" = "$running" ] || fail "a service was restarted"
+is_restored
+
+# A container that reboots only powers off, so beta stays away.
+others=$(daemons alpha gamma)
+exits 1 alpha "crm cluster upgrade beta gamma --drain --reboot --timeout 60"
+said "gave up after 60 s.*Not begun: gamma. beta is in standby"
+[ "$(daemons alpha gamma)" = "$others" ] || fail "another node was restarted although beta is missing"
+in_node client curl -fsS -m 30 -o /dev/null http://10.0.0.10:8080/ || fail "the service is down without beta"
+
+boots=0
+# Powers on the nodes that have rebooted. They come back with another MAC address.
+power_on() {
+    local node peer
+    for node in "${nodes[@]}"; do
+        is_off "$node" >/dev/null || continue
+        machine_on "$node"
+        boots=$((boots + 1))
+        for peer in "${nodes[@]}"; do in_node "$peer" ip neighbour flush all; done
+    done
+}
+# is_finished BOOTS
+is_finished() { power_on && [ $boots = "$1" ] && ! ls "$disks"/*/root/var/lib/lockstep/upgrade.xml; }
+# with_reboots BOOTS HEADING: runs `guide`, and waits for the end of the upgrade.
+with_reboots() {
+    guide "$2" &
+    while kill -0 $! 2>/dev/null; do slowly power_on; done
+    wait $!
+    said "now reboots"
+    wait_for 300 "the upgrade to finish on another node" slowly is_finished "$1"
+    is_restored
+}
+with_reboots 2 "Resuming"
+with_reboots 5 "Updating the kernel"
+
+exits 1 alpha "crm cluster upgrade --drain --run false"
+guide "Aborting"
+is_restored
+echo "upgraded from protocol version $((current - 1)) to $current with none of $requests requests failed; $boots reboots, resumed and aborted"

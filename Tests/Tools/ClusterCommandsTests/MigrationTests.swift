@@ -10,7 +10,7 @@ import XMLTree
         option: String = "batch-limit", value: String = "1", resources: String = "", history: String = "",
         states: String = ""
     )
-        throws -> MigrationCIB
+        throws -> ObservedCIB
     {
         let text = """
             <cib validate-with="pacemaker-3.9" epoch="5" num_updates="1" admin_epoch="0" have-quorum="1" dc-uuid="1">
@@ -26,10 +26,10 @@ import XMLTree
             <tickets><ticket_state id="manual" granted="true"/><ticket_state id="booth" granted="true" expires="99"/></tickets>
             </status></cib>
             """
-        return MigrationCIB(try CIBDocument(parsing: Array(text.utf8)), at: WallTime(seconds: 100))
+        return ObservedCIB(try CIBDocument(parsing: Array(text.utf8)), at: WallTime(seconds: 100))
     }
 
-    private func checks(_ cib: MigrationCIB) -> MigrationChecks {
+    private func checks(_ cib: ObservedCIB) -> MigrationChecks {
         var checks = MigrationChecks(destination: .lockstep)
         checks.check(cib)
         return checks
@@ -61,7 +61,7 @@ import XMLTree
     func factsAreClassified(fact: String, errors: Int, risks: Int) {
         var checks = MigrationChecks(destination: .lockstep)
         checks.check(
-            MigrationFacts(report: "nodeID 2\n\(fact)\n"), of: "n2", id: "2", local: MigrationFacts(report: ""))
+            NodeFacts(report: "nodeID 2\n\(fact)\n"), of: "n2", id: "2", local: NodeFacts(report: ""))
         #expect(checks.errors.count == errors && checks.risks.count == risks)
     }
 

@@ -9,6 +9,9 @@ package import Scheduler
 internal import SystemAccess
 internal import ToolReports
 
+/// Returns the path of the file that exists while `crm cluster upgrade` is unfinished.
+package func upgradeRecordFile(root: String?) -> String { NodeDirectory(root: root).state + "/upgrade.xml" }
+
 /// Builds the warnings that `crm status` prints above the status: what is blocking the cluster, and what to run.
 package struct StatusWarnings {
     private let session: Session
@@ -41,6 +44,10 @@ package struct StatusWarnings {
         if let reminder = session.rollbackReminder { lines.append(reminder) }
         if fileExists(nodeDirectory.migrationRecord) {
             lines.insert("A migration is unfinished. To see its state, run: lockstep cluster migrate --dry-run", at: 0)
+        }
+        if fileExists(upgradeRecordFile(root: session.root)) {
+            lines.insert(
+                "A rolling upgrade is unfinished. To see its state, run: lockstep cluster upgrade --dry-run", at: 0)
         }
         return lines + session.longMaintenanceWarnings(present)
     }

@@ -20,7 +20,7 @@ package let clusterLevel = CommandLevel(
             guard !arguments.words.isEmpty else { throw CommandFailure.usage("cluster add: no host specified") }
             for host in arguments.words { try addOverSSH(host, session) }
         },
-        removeCommand, addressCommand, renameCommand, newKeyCommand, migrateCommand,
+        removeCommand, addressCommand, renameCommand, newKeyCommand, migrateCommand, upgradeCommand,
         Command("status", "Show the daemon's state, the membership and the DC") { session, _ in
             if session.servesCrmshScript {
                 let name = (try? LocalCorosyncConfiguration(session))?.settings.totem.clusterName ?? ""

@@ -30,6 +30,7 @@ let clusterStopCommand = Command(
 
 let clusterRestartCommand = Command(
     "restart", "Stop this node or others cleanly, then start them again", usage: ["[NODE …] [--all]"],
+    details: "To restart one node at a time while resources keep running, use \"cluster upgrade\".",
     options: [allOption], words: [.node]
 ) { session, arguments in
     let (local, others) = try chosenNodes(arguments, session)

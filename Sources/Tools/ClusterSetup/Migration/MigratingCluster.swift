@@ -3,9 +3,7 @@ internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
-internal import NetworkAddresses
 internal import Scheduler
-internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -23,29 +21,10 @@ struct MigratingCluster {
         self.session = session
         self.timeout = timeout
         configuration = try LocalCorosyncConfiguration(session)
-        let configured = configuration.settings.nodes
-        let addresses = InterfaceAddress.ofLocalHost().map(\.address)
-        let own =
-            configured.first {
-                [session.facilities.hostName, session.nodeName(Arguments(words: []))].contains($0.name)
-            }
-            ?? configured.first { node in
-                let resolved = node.addresses.flatMap { (try? HostAddress.all(of: $0.address)) ?? [] }
-                return resolved.compactMap(\.text).contains(where: addresses.contains)
-            }
-        let owner = randomBytes(12).map { String($0, radix: 16) }.joined()
-        nodes = configured.map {
-            MigrationNode(id: String($0.id.rawValue), host: ManagedHost($0, isLocal: $0 == own), owner: owner)
-        }
-        guard let local = nodes.first(where: { $0.host.login == nil }) else {
-            throw CommandFailure(
-                .configuration, "this host is not in the nodelist of corosync.conf",
-                advice: "Run the command on a cluster node.")
-        }
-        self.local = local
+        (nodes, local) = try MigrationNode.all(in: configuration, session)
     }
 
-    func read(_ document: CIBDocument) -> MigrationCIB { MigrationCIB(document, at: session.facilities.now()) }
+    func read(_ document: CIBDocument) -> ObservedCIB { ObservedCIB(document, at: session.facilities.now()) }
 
     /// Describes what the scheduler of `stack` would do to services and nodes, given the CIB `root`.
     func simulate(_ root: XMLElement, with stack: ClusterStack) throws -> [String] {
@@ -61,7 +40,7 @@ struct MigratingCluster {
     /// - Returns: The findings, the live CIB, and the record with which the migration would begin.
     func examine(
         for destination: ClusterStack, _ states: [MigrationNode.State]
-    ) throws -> (MigrationChecks, MigrationCIB, MigrationRecord) {
+    ) throws -> (MigrationChecks, ObservedCIB, MigrationRecord) {
         for node in nodes {
             try requireBothStacks(on: node)
             _ = try node.host.corosyncConfiguration(matching: configuration, session)
@@ -80,22 +59,22 @@ struct MigratingCluster {
             record.nodes.append(
                 .init(
                     id: node.id, boot: state.boot, wasEnabled: state.enabled.contains(record.origin),
-                    companions: found[.dependent].filter(MigrationFacts.restartableUnits.contains)))
+                    companions: found[.dependent].filter(NodeFacts.restartableUnits.contains)))
         }
         return (checks, cib, record)
     }
 
     private func requireBothStacks(on node: MigrationNode) throws {
-        let report = try node.query(MigrationFacts.installationScript, to: "look for the cluster software")
-        guard let program = MigrationFacts(report: report)[.missing].first else { return }
+        let report = try node.query(NodeFacts.installationScript, to: "look for the cluster software")
+        guard let program = NodeFacts(report: report)[.missing].first else { return }
         let packages = program == "lockstepd" ? "./lockstep_*.deb" : "corosync pacemaker pacemaker-cli-utils"
         throw CommandFailure(
             .notInstalled, "a migration needs both Pacemaker and Lockstep, but \(node.name) lacks \(program)",
             advice: "On \(node.name), run: apt install \(packages)")
     }
 
-    private func facts(of node: MigrationNode, for destination: ClusterStack, _ cib: MigrationCIB) throws
-        -> MigrationFacts
+    private func facts(of node: MigrationNode, for destination: ClusterStack, _ cib: ObservedCIB) throws
+        -> NodeFacts
     {
         let secrets = try cib.document.query(xpath: "//primitive").flatMap { primitive in
             primitive.children("instance_attributes").flatMap(\.children).filter { $0["value"] == "lrm://" }
@@ -105,33 +84,21 @@ struct MigratingCluster {
         let agents = cib.activeAgents(onNode: node.id).filter {
             !["systemd:", "service:", "lsb:"].contains(where: $0.hasPrefix)
         }
-        let script = MigrationFacts.script(
+        let script = NodeFacts.script(
             for: destination, agents: agents, secrets: secrets,
             keyFile: configuration.settings.totem.crypto.keyFile ?? configuration.directory.authKey)
-        return MigrationFacts(report: try node.query(script, to: "check the node"))
+        return NodeFacts(report: try node.query(script, to: "check the node"))
     }
 
     // MARK: - Waiting
 
     /// Polls until `obstacle` returns `nil`. An error counts as an obstacle, because the daemons may still be starting.
     func wait(_ obstacle: () throws -> String?) throws(CommandFailure) {
-        let deadline = ContinuousClock.now + .seconds(timeout)
-        defer { session.console.progress("") }
-        while true {
-            let reason: String?
-            do { reason = try obstacle() } catch { reason = (error as? CommandFailure)?.message ?? "\(error)" }
-            guard let reason else { return }
-            guard ContinuousClock.now < deadline else {
-                throw CommandFailure(
-                    .timeout, "gave up after \(timeout) s: \(reason)", advice: "To wait longer, use --timeout.")
-            }
-            session.console.progress("Waiting: \(reason)")
-            session.facilities.pause(.milliseconds(500))
-        }
+        try session.wait(upTo: timeout, every: .milliseconds(500)) { try obstacle().map(Readiness.waiting) ?? .ready }
     }
 
     /// Waits until all nodes are online and the DC has been idle twice in a row, and returns the CIB.
-    func settle() throws -> MigrationCIB {
+    func settle() throws -> ObservedCIB {
         var wasIdle = false
         try wait {
             let isSecondTime = wasIdle
@@ -156,7 +123,7 @@ struct MigratingCluster {
     }
 
     /// Restores the tickets and transient attributes of `saved`, and waits until they are in the CIB.
-    func restoreStatus(of saved: MigrationCIB, rebooted: Set<String>) throws {
+    func restoreStatus(of saved: ObservedCIB, rebooted: Set<String>) throws {
         let tickets = XMLElement("tickets", children: saved.validTickets(rebooted: rebooted))
         for ticket in saved.tickets where ticket["granted"] == "true" && !tickets.children.contains(ticket) {
             session.console.warning(
@@ -179,7 +146,7 @@ struct MigratingCluster {
     }
 
     /// Replaces the staging configuration with that of `saved`, keeping the options that describe the running stack.
-    func loadConfiguration(of saved: MigrationCIB, over staging: MigrationCIB) throws {
+    func loadConfiguration(of saved: ObservedCIB, over staging: ObservedCIB) throws {
         var options: [String: String] = [:]
         for name in ["dc-version", "have-watchdog", "cluster-infrastructure"] { options[name] = staging.option(name) }
         try local.change(

@@ -78,7 +78,7 @@ struct Migration {
 
     /// Keeps what an administrator or an agent has changed since the CIB was saved.
     private mutating func adoptChanges(_ states: [MigrationNode.State]) throws {
-        var found: [MigrationCIB] = []
+        var found: [ObservedCIB] = []
         for (node, state) in zip(cluster.nodes, states) {
             guard let stack = state.running else { continue }
             let cib = cluster.read(try node.currentCIB(of: stack))
@@ -92,7 +92,7 @@ struct Migration {
         record.cib = try cluster.read(saved).updated(from: newest)
     }
 
-    private func requireMaintenance(_ cib: MigrationCIB, on node: MigrationNode) throws {
+    private func requireMaintenance(_ cib: ObservedCIB, on node: MigrationNode) throws {
         if cib.isInMaintenance { return }
         throw CommandFailure(
             .unsafe, "maintenance mode was turned off on \(node.name), so stopping the node would stop its resources",
@@ -106,7 +106,7 @@ struct Migration {
 
     /// Stops whatever is running, and starts `stack` with the saved CIB. Each step ends on all nodes before the next one
     /// begins, so the two stacks never run at the same time.
-    private func restart(as stack: ClusterStack, with saved: MigrationCIB) throws {
+    private func restart(as stack: ClusterStack, with saved: ObservedCIB) throws {
         try onEachNode("Stopping the resource manager") { try $0.stop(ClusterStack.allCases.map(\.managerUnit)) }
         // Corosync stops last, so that no Pacemaker node loses quorum.
         for node in cluster.nodes { try node.stop(["corosync.service"]) }
@@ -125,7 +125,7 @@ struct Migration {
         try onEachNode("Starting \(stack)") { try $0.start(stack, companions: recorded($0)?.companions ?? []) }
     }
 
-    private func verify(_ stack: ClusterStack, against saved: MigrationCIB) throws {
+    private func verify(_ stack: ClusterStack, against saved: ObservedCIB) throws {
         let live = try cluster.settle()
         session.console.print("Verifying that \(stack) will leave the resources as they are")
         let released = live.replacingOptions(["maintenance-mode": record.maintenanceMode ?? "false"])

@@ -14,14 +14,9 @@ struct MigrationChecks {
     private(set) var risks: [String] = []
     private(set) var warnings: [String] = []
 
-    /// The CPG groups of Pacemaker 2 and 3, sbd and Lockstep.
-    private static let ownGroups = [
-        "crmd", "cib", "attrd", "stonith-ng", "pacemakerd", "sbd:cluster", "lockstep.resource-manager", "lockstep.ais",
-    ]
-
     init(destination: ClusterStack) { self.destination = destination }
 
-    mutating func check(_ settings: ClusterSettings, against cib: MigrationCIB) {
+    mutating func check(_ settings: ClusterSettings, against cib: ObservedCIB) {
         if Set(settings.nodes.map { String($0.id.rawValue) }) != Set(cib.members.map(\.id)) {
             errors.append("the CIB and corosync.conf list different nodes. Remove the nodes that no longer exist.")
         }
@@ -39,7 +34,7 @@ struct MigrationChecks {
         }
     }
 
-    mutating func check(_ cib: MigrationCIB) {
+    mutating func check(_ cib: ObservedCIB) {
         for node in cib.members where !node.isOnline || node.isUnclean || node.isPending || node.isShuttingDown {
             errors.append("\(node.name) is not online. Start it, or remove it from the cluster.")
         }
@@ -71,14 +66,8 @@ struct MigrationChecks {
         }
     }
 
-    private mutating func checkOptions(_ cib: MigrationCIB) {
-        let sets = cib.propertySets.filter { $0.children.contains { $0["name"] == "maintenance-mode" } }
-        if sets.count > 1 || sets.first?.child("rule") != nil {
-            errors.append("maintenance-mode is set more than once or depends on a rule. Remove those settings.")
-        }
-        if Bool(flagText: cib.option("enable-startup-probes") ?? "") == false {
-            errors.append("enable-startup-probes is false, so running resources would not be found. Set it to true.")
-        }
+    private mutating func checkOptions(_ cib: ObservedCIB) {
+        errors += cib.maintenanceObstacles
         if let policy = cib.option("no-quorum-policy")?.lowercased(), ["suicide", "fence"].contains(policy) {
             errors.append(
                 "no-quorum-policy=\(policy) could reset a node during the switch. Set it to stop for the migration.")
@@ -100,7 +89,7 @@ struct MigrationChecks {
     }
 
     /// Checks a node, and compares it with the node on which the command runs (`local`).
-    mutating func check(_ facts: MigrationFacts, of node: String, id: String, local: MigrationFacts) {
+    mutating func check(_ facts: NodeFacts, of node: String, id: String, local: NodeFacts) {
         errors += facts[.rejection].map { "\(destination) cannot start on \(node): \($0)" }
         warnings += facts[.remark].filter { !warnings.contains($0) }
         if facts[.nodeID] != [id] {
@@ -116,9 +105,7 @@ struct MigrationChecks {
             warnings += facts[.corosyncOptions].map { "Lockstep ignores COROSYNC_OPTIONS=\($0) on \(node)" }
         }
         checkClients(facts, of: node)
-        errors += facts[.killer].map {
-            "systemd would kill the resources on \(node) when \($0) stops. Set KillMode=process: systemctl edit \($0)"
-        }
+        errors += facts.killModeErrors(on: node)
         errors += facts[.missingAgent].map { "\(destination) cannot use the agent \($0), which is active on \(node)" }
         risks += facts[.missingSecret].map { "\(node) lacks the secret \($0). Where it exists, run: cibsecret sync" }
         errors += facts[.disklessSBD].map { _ in
@@ -131,9 +118,9 @@ struct MigrationChecks {
     }
 
     /// Checks for programs that would lose their connection to the messaging layer.
-    private mutating func checkClients(_ facts: MigrationFacts, of node: String) {
-        let groups = facts[.group].filter { !Self.ownGroups.contains($0) && !$0.hasPrefix("pacemaker-") }
-        if !facts[.lockspace].isEmpty || groups.contains(where: { $0.hasPrefix("dlm:") }) {
+    private mutating func checkClients(_ facts: NodeFacts, of node: String) {
+        let groups = facts.clientGroups
+        if facts.usesDLM {
             errors.append(
                 "DLM is in use on \(node), and does not survive a restart of the messaging layer. Stop DLM and its "
                     + "users (GFS2, OCFS2, lvmlockd), and start them again after the migration.")
@@ -142,8 +129,7 @@ struct MigrationChecks {
             "the programs in the process group \($0) will lose their connection. Stop them first; to list them, run: "
                 + "corosync-cpgtool"
         }.filter { !risks.contains($0) }
-        let expected = MigrationFacts.restartableUnits + ["pacemaker.service", "sbd.service"]
-        risks += facts[.dependent].filter { !expected.contains($0) }.map {
+        risks += facts.affectedUnits.map {
             "systemd will stop \($0) on \(node) together with \(destination.other). Remove that dependency."
         }
         if !facts[.aisClient].isEmpty {

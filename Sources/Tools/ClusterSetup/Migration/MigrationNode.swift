@@ -5,7 +5,7 @@ internal import ToolReports
 internal import XMLTree
 
 /// The steps of a migration on one node. Each step can be repeated.
-struct MigrationNode {
+struct MigrationNode: ProcedureNode {
     struct State {
         /// Identifies the current boot of the node.
         var boot: String
@@ -15,57 +15,20 @@ struct MigrationNode {
         var record: MigrationRecord?
     }
 
-    /// The node ID.
     let id: String
     let host: ManagedHost
-    /// Identifies this run of the command; see `claim`.
     let owner: String
-    var name: String { host.name }
 
+    static let procedure = "migration"
     private static let recordFile = NodeDirectory.system.migrationRecord
-    private static let ownerFile = "/run/lockstep-migration"
-
-    /// Prefers Pacemaker's own tools, which work with both stacks. `real UNIT` fails for an alias of another unit.
-    /// Updating the unused SysV links would reload systemd twice per unit.
-    private static let prelude = """
-        PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin; unset CIB_file CIB_shadow CIB_user
-        export SYSTEMCTL_SKIP_SYSV=1
-        property() { systemctl show --value -p "$1" "$2"; }
-        real() { [ "$(property Id $1) $(property LoadState $1)" = "$1 loaded" ]; }
-        stopped() { ! real $1 || property ActiveState $1 | grep -qx 'inactive\\|failed'; }
-
-        """
-    private static let lock = "(umask 077; : >>\(ownerFile)); exec 9<\(ownerFile); flock 9\n"
-
-    /// Runs a script that changes nothing, and returns its output.
-    func query(_ script: String, to purpose: String, input: String = "") throws(CommandFailure) -> String {
-        try host.run(Self.prelude + script, to: purpose, input: input)
-    }
-
-    /// Waits for any step that an interrupted command left running, and makes all further steps of that command fail.
-    func claim() throws(CommandFailure) {
-        try host.run(Self.lock + "echo \(owner) >\(Self.ownerFile)", to: "lock \(Self.ownerFile)")
-    }
-
-    /// Runs a script that changes something, provided that the last `claim` was this command's.
-    func change(_ script: String, to purpose: String, input: String = "", advice: String? = nil) throws(CommandFailure)
-    {
-        let check = """
-            grep -qx \(owner) \(Self.ownerFile) ||
-                { echo the node has rebooted, or another migration command has taken over; exit 1; }
-
-            """
-        try host.run(Self.prelude + Self.lock + check + script, to: purpose, input: input, advice: advice)
-    }
 
     // MARK: - Reading
 
     func state() throws(CommandFailure) -> State {
-        // A container shares the kernel's boot ID with its host, so the start time of init is part of the identity.
         let lines = try query(
             """
             [ -d /run/systemd/system ] || { echo a migration requires systemd; exit 1; }
-            echo $(cat /proc/sys/kernel/random/boot_id)-$(cut -d' ' -f22 /proc/1/stat)
+            boot_id
             for unit in lockstepd.service pacemaker.service; do
                 real $unit || continue
                 for _ in $(seq 120); do [ -n "$(property Job $unit)" ] || break; sleep 1; done

@@ -5,11 +5,8 @@ internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
 
-/// A CIB from either cluster stack, and the documents that a migration derives from it.
-struct MigrationCIB {
-    /// The ID of an empty property set that identifies a staging CIB.
-    private static let stagingMark = "migration-in-progress"
-
+/// A CIB from Lockstep or Pacemaker, with what the scheduler concludes from it.
+struct ObservedCIB {
     let document: CIBDocument
     let status: ClusterStatus
     private let input: SchedulerInput
@@ -23,61 +20,13 @@ struct MigrationCIB {
         status = readClusterStatus(input)
     }
 
+    var now: WallTime { input.now }
     var propertySets: [XMLElement] { document.configuration.child("crm_config")?.children ?? [] }
-    var isStaging: Bool { propertySets.contains { $0.id == Self.stagingMark } }
     var isInMaintenance: Bool { status.summary.options.isInMaintenance }
     var members: [NodeCondition] { status.nodes.filter { $0.kind == .member } }
     var tickets: [XMLElement] { document.status.child("tickets")?.children ?? [] }
 
     func option(_ name: String) -> String? { propertySets.flatMap(\.children).first { $0["name"] == name }?["value"] }
-
-    // MARK: - What is carried over
-
-    /// Returns the CIB with which `stack` starts. It has no resources except fence devices, and fencing is disabled.
-    ///
-    /// Without resources, nothing is probed before the transient attributes are back; some agents would report a
-    /// failure. The fence devices start where they ran before, because they count when resources are balanced.
-    func staging(for stack: ClusterStack) -> XMLElement {
-        let options = [
-            ("stonith-enabled", "false"), ("no-quorum-policy", "ignore"), ("stop-orphan-resources", "false"),
-            ("symmetric-cluster", "false"), ("enable-acl", option("enable-acl") ?? "false"), ("dc-deadtime", "5s"),
-        ].map { XMLElement("nvpair", ["id": "cib-bootstrap-options-\($0)", "name": $0, "value": $1]) }
-        let sets = [
-            XMLElement("cluster_property_set", ["id": "cib-bootstrap-options"], children: options),
-            XMLElement("cluster_property_set", ["id": Self.stagingMark]),
-        ]
-        let devices = standaloneFenceDevices
-        let locations = devices.map { device, node in
-            let id = device.id ?? ""
-            return XMLElement(
-                "rsc_location", ["id": "\(Self.stagingMark)-\(id)", "rsc": id, "node": node, "score": "INFINITY"])
-        }
-        let sections = [
-            XMLElement("crm_config", children: sets),
-            XMLElement("nodes", children: members.map { XMLElement("node", ["id": $0.id, "uname": $0.name]) }),
-            XMLElement("resources", children: devices.map(\.device)), XMLElement("constraints", children: locations),
-        ]
-        var root = document.storageForm
-        root.children = [XMLElement("configuration", children: sections)]
-        for name in ["dc-uuid", "have-quorum", "no-quorum-panic"] { root[name] = nil }
-        // Pacemaker refuses a feature set that is newer than its own, and fills in a missing one.
-        root["crm_feature_set"] = stack == .lockstep ? CIBDocument.featureSet : nil
-        return root
-    }
-
-    /// The running fence devices that are valid without the rest of the configuration, with their nodes.
-    private var standaloneFenceDevices: [(device: XMLElement, node: String)] {
-        (document.section(.resources)?.children("primitive") ?? []).compactMap { primitive in
-            var device = primitive
-            device.removeChildren { !["instance_attributes", "operations"].contains($0.name) }
-            var hasReferences = false
-            device.forEachDescendant { if $0["id-ref"] != nil { hasReferences = true } }
-            guard device["class"] == "stonith", !hasReferences,
-                let place = status.resources(named: device.id ?? "").first?.places.first
-            else { return nil }
-            return (device, place.node)
-        }
-    }
 
     /// Returns the transient attributes, except those that describe the daemons or that ask for a shutdown or fencing.
     ///
@@ -95,35 +44,17 @@ struct MigrationCIB {
         }
     }
 
-    /// Returns the tickets that a cluster would still have: none if all nodes have rebooted, and none whose booth lease
-    /// has expired. Another site may hold those by now.
-    func validTickets(rebooted: Set<String>) -> [XMLElement] {
-        if members.allSatisfy({ rebooted.contains($0.id) }) { return [] }
-        return tickets.filter { Int64($0["expires"] ?? "") ?? .max > input.now.seconds }
-    }
-
-    /// Returns the whole CIB with new values for options that it already has.
-    func replacingOptions(_ values: [String: String]) -> XMLElement {
-        var sets = propertySets
-        for set in sets.indices {
-            for (index, pair) in sets[set].children.enumerated() {
-                if let value = values[pair["name"] ?? ""] { sets[set].children[index]["value"] = value }
-            }
+    /// The settings that make it unsafe to restart a daemon in maintenance mode.
+    var maintenanceObstacles: [String] {
+        var errors: [String] = []
+        let sets = propertySets.filter { $0.children.contains { $0["name"] == "maintenance-mode" } }
+        if sets.count > 1 || sets.first?.child("rule") != nil {
+            errors.append("maintenance-mode is set more than once or depends on a rule. Remove those settings.")
         }
-        var root = document.root
-        root.withChild("configuration") { $0.withChild("crm_config") { $0.children = sets } }
-        return root
-    }
-
-    /// Returns this CIB with the configuration and ticket changes that were made in `live` since it was saved.
-    func updated(from live: MigrationCIB) throws(CIBFailure) -> CIBDocument {
-        var root = live.document.root
-        root.withChild("status") { status in
-            status = document.status
-            let unchanged = tickets.filter { saved in !live.tickets.contains { $0.id == saved.id } }
-            status.withChild("tickets") { $0.children = unchanged + live.tickets }
+        if Bool(flagText: option("enable-startup-probes") ?? "") == false {
+            errors.append("enable-startup-probes is false, so running resources would not be found. Set it to true.")
         }
-        return try CIBDocument(root)
+        return errors
     }
 
     // MARK: - Verification
@@ -158,7 +89,7 @@ struct MigrationCIB {
 
     /// Describes how the state of the resources differs from that in `before`. What ran on the nodes with the IDs in
     /// `rebooted` is expected to be gone.
-    func differences(from before: MigrationCIB, rebooted: Set<String>) -> [String] {
+    func differences(from before: ObservedCIB, rebooted: Set<String>) -> [String] {
         let (old, new) = (before.roles(except: rebooted), roles(except: rebooted))
         return old.subtracting(new).sorted().map { "no longer found: \($0)" }
             + new.subtracting(old).sorted().map { "newly found: \($0)" }
@@ -185,6 +116,6 @@ struct MigrationCIB {
 }
 
 extension ResourceCondition {
-    fileprivate var agent: AgentName? { if case .primitive(let agent) = kind { agent } else { nil } }
-    fileprivate var isFenceDevice: Bool { agent?.standard == "stonith" }
+    var agent: AgentName? { if case .primitive(let agent) = kind { agent } else { nil } }
+    var isFenceDevice: Bool { agent?.standard == "stonith" }
 }

@@ -1,0 +1,36 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ToolReports
+
+/// Whether a procedure may take its next step, and if not, why.
+enum Readiness: Equatable {
+    case ready
+    case waiting(String)
+    /// Waiting longer would not help.
+    case failed(String)
+}
+
+extension Session {
+    /// Polls until `check` is ready. An error is a reason to wait, because a daemon may still be starting.
+    func wait(upTo seconds: Int, every pause: Duration, _ check: () throws -> Readiness) throws(CommandFailure) {
+        let deadline = ContinuousClock.now + .seconds(seconds)
+        defer { console.progress("") }
+        while true {
+            let readiness: Readiness
+            do { readiness = try check() } catch {
+                readiness = .waiting((error as? CommandFailure)?.message ?? "\(error)")
+            }
+            switch readiness {
+            case .ready: return
+            case .failed(let reason): throw CommandFailure(.failure, reason)
+            case .waiting(let reason):
+                guard ContinuousClock.now < deadline else {
+                    throw CommandFailure(
+                        .timeout, "gave up after \(seconds) s: \(reason)", advice: "To wait longer, use --timeout.")
+                }
+                console.progress("Waiting: \(reason)")
+            }
+            facilities.pause(pause)
+        }
+    }
+}

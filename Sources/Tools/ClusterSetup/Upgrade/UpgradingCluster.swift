@@ -1,0 +1,141 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Scheduler
+internal import ToolReports
+
+/// Reads and changes the cluster during a rolling upgrade, through the local daemon and over SSH.
+struct UpgradingCluster {
+    let nodes: [UpgradeNode]
+    /// The node on which the command runs.
+    let local: UpgradeNode
+    /// How many seconds to wait at each step.
+    let timeout: Int
+    private let configuration: LocalCorosyncConfiguration
+    private let session: Session
+
+    init(_ session: Session, timeout: Int) throws(CommandFailure) {
+        self.session = session
+        self.timeout = timeout
+        configuration = try LocalCorosyncConfiguration(session)
+        (nodes, local) = try UpgradeNode.all(in: configuration, session)
+    }
+
+    func node(_ name: String) throws(CommandFailure) -> UpgradeNode {
+        if let node = nodes.first(where: { $0.name == name }) { return node }
+        throw .noSuchObject("node \"\(name)\" is not in corosync.conf")
+    }
+
+    func read(_ document: CIBDocument) -> ObservedCIB { ObservedCIB(document, at: session.facilities.now()) }
+
+    func health() throws(CommandFailure) -> UpgradeHealth {
+        let connection = try session.connection()
+        guard let activity = try connection.activity() else {
+            throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
+        }
+        return UpgradeHealth(cib: read(try connection.document()), activity: activity)
+    }
+
+    /// Checks whether the daemon on a node can be restarted.
+    ///
+    /// - Parameter isDrained: Whether the resources have left, so that the remaining clients are known.
+    func examine(_ node: UpgradeNode, _ cib: ObservedCIB, drains: Bool, isDrained: Bool = false) throws -> UpgradeChecks
+    {
+        var checks = UpgradeChecks(node: node.name)
+        var groups: [String] = []
+        if configuration.settings.lockstep.messaging == .builtIn {
+            let messaging = try session.facilities.observeMessaging(session.root)
+            groups = messaging.groups.filter { $0.members.contains { String($0.node) == node.id } }.map(\.name)
+            // With a witness, a node that shuts down hands over to its peer.
+            if nodes.count > 1, configuration.settings.witness == nil {
+                let votes = messaging.nodes.first { String($0.id) == node.id }?.votes ?? 0
+                checks.checkQuorum(
+                    remaining: Int(messaging.quorum.totalVotes) - Int(votes), needed: Int(messaging.quorum.quorum))
+            }
+        }
+        _ = try node.host.corosyncConfiguration(matching: configuration, session)
+        let facts = try node.facts(groups: groups)
+        checks.checkInstallation(facts, id: node.id)
+        if drains { try checks.checkDrain(cib) } else { checks.checkInPlace(cib) }
+        if isDrained || !drains { checks.checkClients(facts, isDrained: drains) }
+        return checks
+    }
+
+    // MARK: - Waiting
+
+    func wait(_ check: () throws -> Readiness) throws(CommandFailure) {
+        try session.wait(upTo: timeout, every: .milliseconds(200), check)
+    }
+
+    /// Waits until the cluster is healthy and `obstacle` returns `nil`, and returns the CIB.
+    ///
+    /// - Parameter failures: The failures to ignore, or `nil` to ignore all.
+    @discardableResult func settle(
+        accepting failures: [String]?, _ obstacle: (UpgradeHealth) throws -> String? = { _ in nil }
+    ) throws(CommandFailure) -> ObservedCIB {
+        var wasReady = false
+        try wait {
+            let isSecondTime = wasReady
+            wasReady = false
+            guard try session.connection().activity()?.phase == .member else {
+                return .waiting("\(local.name) is not online")
+            }
+            let health = try health()
+            let readiness = health.readiness(accepting: failures ?? health.failures)
+            guard readiness == .ready else { return readiness }
+            wasReady = true
+            // The DC also appears idle for a moment before it reacts to a change.
+            guard isSecondTime else { return .waiting("the cluster is settling") }
+            return try obstacle(health).map(Readiness.waiting) ?? .ready
+        }
+        return try health().cib
+    }
+
+    /// Waits until a node accepts logins, in another boot than `boot` if that is given.
+    func reach(_ node: UpgradeNode, after boot: String? = nil) throws(CommandFailure) -> UpgradeNode.Incarnation {
+        var present = UpgradeNode.Incarnation(boot: "")
+        try session.wait(upTo: timeout, every: .seconds(2)) {
+            present = try node.incarnation()
+            return present.boot == boot ? .waiting("\(node.name) has not rebooted") : .ready
+        }
+        try requireOwnership()
+        try node.reclaim()
+        return present
+    }
+
+    // MARK: - Changing
+
+    func requireOwnership() throws(CommandFailure) { try local.change("true", to: "continue") }
+
+    func edit(_ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void) throws(CommandFailure) {
+        session.invalidateCachedCIB()
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            try requireOwnership()
+            try change(&draft)
+        }
+    }
+
+    func startDaemon(on node: UpgradeNode, restarts: Bool = false) throws(CommandFailure) {
+        try node.startDaemon(
+            restarts: restarts, hasQuorumDevice: configuration.settings.quorum.device != nil, timeout: timeout)
+    }
+
+    /// Gives a node the transient attributes that it had in `saved`, and repeats the probes that failed without them.
+    func restoreAttributes(of node: String, from saved: ObservedCIB) throws(CommandFailure) {
+        try requireOwnership()
+        let connection = try session.connection()
+        let attributes = saved.transientAttributes(except: []).filter { $0.node == node }
+        if attributes.isEmpty { return }
+        for (_, name, value) in attributes {
+            try connection.setAttribute(node: node, name: name, value: value, lifetime: .reboot)
+        }
+        let probe = "_monitor_0"
+        for failure in try health().cib.status.failures where failure.node == node && failure.key.hasSuffix(probe) {
+            try connection.perform(.cleanup(resource: String(failure.key.dropLast(probe.count)), node: node))
+        }
+    }
+}
