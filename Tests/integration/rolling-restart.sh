@@ -1,28 +1,21 @@
 #!/bin/bash
 # `crm cluster upgrade` on three nodes of the same version under HTTP load: refusals, a node that does not come back, resuming from that
 # node, draining, a takeover, and aborting. upgrade.sh adds packages, systemd, SSH, reboots and the previous protocol version.
-# shellcheck source-path=SCRIPTDIR source=library.sh
-. "$(dirname "$0")/library.sh"
-need_root
-need unshare nsenter python3 /usr/lib/ocf/resource.d/pacemaker/attribute
+# shellcheck source-path=SCRIPTDIR source=../harness/guide-nodes.sh
+. "$(dirname "$0")/../harness/guide-nodes.sh"
+need python3 /usr/lib/ocf/resource.d/pacemaker/attribute
 # shellcheck source=../harness/upgrade-trio.sh
 . "$top/Tests/harness/upgrade-trio.sh"
 shell() { typed "$@"; }
 
-make_layer
-printf '127.0.0.1 localhost\n10.0.0.1 alpha\n10.0.0.2 beta\n10.0.0.3 gamma\n' >"$layer/etc/hosts"
-install "$top/Tests/integration/programs/fake-ssh.py" "$layer/usr/local/bin/ssh"
+use_ssh
 # While /run/broken exists, the node's daemon stops but does not start again.
 install -D /dev/stdin "$layer/usr/sbin/lockstep" <<'END'
 #!/bin/sh
 if [ -e /run/broken ] && [ "$1" = cluster ]; then /usr/local/bin/lockstep cluster stop; exit 1; fi
 exec /usr/local/bin/lockstep "$@"
 END
-subnets=10.0.0 make_namespaces "${nodes[@]}"
-for node in "${nodes[@]}"; do
-    clusterctl boot-overlay "$node" "$layer"
-    typed "$node" "setsid -f ssh --serve >/dev/null 2>&1"
-done
+for node in "${nodes[@]}"; do machine_on "$node"; done
 form_cluster ""
 start_load
 first=$(daemons "${nodes[@]}") others=$(daemons alpha gamma)

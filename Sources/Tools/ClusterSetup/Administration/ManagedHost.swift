@@ -11,6 +11,8 @@ struct ManagedHost {
     let name: String
     /// The SSH destination, or `nil` for this host.
     let login: String?
+    /// Whether to hide SSH's own messages, while the host is expected to be down.
+    var isQuiet = false
 
     /// The scripts share one connection per host, so that SSH asks for a password at most once.
     private static let sshOptions = [
@@ -32,6 +34,7 @@ struct ManagedHost {
         var child = Subprocess("/bin/sh", ["-c", command])
         if let login { child = try sshProcess(to: login, options: Self.sshOptions, command) }
         child.input = input.isEmpty ? .null : .bytes(Array(input.utf8))
+        if isQuiet { child.errorOutput = .null }
         let result: (termination: Subprocess.Termination, output: [UInt8])
         do { result = try child.capture() } catch { throw CommandFailure(.failure, "cannot run \(error)") }
         let output = String(decoding: result.output, as: UTF8.self)

@@ -94,7 +94,9 @@ struct MigratingCluster {
 
     /// Polls until `obstacle` returns `nil`. An error counts as an obstacle, because the daemons may still be starting.
     func wait(_ obstacle: () throws -> String?) throws(CommandFailure) {
-        try session.wait(upTo: timeout, every: .milliseconds(500)) { try obstacle().map(Readiness.waiting) ?? .ready }
+        try Readiness.wait(upTo: timeout, every: .milliseconds(500), session) {
+            try obstacle().map(Readiness.waiting) ?? .ready
+        }
     }
 
     /// Waits until all nodes are online and the DC has been idle twice in a row, and returns the CIB.

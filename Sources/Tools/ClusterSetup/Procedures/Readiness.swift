@@ -10,11 +10,13 @@ enum Readiness: Equatable {
     case failed(String)
 }
 
-extension Session {
+extension Readiness {
     /// Polls until `check` is ready. An error is a reason to wait, because a daemon may still be starting.
-    func wait(upTo seconds: Int, every pause: Duration, _ check: () throws -> Readiness) throws(CommandFailure) {
+    static func wait(upTo seconds: Int, every pause: Duration, _ session: Session, _ check: () throws -> Readiness)
+        throws(CommandFailure)
+    {
         let deadline = ContinuousClock.now + .seconds(seconds)
-        defer { console.progress("") }
+        defer { session.console.progress("") }
         while true {
             let readiness: Readiness
             do { readiness = try check() } catch {
@@ -28,9 +30,9 @@ extension Session {
                     throw CommandFailure(
                         .timeout, "gave up after \(seconds) s: \(reason)", advice: "To wait longer, use --timeout.")
                 }
-                console.progress("Waiting: \(reason)")
+                session.console.progress("Waiting: \(reason)")
             }
-            facilities.pause(pause)
+            session.facilities.pause(pause)
         }
     }
 }

@@ -68,7 +68,7 @@ struct UpgradingCluster {
     // MARK: - Waiting
 
     func wait(_ check: () throws -> Readiness) throws(CommandFailure) {
-        try session.wait(upTo: timeout, every: .milliseconds(200), check)
+        try Readiness.wait(upTo: timeout, every: .milliseconds(200), session, check)
     }
 
     /// Waits until the cluster is healthy and `obstacle` returns `nil`, and returns the CIB.
@@ -98,8 +98,10 @@ struct UpgradingCluster {
     /// Waits until a node accepts logins, in another boot than `boot` if that is given.
     func reach(_ node: UpgradeNode, after boot: String? = nil) throws(CommandFailure) -> UpgradeNode.Incarnation {
         var present = UpgradeNode.Incarnation(boot: "")
-        try session.wait(upTo: timeout, every: .seconds(2)) {
-            present = try node.incarnation()
+        var host = node.host
+        host.isQuiet = true
+        try Readiness.wait(upTo: timeout, every: .seconds(2), session) {
+            present = try UpgradeNode(id: node.id, host: host, owner: node.owner).incarnation()
             return present.boot == boot ? .waiting("\(node.name) has not rebooted") : .ready
         }
         try requireOwnership()
