@@ -97,6 +97,7 @@ lint: ## check the format of the sources, the C headers, the scripts, and the wo
 	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
+	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
 	@flake8 $(PYTHON_FILES)
 	@tools/prose --self-test && tools/prose
 	@tools/quoted-messages

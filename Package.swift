@@ -29,6 +29,13 @@ let lateLibXML2: [LinkerSetting] = [
         ["-Xclang-linker", "--config=\(Context.packageDirectory)/tools/link/daemon"], .when(platforms: [.linux]))
 ]
 
+/// The files of the web UI. `PageFiles` serves them.
+let webFiles = [
+    "page.html", "page.css", "api.js", "cluster.js", "constraints.js", "create.js", "details.js", "dialog.js", "dom.js",
+    "fencing.js", "form.js", "graph.js", "health.js", "history.js", "main.js", "overview.js", "preview.js",
+    "resources.js", "transition.js",
+]
+
 func library(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(name: name, dependencies: dependencies, swiftSettings: strict)
 }
@@ -349,7 +356,7 @@ let package = Package(
                     dependencies: [
                         "CLinux", "ClusterTypes", "CMicroHTTPD", "JSONText", "NetworkAddresses", "TLSSessions",
                     ],
-                    resources: ["html", "css", "js"].map { .embedInCode("Page/page.\($0)") }, swiftSettings: strict),
+                    resources: webFiles.map { .embedInCode("Page/\($0)") }, swiftSettings: strict),
                 tests("WebServer", ["HTTPMessages", "JSONText"]),
                 .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
                 library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
@@ -401,7 +408,7 @@ let package = Package(
                 library(
                     "WebConsole",
                     [
-                        "Accounts", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
+                        "Accounts", "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "JSONText", "LocalIPC", "NetworkAddresses",
                         "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",

@@ -1,39 +1,12 @@
 #!/bin/bash
 # The web UI of a node, in Chromium: a reader watches a node die and a service move, and reads why; an operator moves it back after a
 # look at what would happen. Besides: who may log in, what the rules leave to him, and the metrics as Prometheus reads them.
-# shellcheck source-path=SCRIPTDIR source=library.sh
-[ "$(id -u)" != 0 ] || [ -n "${OWN_ACCOUNTS:-}" ] || exec env OWN_ACCOUNTS=yes unshare --mount bash "$0"
-. "$(dirname "$0")/library.sh"
-need_root
-need unshare curl perl chromium chromedriver promtool
-/usr/bin/python3 -c 'import selenium' 2>/dev/null || skip "python3-selenium is not installed"
+# shellcheck source-path=SCRIPTDIR source=web-library.bash
+. "$(dirname "$0")/web-library.bash"
+need promtool
 
-# Accounts that only this test has, with passwords: a reader, an operator, and a user who is not a member.
-password=open-sesame
-for file in passwd group shadow; do cp /etc/$file "$scratch/$file"; done
-grep -q '^haclient:' "$scratch/group" || echo 'haclient:x:60999:' >>"$scratch/group"
-grep -q '^hacluster:' "$scratch/passwd" || echo 'hacluster:x:60998:60999::/:/usr/sbin/nologin' >>"$scratch/passwd"
-number=61000
-for name in reader operator stranger; do
-    echo "$name:x:$number:$number::/:/bin/sh" >>"$scratch/passwd"
-    echo "$name:x:$number:" >>"$scratch/group"
-    echo "$name:$(perl -e 'print crypt($ARGV[0], "\$6\$lockstep\$")' $password):20000:0:99999:7:::" >>"$scratch/shadow"
-    number=$((number + 1))
-done
-sed -i '/^haclient:/ { s/:$/:reader/; /reader/! s/$/,reader/; s/$/,operator/ }' "$scratch/group"
-chmod 644 "$scratch/passwd" "$scratch/group"
-chmod 600 "$scratch/shadow"
-for file in passwd group shadow; do mount --bind "$scratch/$file" /etc/$file; done
-
-no_op_fence_agent
 make_pair
-for node in n1 n2; do
-    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/fence" >>"$scratch/$node/etc/corosync.conf"
-    # As the package has it: who serves the page may read what the node did.
-    install -d -m 2750 -g haclient "$scratch/$node/var/log"
-    start_node $node
-done
-wait_for 20 "both nodes online" both_online n1
+start_web_nodes n1 n2
 on n1 configure load update - >/dev/null <<'CRM'
 primitive fence stonith:fence_known params pcmk_host_list="n1 n2"
 primitive shop ocf:pacemaker:Dummy op monitor interval=10s
@@ -47,9 +20,7 @@ acl_target operator work
 property enable-acl=true
 CRM
 wait_for 20 "the service" runs_on n1 shop n1
-chmod 755 "$scratch/n2" "$scratch/n2/run"
 
-on_page() { in_node n2 env LOCKSTEP_ROOT="$scratch/n2" "$bin/lockstep" web "$@"; }
 on_page status | grep -q 'is disabled' || fail "the web UI is enabled by default: $(on_page status)"
 on_page enable >"$scratch/said" || fail "no page: $(cat "$scratch/said")"
 grep -q 'Fingerprint: *[0-9A-F:]\{95\}$' "$scratch/said" || fail "no fingerprint: $(cat "$scratch/said")"
@@ -102,6 +73,8 @@ expect 200 /api/login "${json[@]}" -d "$(log_in reader $password)" -c "$scratch/
 expect 200 /api/who -b "$scratch/jar"
 expect 403 /api/plan "${json[@]}" -b "$scratch/jar" -d '{"action":"stop","object":"shop"}'
 expect 403 /api/do "${json[@]}" -b "$scratch/jar" -d '{"action":"stop","object":"shop"}'
+expect 403 /api/do "${json[@]}" -b "$scratch/jar" -d '{"action":"stop","object":"--force"}'
+expect 200 /api/login "${json[@]}" -d "$(log_in operator $password)" -c "$scratch/jar"
 expect 422 /api/do "${json[@]}" -b "$scratch/jar" -d '{"action":"stop","object":"--force"}'
 expect 200 /api/logout "${json[@]}" -b "$scratch/jar" -d '{}'
 expect 401 /api/who -b "$scratch/jar"
@@ -125,7 +98,7 @@ asked=$(in_node n2 grep -c 'lockstep.sock$' /proc/net/unix)
 
 # The scenario in the browser, which says what shall happen to the cluster meanwhile.
 coproc browser {
-    in_node client /usr/bin/python3 "$top/Tests/integration/web-page.py" https://10.97.0.2:7630/ $password "${PICTURES:-}" 2>&1
+    browse "$top/Tests/integration/web-page.py" 2>&1
 }
 # shellcheck disable=SC2154 # coproc sets it
 browser_process=$browser_PID

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Accounts
 internal import CIB
 internal import ClusterClient
 internal import ClusterCommands
@@ -30,6 +31,8 @@ final class ClusterWebBackend: WebBackend {
         var messaging: (answer: JSON, isValidUntil: ContinuousClock.Instant)?
     }
     private let memory = Mutex(Memory())
+    /// Held during a history request, so that users cannot start many privileged processes at once.
+    private let historyLock = Mutex(())
 
     init(
         root: String?, programName: String, dispatcher: any CommandDispatcher, helperSocket: String,
@@ -78,23 +81,23 @@ final class ClusterWebBackend: WebBackend {
         switch (request.method, request.path) {
         case ("GET", "/api/who"): return WebResponse(.object(["user": .string(user)]))
         case ("GET", "/api/live"): return WebResponse { [self] in StatusEventStream(self, user) }
-        case ("POST", "/api/explain"): return answering(request, user, explain)
-        case ("POST", "/api/resource"): return answering(request, user, choices)
-        case ("POST", "/api/node"):
-            return answering(request, user) { order, user in
-                .object(["may": permitted(["standby", "online"], try WebAction.name(order["node"]), user)])
-            }
-        case ("POST", "/api/plan"): return answering(request, user, plan)
-        case ("POST", "/api/do"): return answering(request, user, perform)
-        default: return .failure(404, "unknown API endpoint \(request.path)")
+        default: break
         }
-    }
-
-    private func answering(
-        _ request: WebRequest, _ user: String, _ body: (JSON, String) throws -> JSON
-    ) -> WebResponse {
-        guard let order = request.json else { return .failure(422, "the request body must be a JSON object") }
-        do { return WebResponse(try body(order, user)) } catch let failure as CommandFailure {
+        guard request.method == "POST",
+            let endpoint = WebEndpoint(rawValue: String(request.path.dropFirst("/api/".count)))
+        else {
+            return .failure(404, "unknown API endpoint \(request.path)")
+        }
+        do {
+            let output = CapturedOutput()
+            let cluster = try cluster(for: user, output)
+            guard let body = request.json else { return .failure(422, "the request body must be a JSON object") }
+            return WebResponse(try endpoint.answer(body, cluster, output))
+        } catch let invalid as InvalidFields {
+            let fields = invalid.reasons.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }
+            return WebResponse(
+                status: 422, .object(["error": .string("some values are not valid"), "fields": .object(fields)]))
+        } catch let failure as CommandFailure {
             let status =
                 switch failure.code {
                 case .insufficientPrivileges: 403
@@ -103,58 +106,22 @@ final class ClusterWebBackend: WebBackend {
                 case .disconnected, .timeout, .unavailable: 503
                 default: 409
                 }
-            return .failure(status, failure.message, advice: failure.advice)
+            // The web UI has no equivalent of --force.
+            let advice = failure.advice?.split(separator: ". ").filter { !$0.contains("--force") }.joined(
+                separator: ". ")
+            return .failure(status, failure.message, advice: advice)
         } catch { return .failure(500, "\(error)") }
     }
 
-    /// Returns the explanation of a resource's placement.
-    private func explain(_ order: JSON, _ user: String) throws -> JSON {
-        let name = try WebAction.name(order["resource"])
-        let said = CapturedOutput()
-        try session(for: user, said).run(["explain", name, "--output-as=json"])
-        return (try? JSON(parsing: Array(said.output.utf8))) ?? .null
-    }
-
-    /// Returns the actions that the user may perform on a resource, and whether the resource has been moved. The web UI
-    /// requests this separately from the placement explanation, because it takes longer.
-    private func choices(_ order: JSON, _ user: String) throws -> JSON {
-        let object = try WebAction.name(order["resource"])
-        let constraints =
-            try session(for: user, CapturedOutput()).currentDraft().configuration.child("constraints")?.children ?? []
-        return .object([
-            "may": permitted(["start", "stop", "move", "clear", "cleanup"], object, user),
-            "moved": .bool(constraints.contains { $0["rsc"] == object && $0.id?.hasPrefix("cli-") == true }),
-        ])
-    }
-
-    /// Returns those of the given actions that the ACLs permit for the user.
-    private func permitted(_ verbs: [String], _ object: String, _ user: String) -> JSON {
-        let node = try? session(for: user, CapturedOutput()).currentDraft().nodeNames.first
-        return .array(
-            verbs.filter { verb in
-                let order = JSON.object([
-                    "action": .string(verb), "object": .string(object), "node": node.map(JSON.string),
-                ])
-                do { _ = try WebAction(order).dryRun(for: user, self, isBrief: true) } catch {
-                    return (error as? CommandFailure)?.code != .insufficientPrivileges
-                }
-                return true
-            }.map(JSON.string))
-    }
-
-    private func plan(_ order: JSON, _ user: String) throws -> JSON {
-        let plan = try WebAction(order).dryRun(for: user, self)
-        return .object([
-            "does": .array(plan.phrases.map(JSON.string)), "remarks": .array(plan.remarks.map(JSON.string)),
-        ])
-    }
-
-    private func perform(_ order: JSON, _ user: String) throws -> JSON {
-        let said = CapturedOutput()
-        let session = session(for: user, said)
-        session.reportsImpact = false
-        try session.run(try WebAction(order).words(session))
-        return .object(["remarks": .array(said.remarks.map(JSON.string))])
+    private func cluster(for user: String, _ output: CapturedOutput) throws -> UserCluster {
+        try UserCluster(
+            session(for: nil, output).connection().document(), live: session(for: user, output).connection(),
+            subject: ACLSubject(restricted: user, groups: Account(name: user)?.memberships ?? []),
+            makeSession: { [self] in session(for: user, $1, connection: $0) },
+            history: { [self] newest, count in
+                let request = PrivilegedRequest.history(newest: newest, count: count)
+                return try HistoryPage(decoding: historyLock.withLock { _ in try request.run(at: helperSocket) })
+            })
     }
 
     // MARK: Running commands
@@ -168,9 +135,9 @@ final class ClusterWebBackend: WebBackend {
             if stream == .output { output += text } else { messages += text }
         }
 
-        /// The command's notes and warnings, without their prefixes.
+        /// The command's notes and warnings, without their prefixes and without any secrets that they quote.
         var remarks: [String] {
-            messages.split(separator: "\n").map { line in
+            Redaction().text(messages).split(separator: "\n").map { line in
                 for kind in ["INFO: ", "WARNING: "] where line.hasPrefix(kind) {
                     return String(line.dropFirst(kind.count))
                 }

@@ -11,8 +11,8 @@ internal import SystemAccess
 internal import ToolReports
 internal import WebServer
 
-/// A request from the unprivileged web server to its privileged helper: check a password, check an account, or query
-/// the cluster layer.
+/// A request from the unprivileged web server to its privileged helper: check a password, check an account, query
+/// the cluster layer, or read the configuration history.
 ///
 /// Each request runs in its own process, so that a slow or broken PAM module cannot delay other requests.
 enum PrivilegedRequest {
@@ -25,6 +25,8 @@ enum PrivilegedRequest {
     /// Checks whether a logged-in account may still use the web UI.
     case account(WebLogin)
     case messaging
+    /// Reads a `HistoryPage`.
+    case history(newest: Int, count: Int)
 
     private var json: JSON {
         switch self {
@@ -35,6 +37,8 @@ enum PrivilegedRequest {
                 "user": .string(login.user), "stamp": .string(login.passwordStamp), "origin": .string(login.origin),
             ])
         case .messaging: .object([])
+        case .history(let newest, let count):
+            .object(["newest": .integer(Int64(newest)), "count": .integer(Int64(count))])
         }
     }
 
@@ -142,6 +146,9 @@ enum PrivilegedRequest {
             return .object(["user": .string(login.user), "stamp": .string(login.passwordStamp)])
         }
         do throws(CommandFailure) {
+            if let newest = order["newest"]?.integer, let count = order["count"]?.integer {
+                return try HistoryPage(root: session.root, newest: Int(newest), count: Int(count)).encoded
+            }
             var snapshot = try session.facilities.observeMessaging(session.root)
             (snapshot.map, snapshot.statistics) = ([], [])
             return snapshot.json

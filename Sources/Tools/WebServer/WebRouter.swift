@@ -43,11 +43,8 @@ package final class WebRouter: Sendable {
     package init(_ desk: any WebBackend) { self.desk = desk }
 
     package func answer(_ request: WebRequest) -> WebResponse {
+        if request.method == "GET", let file = PageFiles.response(for: request.path) { return file }
         switch (request.method, request.path) {
-        case ("GET", "/"): return WebResponse(type: "text/html; charset=utf-8", body: PackageResources.page_html)
-        case ("GET", "/page.css"): return WebResponse(type: "text/css; charset=utf-8", body: PackageResources.page_css)
-        case ("GET", "/page.js"):
-            return WebResponse(type: "text/javascript; charset=utf-8", body: PackageResources.page_js)
         case ("GET", "/metrics"):
             var answer = desk.metrics(for: request)
             answer.isAuthenticated = answer.status == 200

@@ -1,7 +1,7 @@
 internal import CIB
 internal import ClusterClient
-internal import ClusterSession
-internal import CommandLineSupport
+package import ClusterSession
+package import CommandLineSupport
 internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
@@ -55,7 +55,7 @@ func undoChange(_ session: Session, _ arguments: Arguments) throws {
         "reverted change \(change.number). To review the result, run: \(session.programName) history changes")
 }
 
-func revertChange(_ change: ConfigurationChange, _ session: Session) throws(CommandFailure) {
+package func revertChange(_ change: ConfigurationChange, _ session: Session) throws(CommandFailure) {
     var former = change.new.root
     former.withChild("configuration") { $0 = change.old.configuration }
     var patch: CIBPatch

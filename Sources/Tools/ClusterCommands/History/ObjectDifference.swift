@@ -1,14 +1,14 @@
-internal import CIB
+package import CIB
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 
 /// The differences between two configurations as readable lines. For a modified object, only the changed parts are
 /// listed.
-struct ObjectDifference {
-    private(set) var removed: [String] = []
-    private(set) var added: [String] = []
+package struct ObjectDifference: Equatable {
+    package private(set) var removed: [String] = []
+    package private(set) var added: [String] = []
 
-    init(from old: CIBDocument, to new: CIBDocument) {
+    package init(from old: CIBDocument, to new: CIBDocument) {
         let (before, after) = (Self.texts(old), Self.texts(new))
         let known = Dictionary(before.map { ($0.name, $0.parts) }) { first, _ in first }
         let names = Set(after.map(\.name))

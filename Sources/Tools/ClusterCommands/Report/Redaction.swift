@@ -1,4 +1,4 @@
-internal import Agents
+package import Agents
 internal import ClusterTypes
 internal import Glibc
 internal import RegularExpressions
@@ -19,7 +19,7 @@ package final class Redaction {
     ///   - extraNames: A regular expression for additional parameter names whose values must be redacted.
     ///   - secrets: The secret resource parameters stored on this node. Older CIBs may contain them in plain text, and
     ///     agents may have logged them.
-    init(extraNames: String? = nil, secrets: [Secret] = []) {
+    package init(extraNames: String? = nil, secrets: [Secret] = []) {
         if let extraNames { self.extraNames = PatternExpression(extraNames) } else { self.extraNames = nil }
         secretNames = Set(secrets.map(\.parameter))
         values = Set(secrets.compactMap(\.value))

@@ -11,59 +11,94 @@ internal import XMLTree
 /// `fencing status`: shows each node's fence devices in the order they are tried, its test status, and its last
 /// fencing.
 package func showFencing(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.clusterSnapshot(of: session.connection().document())
-    let (status, fencing) = (present.status, present.fencing())
-    let events = try session.connection().fencing()
-    let console = session.console
-    if !status.summary.options.isFencingEnabled {
+    let (overview, console) = (try FencingOverview(session), session.console)
+    if !overview.isEnabled {
         console.warning(
             "fencing is disabled (stonith-enabled=false): resources are recovered without ensuring that the failed node is down"
         )
     }
-    for line in WitnessWarnings(session).witnessSummary() { console.printLines(line) }
-    var view = StatusView()
-    view.sections = .fencing
+    for line in overview.witness { console.printLines(line) }
     let say = { (line: String) in console.print(console.isTerminal ? wrapped(line, to: console.width) : line) }
-    let nodes = try session.fencedNodes([], status)
-    let settings = try? LocalCorosyncConfiguration(session).settings
-    let activity = try session.connection().activity()
-    var lacksMajority = false
-    for name in nodes {
-        console.print(console.styled(name, .bold))
-        let ways = fencing.usableWays(toFence: name, among: nodes, settings, activity)
-        if ways.isEmpty, !fencing.ways(toFence: name).isEmpty {
-            lacksMajority = true
-            let reason = "its watchdog does not count, because the other nodes are not a majority"
-            say("  " + console.styled("cannot be fenced: \(reason)", .red))
-            continue
+    for node in overview.nodes {
+        console.print(console.styled(node.name, .bold))
+        for (index, method) in node.methods.enumerated() {
+            say("  \(index == 0 ? "fenced by" : "fallback:") \(method)")
         }
-        for (index, way) in ways.enumerated() {
-            let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
-            say("  \(index == 0 ? "fenced by" : "fallback:") \(devices)")
-        }
-        if let line = activity?.witnessState(of: name) { say("  " + line) }
-        if let time = fencing.failedFencingTest(of: name) {
-            say(
-                "  "
-                    + console.styled(
-                        "test failed on \(TimeText.local.local(time)): the device reported success, but the node kept running",
-                        .red))
-            continue
-        }
-        let testStatus = fencing.testStatus(of: name, history: events)
-        say("  " + console.styled(testStatus.words, testStatus.isGood ? .green : .yellow))
-        if let last = events.last(where: { $0.target == name && $0.action != "on" }),
-            !fencing.testStatus(of: name).isVerified(by: last)
-        {
-            say("  last: " + FencingReport([last], view, .local).line(last))
-        }
+        if let line = node.witness { say("  " + line) }
+        say(
+            "  "
+                + console.styled(
+                    node.verdict, node.health == .tested ? .green : node.health == .untested ? .yellow : .red))
+        if let line = node.lastFencing { say("  last: " + line) }
     }
-    if lacksMajority {
-        console.note(
-            "watchdog_fencing requires three nodes, or two nodes and a third host. To add that host, run: "
-                + "\(session.programName) fencing setup witness HOST")
-    } else if let advice = try StatusWarnings(session).advice(on: fencing, status) {
-        console.note(advice)
+    if let advice = overview.advice { console.note(advice) }
+}
+
+/// The health of fencing and of the witness, for `fencing status` and the web UI.
+package struct FencingOverview {
+    package enum Health: String { case tested, untested, broken }
+
+    package struct Node {
+        package var name: String
+        /// The devices of each fencing level, in the order in which they are tried.
+        package var methods: [String] = []
+        /// Whether the node can rely on the witness, in words. It is `nil` without a witness, or if the node is down.
+        package var witness: String?
+        package var hasWitnessProblem = false
+        package var health = Health.broken
+        /// The reason for `health`, such as "never tested".
+        package var verdict = ""
+        package var lastFencing: String?
+    }
+
+    package let isEnabled: Bool
+    /// A description of the witness, which is empty if there is none.
+    package let witness: [String]
+    package private(set) var nodes: [Node] = []
+    /// What the administrator should do next.
+    package private(set) var advice: String?
+
+    package init(_ session: Session) throws {
+        let present = try session.clusterSnapshot(of: session.connection().document())
+        let (status, fencing) = (present.status, present.fencing())
+        let events = try session.connection().fencing()
+        isEnabled = status.summary.options.isFencingEnabled
+        witness = WitnessWarnings(session).witnessSummary()
+        var view = StatusView()
+        view.sections = .fencing
+        let names = try session.fencedNodes([], status)
+        let settings = try? LocalCorosyncConfiguration(session).settings
+        let activity = try session.connection().activity()
+        for name in names {
+            var node = Node(name: name)
+            defer { nodes.append(node) }
+            let ways = fencing.usableWays(toFence: name, among: names, settings, activity)
+            if ways.isEmpty, !fencing.ways(toFence: name).isEmpty {
+                node.verdict =
+                    "cannot be fenced: its watchdog does not count, because the other nodes are not a majority"
+                advice =
+                    "watchdog_fencing requires three nodes, or two nodes and a third host. To add that host, run: "
+                    + "\(session.programName) fencing setup witness HOST"
+                continue
+            }
+            node.methods = ways.map { way in way.map { device(fencing, $0, status) }.joined(separator: ", and ") }
+            node.witness = activity?.witnessState(of: name)
+            node.hasWitnessProblem = activity?.witness?.problems[name] != nil
+            if let time = fencing.failedFencingTest(of: name) {
+                node.verdict =
+                    "test failed on \(TimeText.local.local(time)): the device reported success, but the node kept running"
+                continue
+            }
+            let testStatus = fencing.testStatus(of: name, history: events)
+            node.health = testStatus.isGood ? .tested : testStatus == .impossible ? .broken : .untested
+            node.verdict = testStatus.words
+            if let last = events.last(where: { $0.target == name && $0.action != "on" }),
+                !fencing.testStatus(of: name).isVerified(by: last)
+            {
+                node.lastFencing = FencingReport([last], view, .local).line(last)
+            }
+        }
+        if advice == nil { advice = try StatusWarnings(session).advice(on: fencing, status) }
     }
 }
 

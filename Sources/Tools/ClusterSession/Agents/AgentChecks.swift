@@ -171,16 +171,23 @@ extension AgentMetadata {
         }
         // A template may omit required parameters, because its resources can supply them.
         guard element.name == "primitive" else { return problems }
-        // The cluster supplies the action and target to fence agents.
-        let supplied: Set<String> = isFence ? ["action", "option", "port", "plug", "nodename"] : []
-        for parameter in parameters where parameter.isRequired && (parameter.defaultValue ?? "").isEmpty {
+        for parameter in requiredParameters(isFence: isFence) {
             // Fence agents mark both the old and the new name of a parameter as required, but accept either.
             let isGiven = all.contains(parameter.name) || parameter.obsoletes.map(all.contains) == true
-            if !isGiven, !parameter.isDeprecated, !supplied.contains(parameter.name) {
+            if !isGiven {
                 problems.append("\(id): parameter \"\(parameter.name)\" is required by \(agent) but is not set")
             }
         }
         return problems
+    }
+
+    /// Returns the parameters that a resource must set.
+    package func requiredParameters(isFence: Bool) -> [Parameter] {
+        // The cluster supplies the action and target to fence agents.
+        let supplied: Set<String> = isFence ? ["action", "option", "port", "plug", "nodename"] : []
+        return parameters.filter {
+            $0.isRequired && ($0.defaultValue ?? "").isEmpty && !$0.isDeprecated && !supplied.contains($0.name)
+        }
     }
 
     private func isCommonParameter(_ name: String, _ isFence: Bool) -> Bool {

@@ -13,25 +13,40 @@ package struct ConfigurationChange {
     /// When the old and new CIBs were written, in seconds since the epoch.
     package var times: (old: Double, new: Double)
 
+    package init(number: Int, old: CIBDocument, new: CIBDocument, times: (old: Double, new: Double)) {
+        (self.number, self.old, self.new, self.times) = (number, old, new, times)
+    }
+
     /// Returns all recorded changes, oldest first.
     package static func all(root: String?) throws(CommandFailure) -> [ConfigurationChange] {
+        var changes: [ConfigurationChange] = []
+        try forEachFromNewest(root: root) {
+            changes.append($0)
+            return true
+        }
+        return changes.reversed()
+    }
+
+    /// Reads the recorded changes, newest first, until `receive` returns false.
+    package static func forEachFromNewest(root: String?, _ receive: (ConfigurationChange) -> Bool)
+        throws(CommandFailure)
+    {
         let directory = NodeDirectory(root: root).cib
         let store = CIBFileStore(directory: directory)
-        var changes: [ConfigurationChange] = []
-        var last: (document: CIBDocument, time: Double)?
-        for number in store.copies {
+        var next: (number: Int, document: CIBDocument, time: Double)?
+        for number in store.copies.reversed() {
             guard let document = store.copy(number), let time = store.timeOfCopy(number) else { continue }
-            if let last, last.document.configuration != document.configuration {
-                changes.append(
-                    ConfigurationChange(number: number, old: last.document, new: document, times: (last.time, time)))
+            if let next, next.document.configuration != document.configuration {
+                let change = ConfigurationChange(
+                    number: next.number, old: document, new: next.document, times: (time, next.time))
+                guard receive(change) else { return }
             }
-            last = (document, time)
+            next = (number, document, time)
         }
-        guard last != nil else {
+        guard next != nil else {
             throw CommandFailure(
                 .noInput, "cannot read any saved CIB version in \(directory)",
                 advice: "Only root can read them.")
         }
-        return changes
     }
 }

@@ -1,32 +1,32 @@
-internal import CommandLineSupport
+package import CommandLineSupport
 internal import ConfigurationLanguage
 
 /// A template for the resources of a common service, such as a web server with its IP address. crmsh calls this a
 /// script.
 ///
 /// - Source: the configuration that crmsh 4.4.1 generates for its scripts of the same names.
-struct ServiceScript: Sendable {
+package struct ServiceScript: Sendable {
     /// Another service template that this one depends on. Its resource is placed earlier in the same group, so it
     /// starts first.
-    struct ScriptDependency: Sendable {
-        var script: String
+    package struct ScriptDependency: Sendable {
+        package var script: String
         /// The suffix that is appended to the service's ID to form the dependency's resource ID, as in `web-vip`.
-        var ending: String
+        package var ending: String
         /// Whether the dependency is omitted if no parameters are given for it.
-        var isOptional = true
+        package var isOptional = true
     }
 
-    var name: String
-    var summary: String
+    package var name: String
+    package var summary: String
     /// The agent, such as `ocf:heartbeat:apache`.
-    var agent: String
+    package var agent: String
     /// The clauses that follow the parameters in the `primitive` statement.
     var settings: String
-    var needs: [ScriptDependency] = []
+    package var needs: [ScriptDependency] = []
     /// Example values for the required parameters.
     var example: String
 
-    static let all = [
+    package static let all = [
         ServiceScript(
             name: "apache", summary: "Apache web server with a virtual IP address", agent: "ocf:heartbeat:apache",
             settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=20", needs: webNeeds,
@@ -59,7 +59,7 @@ struct ServiceScript: Sendable {
         ScriptDependency(script: "virtual-ip", ending: "vip", isOptional: false),
     ]
 
-    static func named(_ name: String) throws(CommandFailure) -> ServiceScript {
+    package static func named(_ name: String) throws(CommandFailure) -> ServiceScript {
         if let script = all.first(where: { $0.name == name }) { return script }
         throw .noSuchObject(
             "script \"\(name)\" does not exist",
@@ -69,7 +69,7 @@ struct ServiceScript: Sendable {
     }
 
     /// Returns the configuration statements for arguments such as `id=web` and `virtual-ip:ip=10.0.0.10`.
-    func lines(_ answers: [String]) throws(CommandFailure) -> [[String]] {
+    package func lines(_ answers: [String]) throws(CommandFailure) -> [[String]] {
         var values: [String: [String]] = [:]
         var ids: [String: String] = [:]
         for answer in answers {
@@ -113,7 +113,8 @@ struct ServiceScript: Sendable {
         return lines
     }
 
-    private func line(_ id: String, _ values: [String]) -> [String] {
+    /// Returns the `primitive` statement of the service itself, with `values` as its parameters.
+    package func line(_ id: String, _ values: [String]) -> [String] {
         ["primitive", id, agent] + (values.isEmpty ? [] : ["params"] + values)
             + settings.split(separator: " ").map(String.init)
     }

@@ -12,6 +12,8 @@ final class DryRunConnection: ClusterConnection {
     private let subject: ACLSubject?
     /// The complete CIB, including the parts that are hidden from the user, because those contain the ACLs.
     private var whole: CIBDocument
+    /// The operations that have been applied to the copy.
+    private(set) var operations: [CIBOperation] = []
 
     /// Creates a connection that works on a copy of the CIB `whole`.
     ///
@@ -40,6 +42,7 @@ final class DryRunConnection: ClusterConnection {
         do { try whole.apply(CIBChange(operations, isFromClient: true, subject: subject, origin: origin)) } catch {
             throw CommandFailure(error)
         }
+        self.operations += operations
         return whole.version
     }
 

@@ -1,0 +1,77 @@
+internal import CIB
+internal import ClusterSession
+internal import CommandLineSupport
+internal import Explanation
+internal import JSONText
+internal import Scheduler
+internal import XMLTree
+
+/// A change that a user requests in the web UI. It is previewed first, and applied when the user confirms it.
+struct WebChange {
+    private let request: JSON
+    private let cluster: UserCluster
+    private var action: String { request["action"]?.string ?? "" }
+
+    /// Throws `.insufficientPrivileges`, without looking at the request, if the user may not change anything.
+    init(_ request: JSON, _ cluster: UserCluster) throws(CommandFailure) {
+        try cluster.require(.write)
+        (self.request, self.cluster) = (request, cluster)
+    }
+
+    /// Performs a dry run, and throws the reason why the change would be refused.
+    func check() throws { try run(in: cluster.dryRun().session) }
+
+    /// Performs a dry run, and returns the effects on resources, the configuration diff and the transition graph.
+    func preview() throws -> JSON {
+        let output = UserCluster.Output()
+        let (session, copy) = cluster.dryRun(output)
+        let before = try copy.document()
+        // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.
+        session.reportsImpact = action == "cleanup"
+        try run(in: session)
+        let after = try copy.document()
+        var effects = output.remarks.filter { $0.hasPrefix("this ") }.map { String($0.dropFirst(5)) }
+        var graph: JSON?
+        if after.configuration != before.configuration || after.status != before.status {
+            effects += try session.consequences(of: after, insteadOf: before, includesStarts: true).phrases
+            graph = TransitionDiagram(schedule(try session.schedulerInput(after)).graph, title: "").json
+        }
+        return .object([
+            "does": .strings(effects), "remarks": .strings(output.remarks.filter { !$0.hasPrefix("this ") }),
+            "difference": try SecretMask().difference(from: before, to: after, session), "graph": graph,
+            "version": .string(cluster.version.description),
+        ])
+    }
+
+    /// Applies the change. A configuration edit must have the `version` that its preview returned.
+    ///
+    /// - Returns: The version that a configuration edit produced, which identifies it in the history.
+    func apply(_ output: UserCluster.Output) throws -> CIBVersion? {
+        guard ["save", "delete", "undo"].contains(action) else {
+            try run(in: cluster.liveSession(output))
+            return nil
+        }
+        let (session, copy) = cluster.dryRun()
+        try run(in: session)
+        guard let previewed = request["version"]?.string.flatMap({ CIBVersion($0) }) else {
+            throw CommandFailure.usage("the request must contain the \"version\" that its preview returned")
+        }
+        return copy.operations.isEmpty ? nil : try cluster.commit(copy.operations, previewed: previewed)
+    }
+
+    private func run(in session: Session) throws {
+        switch action {
+        case "save": try RequestedForm(request, session).submit(request)
+        case "delete":
+            let ids = try (request["objects"]?.array ?? []).map(WebAction.name)
+            for id in ids { _ = try session.currentDraft().requireEditableObject(id) }
+            try session.run(["configure", "delete"] + ids)
+        case "undo":
+            guard let number = request["change"]?.integer.map({ Int($0) }) else {
+                throw CommandFailure.usage("the request does not contain a change number")
+            }
+            try cluster.history(number, 1).revert(number, for: cluster, session)
+        default: try session.run(try WebAction(request).words(session))
+        }
+    }
+}

@@ -1,0 +1,160 @@
+"""The scenario of web-editing.sh."""
+
+import json
+import subprocess
+import sys
+
+from harness.browser import Browser, Keys
+
+
+def crm(*words):
+    return subprocess.check_output(["lockstep", *words], text=True)
+
+
+def configuration():
+    return crm("configure", "show")
+
+
+def wait_for_shop(address):
+    fetch = ["curl", "-s", "-m", "1", "--noproxy", "*", f"http://{address}/index.html"]
+    page.until(f"Apache at {address}", lambda: subprocess.run(fetch, capture_output=True).stdout == b"the shop\n")
+    page.shows("[data-resource=g-shop]", "running")
+    page.wait_until_idle()
+
+
+def confirm(*phrases):
+    """Checks the preview, and applies the change by keyboard."""
+    page.shows("#preview", "This change", *phrases)
+    page.type(Keys.ENTER)
+    page.until("the dialog to close", lambda: not page.text("#dialog"))
+
+
+def choose(name, action):
+    page.press(f"^{name}$", "main")
+    page.press(f"^{action}$", "#choices")
+
+
+def create_group():
+    before = configuration()
+    page.press("Resources", "nav")
+    page.press("Create", "main")
+    page.shows("#dialog", "From a template")
+    page.check_layout("create")
+    page.press("^apache", "#dialog")
+    page.enter("id", "my shop", Keys.TAB, "10.97.0.500", Keys.ENTER)
+    page.shows(".field:has([name=id][aria-invalid=true]:focus)", "Begin with a letter")
+    page.shows(".field:has([name='virtual-ip:params.ip'][aria-invalid=true])", "Enter an IPv4 or IPv6 address")
+    page.check_layout("invalid")
+    page.enter("id", "shop", Keys.TAB, "10.97.0.50")
+    page.enter("virtual-ip:params.cidr_netmask", "24")
+    page.enter("apache:params.configfile", sys.argv[3], Keys.ENTER)
+    page.shows("#preview", "starts", "+ group g-shop shop-vip shop")
+    assert "after start shop-vip" in page.find("#preview svg").get_attribute("aria-label") and page.count("#preview .arrow")
+    page.check_layout("preview")
+    assert configuration() == before, "the preview changed the configuration"
+    confirm()
+    wait_for_shop("10.97.0.50")
+    page.check_layout("resources")
+
+
+def edit_and_undo():
+    before = configuration()
+    choose("shop-vip", "Edit")
+    page.enter("params.ip", "10.97.0.51", Keys.ENTER)
+    confirm("restarts", "- primitive shop-vip: params ip=10.97.0.50", "+ primitive shop-vip: params ip=10.97.0.51")
+    wait_for_shop("10.97.0.51")
+    page.press("Undo", "#toast")
+    confirm("restarts", "+ primitive shop-vip: params ip=10.97.0.50")
+    wait_for_shop("10.97.0.50")
+    assert configuration() == before, configuration()
+    for view, phrase in (("Overview", "Last transition"), ("Fencing", "never tested"), ("History", "operator using web")):
+        page.press(view, "nav")
+        page.shows("main", phrase)
+        page.check_layout(view.lower())
+    assert page.count("#plan .arrow"), "the transition has no arrows"
+
+
+def create_clone_and_constraint():
+    page.press("Resources", "nav")
+    page.press("Create", "main")
+    page.press("^ocf:pacemaker:Stateful$", "#dialog")
+    page.enter("id", "db", Keys.TAB, Keys.TAB, "promotable")
+    page.press("Preview", "#dialog")
+    confirm("+ clone db-clone db")
+    page.shows("[data-resource=db-clone]", "promotable clone", "Promoted: n", "Unpromoted: n")
+    choose("db-clone", "Add constraint")
+    page.press("^Location", "#dialog")
+    page.enter("id", "db-home", Keys.TAB, Keys.TAB, "n1", Keys.TAB, "50", Keys.ENTER)
+    confirm("+ location db-home db-clone 50: n1")
+
+
+def edit_concurrently():
+    page.press("Constraints", "nav")
+    choose("db-home", "Edit")
+    page.enter("score", "70", Keys.ENTER)
+    page.shows("#preview", "70: n1")
+    crm("resource", "meta", "fence", "set", "password", "swordfish")
+    page.press("Apply", "#preview")
+    page.shows("#preview", "changed after the preview")
+    assert "50: n1" in configuration()
+    page.press("Preview again", "#preview")
+    confirm()
+    page.shows("main", "db-clone prefers n1 (score 70)")
+    page.check_layout("constraints")
+
+
+def delete_and_undo():
+    page.press("Resources", "nav")
+    choose("db-clone", "Delete…")
+    page.press("^Stop db-clone", "#dialog")
+    confirm("stops db")
+    page.shows("[data-resource=db-clone]", "disabled")
+    before = configuration()
+    choose("db-clone", "Delete")
+    confirm("- primitive db", "- location db-home")
+    assert "db-clone" not in configuration()
+    page.press("History", "nav")
+    page.shows(".change", "- primitive db")
+    page.press("Undo", ".change")
+    confirm("+ location db-home")
+    assert configuration() == before, configuration()
+
+
+def check_warning():
+    """The warning about a misplaced password must not quote it."""
+    revision = json.loads(page.request("form", {"object": "fence"})[1])["revision"]
+    preview = page.request("plan", {"action": "save", "object": "fence", "revision": revision, "values": {"meta.password": "swordfish2"}})[1]
+    assert json.loads(preview)["remarks"] and "swordfish" not in preview, preview
+
+
+def check_reader():
+    before = configuration()
+    page.shows("main", "ip=10.97.0.51", "password=")
+    assert "Undo" not in page.text("main")
+    history = page.request("history", {})[1]
+    assert "swordfish" not in history
+    page.press("Resources", "nav")
+    page.press("^shop-vip$", "main")
+    page.shows("#dialog", "ip=10.97.0.50")
+    assert not page.count("#choices button") and "Create" not in page.text("main")
+    last = json.loads(history)["changes"][0]
+    for request in (
+        {"action": "save", "template": "virtual-ip", "values": {"id": "other", "virtual-ip:params.ip": "10.97.0.60"}},
+        {"action": "delete", "objects": ["db-home"]}, {"action": "undo", "change": last["number"]},
+    ):
+        for endpoint in ("form", "plan", "do"):
+            assert page.request(endpoint, {**request, "version": last["version"]})[0] == 403, (endpoint, request)
+    assert configuration() == before
+
+
+with Browser(*sys.argv[1:3]) as page:
+    page.log_in("operator")
+    create_group()
+    edit_and_undo()
+    create_clone_and_constraint()
+    edit_concurrently()
+    delete_and_undo()
+    check_warning()
+    page.press("Log out")
+    page.log_in("reader")
+    check_reader()
