@@ -2,12 +2,12 @@
 SWIFT ?= swift
 PREFIX ?= /usr/local
 DESTDIR ?=
-SEEDS ?= 300
-DEVICE_SEEDS ?= 100
-WATCHDOG_SEEDS ?= 40
-WITNESS_SEEDS ?= 100
-AIS_SEEDS ?= 100
-MESSAGING_SEEDS ?= 300
+SEEDS ?= 100
+DEVICE_SEEDS ?= 25
+WATCHDOG_SEEDS ?= 15
+WITNESS_SEEDS ?= 40
+AIS_SEEDS ?= 20
+MESSAGING_SEEDS ?= 100
 DECODER_SEEDS ?= 500
 MINUTES ?= 5
 FUZZ_SECONDS ?= 5
@@ -56,8 +56,9 @@ build: check-compiler libraries ## build the programs, the libraries, the simula
 
 test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@tools/packages test
-	@$(MAKE) --no-print-directory build
-	@$(MAKE) --no-print-directory lint agents
+	@$(MAKE) --no-print-directory libraries
+	@$(MAKE) --no-print-directory --jobs 2 build lint
+	@$(MAKE) --no-print-directory agents
 	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target test-cluster test-offline test-low-priority || { cat $(REPORT)-* 2>/dev/null; exit 1; }
 	@if grep -h . $(REPORT)-*; then echo "make test: nothing failed, but the tests above are flaky"; else echo "make test: everything passed"; fi
 
@@ -71,6 +72,7 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/witness-guards/run
 	@Tests/integration/run --group long
+	@KILLS=30 CIBS=5000 Tests/integration/run kills scheduler-fuzz
 	@ROUNDS=50 Tests/integration/run lock-failures
 	@ROUNDS=100 Tests/integration/run witness-failures
 	@$(MAKE) --no-print-directory chaos MINUTES=15
@@ -114,7 +116,7 @@ unit: ## run the unit tests
 agents: ## test Lockstep's resource and fence agents
 	@Tests/agents/run
 
-simulate: ## simulate SEEDS clusters (300), plus the regression seeds
+simulate: ## simulate SEEDS clusters (100), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --merges
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard

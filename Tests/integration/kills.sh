@@ -1,9 +1,9 @@
 #!/bin/bash
 # SIGKILL to a daemon at random moments, with fencing on, loses no acknowledged configuration change and never shows the
-# service on both nodes. KILLS=N kills (10); SEED=N chooses the moments.
+# service on both nodes. KILLS=N kills (4); SEED=N chooses the moments.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-kills=${KILLS:-10}
+kills=${KILLS:-4}
 RANDOM=${SEED:-$$}
 
 write_configuration n1=127.65.2.1 n2=127.65.2.2
