@@ -139,6 +139,13 @@ for source in kept.xml kept.xml.bz2; do compare crm_verify -V -x "$scratch/$sour
 for source in text.xml empty.xml; do compare crm_verify -x "$scratch/$source"; done
 compare crm_verify -X ''
 
+# rejects PATTERN PROGRAM ARGUMENT...: for errors that Pacemaker 2.1.5 reports differently from later releases.
+rejects() {
+    if "$ours/$2" "${@:3}" >"$scratch/mine" 2>&1 || ! grep -q "$1" "$scratch/mine"; then fail "${*:2}: $(cat "$scratch/mine")"; fi
+}
+rejects '<error>.*nowhere.xml</error>' crm_verify --output-as=xml -x "$scratch/nowhere.xml"
+rejects 'Unknown output format' iso8601 --output-as=bogus
+
 # Nodes that are not known to be safe, and cannot be fenced without quorum.
 for quorum in 0 1; do
     for status in '' '<status/>'; do

@@ -71,6 +71,9 @@ without_pacemaker() {
     prints colour alpha cibadmin --create --scope constraints --xml-text '<rsc_location id="l" rsc="db" node="beta" score="1" colour="red"/>'
     prints 'Virtual IPv4\|virtual IPv4' alpha crm ra info ocf:heartbeat:IPaddr2
 
+    prints "^Corosync Cluster Engine, version '3" alpha corosync -v
+    prints 'lockstepd .* starting as node alpha' alpha corosync-blackbox
+
     install_packages beta crmsh dlm-controld liblockstep1
     prints '^installed' beta dpkg-query -W -f "\${db:Status-Status}" lockstep-compat
     service_on alpha >/dev/null || fail "$suite: the service has left alpha too early"

@@ -97,9 +97,19 @@ extension ClusterSettings {
         if let expected = present.quorum.expectedVotes {
             editor.set("expected_votes", in: "quorum", to: String(max(1, expected + votes)))
         }
-        if present.totem.configVersion > 0 {
-            editor.set("config_version", in: "totem", to: String(min(present.totem.configVersion, .max - 1) + 1))
+        return try nextVersion(editor, of: present)
+    }
+
+    /// Increments `config_version` if the file has one, and returns the validated text.
+    private static func nextVersion(
+        _ editor: ConfigurationEditor, of present: ClusterSettings
+    ) throws(ClusterFileFailure) -> String {
+        var editor = editor
+        let version = present.totem.configVersion
+        guard version < .max else {
+            throw ClusterFileFailure("totem.config_version in \(present.file) is too large. Lower it on all nodes")
         }
+        if version > 0 { editor.set("config_version", in: "totem", to: String(version + 1)) }
         let result = editor.text
         _ = try parsed(result, file: present.file)
         return result
@@ -156,6 +166,9 @@ extension ClusterSettings {
             editor.set("ring\(link)_addr", inSectionAt: node.line, to: addresses?[node.name])
         }
         let options = options.sorted { $0.key < $1.key }
+        if let option = options.first(where: { $0.value.contains(where: \.isNewline) }) {
+            throw ClusterFileFailure("the value of \(option.key) must be on one line")
+        }
         let section = sections(at: ["totem", "interface"], in: text).first { section in
             section.entries.last { ["linknumber", "ringnumber"].contains($0.key) }?.value ?? "0" == String(link)
         }
@@ -167,11 +180,7 @@ extension ClusterSettings {
                 ["interface"], ["linknumber: \(link)"] + entries.map { "\($0.key): \($0.value)" },
                 inSectionAt: sections(at: ["totem"], in: text).first?.line)
         }
-        if present.totem.configVersion > 0 {
-            editor.set("config_version", in: "totem", to: String(min(present.totem.configVersion, .max - 1) + 1))
-        }
-        _ = try parsed(editor.text, file: file)
-        return editor.text
+        return try nextVersion(editor, of: present)
     }
 
     /// Returns the sections with a path such as `["nodelist", "node"]`. The empty path gives the whole file.

@@ -192,7 +192,8 @@ struct Shell {
     /// Leaves the current level. As in crmsh, a script's pending changes are committed, and a user is asked.
     private mutating func leave() throws {
         if let draft = session.draft, draft.isChanged {
-            if !isInteractive || session.console.confirms("There are uncommitted changes. Commit them?") {
+            let mustAsk = isInteractive || session.console.declines
+            if !mustAsk || session.console.confirms("There are uncommitted changes. Commit them?") {
                 try session.commit(draft, consequences: .confirm)
             } else {
                 session.console.note("the changes were discarded")

@@ -66,6 +66,9 @@ private func runCIBAdmin(_ session: Session, _ arguments: Arguments) throws {
     if verb != "empty", let word = arguments.word(0) {
         throw CommandFailure.usage("unexpected argument \"\(word)\"; see --help")
     }
+    if arguments.has("update-status") {
+        session.console.warning("--update-status has no effect: node state and operation history cannot be edited")
+    }
     if arguments.has("show-access") { return try showAccess(session, arguments, verb: verb) }
     if let user = arguments.value("user") { session.options.user = user }
     if ["erase", "upgrade", "delete-all"].contains(verb), !arguments.has("force") {

@@ -59,6 +59,18 @@ import Testing
         #expect(back == Self.one.replacing("config_version: 4", with: "config_version: 6"))
     }
 
+    @Test func theLargestVersionIsRefused() {
+        let text = Self.one.replacing("config_version: 4", with: "config_version: \(UInt64.max)")
+        #expect(throws: ClusterFileFailure.self) { try add("beta", 2, to: text) }
+    }
+
+    @Test func aLinkOptionMustBeOnOneLine() {
+        let options = ["knet_link_priority": "1\nmcastport: 5500"]
+        #expect(throws: ClusterFileFailure.self) {
+            try ClusterSettings.text(Self.one, file: "", link: 0, addresses: [:], options: options)
+        }
+    }
+
     @Test func expectedVotesCountAlong() throws {
         let text = Self.one.replacing("provider", with: "expected_votes: 1\n  provider")
         #expect(try settings(try add("beta", 2, to: text)).quorum.expectedVotes == 2)

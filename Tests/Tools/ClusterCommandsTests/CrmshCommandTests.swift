@@ -110,6 +110,27 @@ import XMLTree
         #expect(cluster.stored.configuration == present)
     }
 
+    @Test func theEditorWorksInAPrivateDirectoryThatIsRemoved() throws {
+        let parent = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
+        try FileManager.default.createDirectory(atPath: parent, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: parent) }
+        let editor = #"sh -c 'cp "$0" "$0~" && test "$(stat -c %a "${0%/*}")" = 700'"#
+        let outcome = try run(
+            "configure edit", on: TestCluster(pair), environment: ["TMPDIR": parent, "EDITOR": editor])
+        #expect(outcome.status == 0, "\(outcome.errors)")
+        #expect(try FileManager.default.contentsOfDirectory(atPath: parent).isEmpty)
+    }
+
+    @Test func answeringNoDiscardsTheChangesOfAScript() throws {
+        let cluster = try TestCluster(pair)
+        let outcome = try run("-n configure", on: cluster, input: ["delete l"])
+        #expect(outcome.errors.contains("discarded") && element("l", cluster) != nil)
+    }
+
+    @Test func aSimulationRefusesUnknownWords() throws {
+        #expect(try run("cibstatus run score", on: TestCluster(pair)).errors.contains("expected scores"))
+    }
+
     @Test func whatWasSavedIsLoadedWithoutAChange() throws {
         let cluster = try TestCluster(pair)
         let before = cluster.stored.configuration

@@ -1,7 +1,7 @@
 /// The timeouts that make `watchdog_fencing` safe: how long an isolated node may keep pinging its watchdog, and
 /// therefore how long the other nodes must wait before they consider it fenced.
 ///
-/// All nodes derive these timeouts from the same corosync.conf. The reasoning is in docs/fencing.md, "Fencing by
+/// All nodes derive these timeouts from the same corosync.conf. The reasoning is in docs/how-to/fencing.md, "Fencing by
 /// watchdog".
 package struct WatchdogTimeouts: Sendable, Equatable {
     /// How long the watchdog waits for a ping before it resets the node (`watchdog_timeout`).

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// The `witness` section of corosync.conf, which is Lockstep's own. See docs/witness.md.
+/// The `witness` section of corosync.conf, which is Lockstep's own. See docs/how-to/witness.md.
 package struct WitnessSettings: Sendable, Equatable {
     package enum Location: Sendable, Equatable, CustomStringConvertible {
         /// A host that runs `lockstep witness`, with its UDP port.
@@ -48,7 +48,7 @@ package struct WitnessSettings: Sendable, Equatable {
 
 /// The timers of a pair with a witness, which all follow from the watchdog timeout.
 ///
-/// - Source: docs/witness.md, "Why it is safe".
+/// - Source: docs/how-to/witness.md, "Why it is safe".
 package struct WitnessTimeouts: Sendable, Equatable {
     /// How long the watchdog waits for a ping before it resets the node. A node survives a slightly shorter pause.
     package let watchdog: Duration

@@ -88,6 +88,13 @@ private let resultNames = [
 private func simulationCommand(_ name: String, _ summary: String) -> Command {
     let extras = ["scores", "utilization"]
     return Command(name, summary, usage: ["[scores] [utilization]"], words: [.choice(extras)]) { session, arguments in
+        // crmsh also accepts "nograph", and a verbosity such as "vvv".
+        for word in arguments.words where !extras.contains(word) && word != "nograph" {
+            guard word.allSatisfy({ $0 == "v" }) else {
+                throw CommandFailure.usage("cibstatus \(name): expected scores or utilization, not \"\(word)\"")
+            }
+            session.console.warning("the verbosity \"\(word)\" has no effect")
+        }
         let options = ["--" + name] + extras.filter(arguments.words.contains).map { "--show-" + $0 }
         try StatusEditor(session).withStatusFile { try session.simulate(["-x", $0] + options) }
     }

@@ -27,9 +27,10 @@ func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
     if isXML { words.removeFirst() }
     let draft = try session.currentDraft()
     let present = ObjectText(try select(words, in: draft), draft, isXML, session)
-    let path = temporaryFile("edit", isXML ? "xml" : "crm", session)
+    let directory = try TemporaryDirectory(environment: session.environment)
+    defer { directory.remove() }
+    let path = directory.path + (isXML ? "/configuration.xml" : "/configuration.crm")
     try writeFile(path, Array(present.text.utf8), mode: 0o600)
-    defer { unlink(path) }
     let editor = session.environment["VISUAL"] ?? session.environment["EDITOR"] ?? "vi"
     while true {
         guard runEditor(editor, path) else {
@@ -57,18 +58,14 @@ func filterConfiguration(_ session: Session, _ arguments: Arguments) throws {
     if isXML { words.removeFirst() }
     let draft = try session.currentDraft()
     let present = ObjectText(try select(words, in: draft), draft, isXML, session, breaksLines: false)
-    let (input, output) = (temporaryFile("filter", "in", session), temporaryFile("filter", "out", session))
+    let directory = try TemporaryDirectory(environment: session.environment)
+    defer { directory.remove() }
+    let (input, output) = (directory.path + "/input", directory.path + "/output")
     try writeFile(input, Array(present.text.utf8), mode: 0o600)
-    try writeFile(output, [], mode: 0o600)
-    defer { for path in [input, output] { unlink(path) } }
     guard runShellLine("{ \(program)\n} <\"$1\" >\"$2\"", input, output) else {
         throw CommandFailure(.failure, "the filter \"\(program)\" failed; nothing was changed")
     }
     try present.replace(by: try readFile(output), from: "the filter output", session)
-}
-
-private func temporaryFile(_ purpose: String, _ ending: String, _ session: Session) -> String {
-    (session.environment["TMPDIR"] ?? "/tmp") + "/lockstep-\(purpose).\(getpid()).\(ending)"
 }
 
 /// The text form of selected objects, for editing or filtering.

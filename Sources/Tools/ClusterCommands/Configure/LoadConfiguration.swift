@@ -54,7 +54,8 @@ private func isEquivalent(_ new: XMLElement, to old: XMLElement, comparesIDs: Bo
     return lines(new) == lines(old) && (!comparesIDs || ids(new).isSubset(of: ids(old)))
 }
 
-private func isXML(_ bytes: [UInt8]) -> Bool {
+/// Returns whether a file begins with a tag, after any byte order mark and white space.
+package func isXML(_ bytes: [UInt8]) -> Bool {
     bytes.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) } == UInt8(ascii: "<")
 }
 

@@ -51,13 +51,9 @@ private let reportOptions = [
 
 private func makeReport(_ session: Session, _ arguments: Arguments) throws {
     let order = try ReportRequest(session, arguments)
-    var template = Array("/tmp/report.XXXXXX".utf8CString)
-    guard mkdtemp(&template) != nil else {
-        throw CommandFailure(.cannotCreate, SystemCallFailure.latest("/tmp").description)
-    }
-    let work = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    defer { _ = runShellLine("rm -rf '\(work)'") }
-    let destination = "\(work)/\(order.name)"
+    let directory = try TemporaryDirectory(environment: session.environment)
+    defer { directory.remove() }
+    let destination = "\(directory.path)/\(order.name)"
     try makeDirectory(destination)
     let collection = ReportCollection(session, order, destination: "\(destination)/\(order.localNode)")
     try collection.collect()

@@ -76,9 +76,10 @@ extension HostedProgram {
 extension Session {
     /// Calls `body` with the path of a temporary file that holds `cib`.
     package func withTemporaryFile(of cib: XMLElement, _ body: (String) throws -> Void) throws {
-        let path = (environment["TMPDIR"] ?? "/tmp") + "/lockstep-cib.\(getpid()).xml"
+        let directory = try TemporaryDirectory(environment: environment)
+        defer { directory.remove() }
+        let path = directory.path + "/cib.xml"
         try writeFile(path, Array(cib.formatted().utf8), mode: 0o600)
-        defer { unlink(path) }
         try body(path)
     }
 
