@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
-// The targets form seven layers (see docs/modules.md). A layer may import only the layers above it in this file, and
-// Messaging, Management and AIS never import each other. A core module imports only value types and other cores, never a
-// module that does I/O. Tests/SourceTests enforces both rules.
+// The targets form seven layers (see docs/development/modules.md). A layer may import only the layers above it in this
+// file, and Messaging, Management and AIS never import each other. A core module imports only value types and other
+// cores, never a module that does I/O. Tests/SourceTests enforces both rules.
 import PackageDescription
 
 let strict: [SwiftSetting] = [

@@ -3,8 +3,8 @@ package import ClusterTypes
 internal import JSONText
 internal import Replication
 
-/// The AIS services of one node. It is a pure state machine, with no clock, I/O or randomness; docs/ais-design.md
-/// explains how it works.
+/// The AIS services of one node. It is a pure state machine, with no clock, I/O or randomness;
+/// docs/development/ais-design.md explains how it works.
 ///
 /// The caller passes in a batch of events with `receive`, and then calls `flush`. It also calls `flush` at `nextWakeUp`.
 package struct AISNode: Sendable {

@@ -1,7 +1,7 @@
 package import ClusterTypes
 
 // The frames that applications exchange with their local daemon. Libraries/common/client.h is the C counterpart, and
-// docs/ais-design.md describes the format.
+// docs/development/ais-design.md describes the format.
 
 /// The service that a request is addressed to.
 package enum ServiceKind: UInt8, Sendable, CaseIterable, Comparable {

@@ -15,7 +15,7 @@ package struct ClusterFileChange: Sendable, Equatable {
         case setWitness(Witness?)
     }
 
-    /// The contents of a `witness` section, with the key. See docs/witness.md.
+    /// The contents of a `witness` section, with the key. See docs/how-to/witness.md.
     package struct Witness: Sendable, Equatable, CustomStringConvertible {
         /// The section's lines, such as `address: 10.0.0.3`.
         package var lines: [String]

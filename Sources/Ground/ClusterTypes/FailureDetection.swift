@@ -1,4 +1,4 @@
-// The part of the messaging interface that detects failed nodes. See docs/failure-detection.md.
+// The part of the messaging interface that detects failed nodes. See docs/explanation/failure-detection.md.
 
 /// A member that has stopped answering, but has not been silent for the token timeout yet.
 package struct Suspicion: Sendable, Equatable {

@@ -1,4 +1,4 @@
-// The part of the messaging interface that concerns the witness of a two-node cluster. See docs/witness.md.
+// The part of the messaging interface that concerns the witness of a two-node cluster. See docs/how-to/witness.md.
 
 /// What a node of a cluster with a witness may do.
 package enum WitnessStanding: String, Sendable, Hashable {

@@ -1,7 +1,7 @@
 import ClusterTypes
 
-/// The payload of one multicast that a ``GroupChannel`` sends to its process group. docs/protocol.md specifies the
-/// encoding.
+/// The payload of one multicast that a ``GroupChannel`` sends to its process group. docs/development/protocol.md
+/// specifies the encoding.
 ///
 /// Members read frames before they have agreed on a protocol version, so the format must never change. A later release
 /// may append fields to any frame except a fragment; older releases ignore the extra bytes.

@@ -1,7 +1,7 @@
 package import ClusterTypes
 
 /// The version of the messages that a service's members exchange. It starts at 1 and increases with every change to their format or
-/// meaning; see docs/protocol.md.
+/// meaning; see docs/development/protocol.md.
 package typealias ProtocolVersion = UInt16
 
 /// A message that a service sends to all its members through a ``GroupChannel``.

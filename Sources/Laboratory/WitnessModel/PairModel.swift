@@ -6,7 +6,7 @@ internal import WitnessProtocol
 /// Every step is optional, so pauses, lost tokens, partitions and outages of the witness need no steps of their own.
 /// A node does at once whatever harm it is entitled to: it starts resources, and acknowledges a change if it is alone.
 ///
-/// - Source: docs/testing.md, "The witness model".
+/// - Source: docs/development/testing.md, "The witness model".
 struct PairModel {
     /// The faults that a model includes, apart from those that have a count.
     struct Faults: OptionSet {

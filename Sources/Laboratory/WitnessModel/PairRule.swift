@@ -8,7 +8,7 @@ enum PairRule: String, CaseIterable {
     case changesNeedWin, openingNeedsSameCIB, handoverIsOnDisk
     case settingsAreCompared, claimNeedsSameSettings
 
-    // No code enforces the following. They are the assumptions that docs/witness.md lists.
+    // No code enforces the following. They are the assumptions that docs/how-to/witness.md lists.
     case snapshotIsOld, noCrashAfterLatePing, disagreementIsOnDisk, confirmedNodeStaysOff
 
     /// A small model that is unsafe without this rule.

@@ -1,4 +1,4 @@
-/// The `lockstep-witness-model` program. See docs/testing.md, "The witness model".
+/// The `lockstep-witness-model` program. See docs/development/testing.md, "The witness model".
 package enum WitnessModelTool {
     /// The models that are small enough for a unit test.
     static var small: [(name: String, model: PairModel)] {

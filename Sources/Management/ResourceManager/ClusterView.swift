@@ -27,7 +27,8 @@ struct ClusterView {
     /// nodes, and this is `false` during that wait.
     let isControllerActive: Bool
     let isQuorate: Bool
-    /// The protocol version that all members support (docs/protocol.md). It is 1 while they are negotiating.
+    /// The protocol version that all members support (docs/development/protocol.md). It is 1 while they are
+    /// negotiating.
     let protocolVersion: ProtocolVersion
     let now: Instant
     let wallTime: WallTime

@@ -8,7 +8,7 @@ internal import SystemAccess
 ///
 /// It runs on one event loop. Each source of events is opened only when a resource needs it.
 ///
-/// - Source: docs/failure-detection.md, "Resources".
+/// - Source: docs/explanation/failure-detection.md, "Resources".
 package final class ResourceWatcher {
     /// Limits how often events trigger one resource's monitor.
     private struct Throttle {

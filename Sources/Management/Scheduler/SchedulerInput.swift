@@ -46,8 +46,8 @@ package struct SchedulerOptions: Sendable, Equatable {
     package var isSanitized: Bool
 
     /// Whether to reproduce Pacemaker's behavior even where it prevents progress, for comparison tests (see
-    /// docs/differences.md). If true, actions that can never run stay in the graph, stale history can hide current
-    /// history, and actions on remote nodes can be routed through cluster nodes that are down.
+    /// docs/reference/differences.md). If true, actions that can never run stay in the graph, stale history can hide
+    /// current history, and actions on remote nodes can be routed through cluster nodes that are down.
     package var matchesPacemaker = false
 
     package init(

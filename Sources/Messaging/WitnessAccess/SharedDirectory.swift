@@ -7,7 +7,7 @@ internal import WitnessProtocol
 /// The record is the file `record.SERIAL` with the highest serial number. A writer creates the next one with link(2),
 /// which the file server refuses if the name exists. So each file has one successor, whatever a client has cached.
 ///
-/// - Source: docs/witness-server.md, "How the directory works"; open(2) on `O_EXCL` and NFS.
+/// - Source: docs/how-to/witness-server.md, "How the directory works"; open(2) on `O_EXCL` and NFS.
 final class SharedDirectory {
     /// The newest file. An empty directory has serial number 0.
     struct Latest: Equatable {

@@ -2,7 +2,7 @@ internal import ClusterConfiguration
 package import ClusterTypes
 package import WitnessProtocol
 
-/// A UDP message between a node and a witness server. See docs/witness-server.md, "Wire format".
+/// A UDP message between a node and a witness server. See docs/how-to/witness-server.md, "Wire format".
 package struct WitnessMessage: Sendable, Equatable {
     /// The reason why a server did not carry out a request. It only ever affects the text of an error.
     package enum Refusal: UInt8, Sendable, CaseIterable {

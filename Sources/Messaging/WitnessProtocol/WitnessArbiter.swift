@@ -9,7 +9,7 @@ package import ClusterTypes
 /// This type has no notion of time: the caller turns its clock into a `Situation`. That lets the model checker explore
 /// this very code. At most one request may be outstanding, and a reply to an abandoned request must be discarded.
 ///
-/// - Source: docs/witness.md, "Why it is safe". Leases are from Gray and Cheriton, SOSP 1989.
+/// - Source: docs/how-to/witness.md, "Why it is safe". Leases are from Gray and Cheriton, SOSP 1989.
 package struct WitnessArbiter: Sendable, Hashable {
     /// The facts that depend on the clock or on the ring.
     package struct Situation: Sendable {

@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-/// All that a witness stores for one cluster. See docs/witness.md.
+/// All that a witness stores for one cluster. See docs/how-to/witness.md.
 package struct WitnessRecord: Sendable, Hashable {
     /// Grows with every write, so that a node notices a witness that has gone back in time.
     package var version: UInt64

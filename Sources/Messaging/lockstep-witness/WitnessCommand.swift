@@ -14,7 +14,6 @@ struct UsageFailure: Error, CustomStringConvertible {
 struct WitnessCommand {
     private struct Failure: Error, CustomStringConvertible { let description: String }
 
-    private static let version = "0.1.0"
     private static let defaultState = "/var/lib/lockstep-witness"
     private static let help = """
         Usage: lockstep-witness [serve] [--state DIR] [--port N] [--bind ADDR]
@@ -49,7 +48,7 @@ struct WitnessCommand {
             if arguments.contains("--help") || arguments.contains("-h") {
                 print(help)
             } else if arguments.contains("--version") {
-                print("lockstep-witness \(version)")
+                print("lockstep-witness \(lockstepVersion)")
             } else {
                 try WitnessCommand(arguments).run()
             }
@@ -117,7 +116,7 @@ struct WitnessCommand {
         // There is nothing to save. The first process of a container would ignore these signals without a handler.
         for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
         let server = try WitnessServer(state: state, socket: listener.socket)
-        server.log("lockstep-witness \(Self.version) is serving \(state.path) on UDP port \(listener.port)")
+        server.log("lockstep-witness \(lockstepVersion) is serving \(state.path) on UDP port \(listener.port)")
         defer { extendLifetime(lock) }
         try server.run()
     }

@@ -8,8 +8,6 @@ internal import XMLTree
 
 /// The entry point of `lockstepd`.
 package enum Daemon {
-    package static let version = "0.1.0"
-
     /// Runs the daemon until it exits.
     ///
     /// - Parameter arguments: the command line without the program name.
@@ -19,7 +17,7 @@ package enum Daemon {
             let options = try DaemonOptions(arguments)
             switch options.mode {
             case .help: print(DaemonOptions.helpText, terminator: "")
-            case .version: print("lockstepd \(version)")
+            case .version: print("lockstepd \(lockstepVersion)")
             case .schedulerWorker:
                 // The worker is the same executable, so `kill $(pidof lockstepd)` signals it too. It must survive,
                 // because a clean shutdown needs the scheduler.
@@ -71,7 +69,7 @@ package enum Daemon {
         defer { log.close() }
         do {
             try Node(settings, options: options, log: log).run()
-            log.notice("lockstepd \(version) has stopped")
+            log.notice("lockstepd \(lockstepVersion) has stopped")
             return 0
         } catch {
             log.error(error.description)

@@ -37,7 +37,7 @@ extension Node {
             // Release 0.1.0 has a shorter default token timeout, so it would not wait long enough for this watchdog.
             managerSettings.replication.versions = 2...managerSettings.replication.versions.upperBound
         }
-        managerSettings.replication.release = Daemon.version
+        managerSettings.replication.release = lockstepVersion
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
         managerSettings.startsInStandby = PacemakerEnvironment.present.startsInStandby

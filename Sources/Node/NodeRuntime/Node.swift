@@ -95,7 +95,7 @@ final class Node {
 
     /// Runs the node until it has left the cluster or failed.
     func run() throws(DaemonFailure) {
-        log.notice("lockstepd \(Daemon.version) starting as node \(settings.local.name) (id \(settings.local.id))")
+        log.notice("lockstepd \(lockstepVersion) starting as node \(settings.local.name) (id \(settings.local.id))")
         for warning in settings.warnings { log.warning(warning) }
         do {
             try loop.watchSignals(Self.signals) { [unowned self] in take(signal: $0.number) }

@@ -1,7 +1,7 @@
 internal import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import PacemakerTools
-internal import ToolReports
 
 /// Builds a manual page in man(7) format.
 struct ManualPage {

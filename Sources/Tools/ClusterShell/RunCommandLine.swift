@@ -1,6 +1,7 @@
 internal import ClusterClient
 internal import ClusterCommands
 package import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import PacemakerTools
@@ -90,8 +91,7 @@ private func applyLeadingOptions(_ given: Arguments, _ session: Session) throws 
     for file in given.all("file") where !file.isEmpty {
         // In crmsh, this is a command file. A file with XML, which may be compressed, is used as the CIB instead.
         let content = try readFile(file)
-        if content.first(where: { (0x21...0x7e).contains($0) }) == UInt8(ascii: "<") || content.starts(with: "BZh".utf8)
-        {
+        if isXML(content) || content.starts(with: "BZh".utf8) {
             session.options.place = .file(file)
         } else {
             script = (file, String(decoding: content, as: UTF8.self))

@@ -26,6 +26,3 @@ extension ToolOutput {
                 ]))
     }
 }
-
-/// The program's version.
-package let lockstepVersion = "0.1.0"

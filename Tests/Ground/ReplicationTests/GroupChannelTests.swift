@@ -187,7 +187,7 @@ import Testing
     }
 }
 
-/// Every release must be able to read these bytes, which docs/protocol.md specifies. Never change them.
+/// Every release must be able to read these bytes, which docs/development/protocol.md specifies. Never change them.
 @Suite struct FrameFormatTests {
     private static let view: [UInt8] = [8, 7, 6, 5, 4, 3, 2, 1]
     private static let member = GroupMember(node: NodeID(2), processID: 0x1234)

@@ -2,8 +2,8 @@ import Testing
 
 @testable import Simulation
 
-/// Model checks all interleavings of partitions, changes, crashes, fencing and restarts. See docs/cib-durability.md for
-/// the guarantees.
+/// Model checks all interleavings of partitions, changes, crashes, fencing and restarts. See
+/// docs/explanation/cib-durability.md for the guarantees.
 @Suite struct MergeModelTests {
     /// All states of a pair. Those of three nodes are millions: `make simulate` visits them.
     @Test func aChangeThatAPairAcknowledgedAsDurableIsNeverLost() {

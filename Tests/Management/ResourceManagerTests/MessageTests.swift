@@ -19,7 +19,8 @@ import Testing
         try ClusterMessage(decoding: bytes, version: ClusterMessage.versions.upperBound)
     }
 
-    /// Nodes in the field speak these bytes. If this fails, do not record them again: add a protocol version (docs/protocol.md).
+    /// Nodes in the field speak these bytes. If this fails, do not record them again: add a protocol version
+    /// (docs/development/protocol.md).
     @Test(arguments: Array(ClusterMessage.versions))
     func theFormatOfEveryVersionIsUnchanged(version: ProtocolVersion) throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(

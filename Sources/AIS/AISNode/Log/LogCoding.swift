@@ -1,7 +1,7 @@
 import AISTypes
 import ClusterTypes
 
-// The binary form of the log. Changing it requires a new protocol version; see docs/protocol.md.
+// The binary form of the log. Changing it requires a new protocol version; see docs/development/protocol.md.
 
 extension NodeID {
     init(from reader: inout ByteReader) throws(DecodingFailure) { self.init(try reader.read(UInt32.self)) }

@@ -21,8 +21,8 @@ package enum CIBOutcome: Sendable, Equatable {
     /// except those in `CIBReplica.diskFailures`.
     ///
     /// `isDurable` is true if the change is durable: no disk has failed, and the change is certain to survive when
-    /// partitions merge (see docs/cib-durability.md). If it is false, the change is lost if the cluster later adopts
-    /// the CIB of nodes that are unreachable now.
+    /// partitions merge (see docs/explanation/cib-durability.md). If it is false, the change is lost if the cluster
+    /// later adopts the CIB of nodes that are unreachable now.
     case done(CIBChangeSummary, isDurable: Bool)
     case refused(CIBFailure)
 }

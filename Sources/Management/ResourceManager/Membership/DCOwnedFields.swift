@@ -6,7 +6,7 @@ import XMLTree
 /// cluster properties that identify the cluster software.
 enum DCOwnedFields {
     /// The value of `dc-version`.
-    static let version = "0.1.0-lockstep"
+    static let version = "\(lockstepVersion)-lockstep"
 
     static func corrections(in cluster: ClusterView) -> [ComponentEffect] {
         // The scheduler need not wait for the properties: changing them triggers a new transition.

@@ -3,7 +3,7 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// Tells the messaging layer of a pair with a witness what only the resource manager knows. See docs/witness.md.
+/// Tells the messaging layer of a pair with a witness what only the resource manager knows. See docs/how-to/witness.md.
 struct WitnessHints: Sendable {
     /// Examining the resources takes time in proportion to their number. For each one above `cheapResourceCount`, the
     /// next examination of a running pair is put off by `pausePerResource`. A heartbeat triggers it at the latest.

@@ -5,7 +5,8 @@ import Replication
 
 /// Everything that the resource managers of a cluster send to each other.
 ///
-/// Any change to the bytes of a message, or to what a member does with one, needs a new protocol version: see docs/protocol.md.
+/// Any change to the bytes of a message, or to what a member does with one, needs a new protocol version: see
+/// docs/development/protocol.md.
 enum ClusterMessage: ReplicatedMessage, Equatable {
     case replica(ReplicaMessage)
     case manager(ManagerMessage)

@@ -5,7 +5,7 @@ internal import Totem
 internal import WitnessProtocol
 
 /// Lets one node of a pair continue without the other, with the help of a witness and both nodes' watchdogs. See
-/// docs/witness.md.
+/// docs/how-to/witness.md.
 ///
 /// This type starts, replaces and ends the `WitnessSession` as the configuration changes, keeps its memory on disk, and
 /// reports its problems. Without a witness it does nothing.

@@ -118,7 +118,7 @@ final class AISThread {
             ])
         result.hasResourceManager = settings.cluster.lockstep.runsResourceManager
         result.storedReservation = storedReservation
-        result.replication.release = Daemon.version
+        result.replication.release = lockstepVersion
         result.replication.memberTimeout = settings.cluster.lockstep.memberTimeout
         return result
     }

@@ -152,7 +152,7 @@ final class ManagerDriver {
 
     private func start(_ document: CIBDocument?, _ lineage: CIBLineage) {
         let now = WallTime.now()
-        publish(ClusterEvent(time: now, kind: .daemonStarted(node: nodeName, version: Daemon.version)))
+        publish(ClusterEvent(time: now, kind: .daemonStarted(node: nodeName, version: lockstepVersion)))
         let nanoseconds = UInt64(clamping: now.seconds) &* 1_000_000_000 &+ UInt64(clamping: now.nanoseconds)
         process(.started(document: document, lineage: lineage, incarnation: nanoseconds))
         watchLoad()

@@ -58,7 +58,7 @@ package struct WitnessWarnings {
             .map { String(decoding: $0.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self) }
         let isSoftware = identity == WitnessSettings.softdogIdentity
         let token = local.settings.effectiveToken
-        // The margin covers the time since the last ping or token. It reproduces the table in docs/witness.md.
+        // The margin covers the time since the last ping or token. It reproduces the table in docs/how-to/witness.md.
         let limit = min(times.watchdog, token)
         let pause = max(limit - min(max(limit / 6, .milliseconds(300)), .seconds(1)), .zero)
         let recovery = max(times.takeover, token + local.settings.totem.effectiveConsensus(nodeCount: 2))
@@ -68,7 +68,7 @@ package struct WitnessWarnings {
         }
         return [
             "Witness: \(witness.location)",
-            "Watchdog of this node: \(witness.watchdogDevice) (\(isSoftware ? "softdog" : identity.map { "hardware: \($0)" } ?? "unknown type")), "
+            "Watchdog of this node: \(witness.watchdogDevice) (\(isSoftware ? "softdog" : identity.map { "hardware: \($0)" } ?? "the kernel does not report its type")), "
                 + "timeout \(times.watchdog.timeText)",
             "A node survives a pause of about \(text(pause)).",
             "After a node fails, recovery begins within \(text(recovery)).",

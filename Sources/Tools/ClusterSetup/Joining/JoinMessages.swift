@@ -1,6 +1,6 @@
+internal import ClusterTypes
 internal import JSONText
 internal import NetworkAddresses
-internal import ToolReports
 
 /// The request that a joining host sends.
 struct JoinRequest: Sendable, Equatable {

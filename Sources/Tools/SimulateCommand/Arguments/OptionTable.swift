@@ -100,7 +100,8 @@ extension SimulateOption {
         SimulateOption(
             .operations, "N", "repeat", "With --profile, repeat each test N times and print timings",
             effect: .number("N") { $0.repetitions = $1 }),
-        // Shows the transition that Lockstep runs (docs/simulate.md). Hidden, so that the help matches Pacemaker's.
+        // Shows the transition that Lockstep runs (docs/reference/simulate.md). Hidden, so that the help matches
+        // Pacemaker's.
         SimulateOption(.operations, nil, "lockstep-plan", effect: .flag { $0.showsLockstepPlan = true }),
         // Pending operations are always shown, but scripts still pass this option.
         SimulateOption(.operations, "j", "pending", effect: .flag { _ in }),

@@ -5,7 +5,8 @@ import XMLTree
 
 @testable import CIB
 
-/// Tests which CIB copy wins when partitions merge, and when a change counts as durable. See docs/cib-durability.md.
+/// Tests which CIB copy wins when partitions merge, and when a change counts as durable. See
+/// docs/explanation/cib-durability.md.
 @Suite struct LineageTests {
     /// The third node makes these changes while it is alone; when the others are back, all have theirs.
     private func overruleWhatTheThirdDoesAlone(in world: inout ReplicaHarness, _ changes: ClosedRange<UInt64>) {
