@@ -73,7 +73,7 @@ extension OptionTable {
             for: "Whether recurring operations that were removed from the configuration are cancelled"),
         .init(
             "remove-after-stop", .flag, "false",
-            for: "Whether a resource's history is removed from a node after it stops there"),
+            for: "Ignored: the history of a stopped resource is always kept"),
         .init(
             "pe-error-series-max", .score, "-1",
             for: "How many scheduler inputs with errors are saved; -1 saves all"),
@@ -171,6 +171,6 @@ extension OptionTable {
             for: "Whether ACLs are enforced for users other than root and hacluster"),
         .init(
             "cluster-ipc-limit", .number, "500",
-            for: "How many messages may be queued for a cluster client before it is disconnected"),
+            for: "Ignored: the limit for slow clients is not configurable"),
     ]
 }

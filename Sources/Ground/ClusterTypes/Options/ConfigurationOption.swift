@@ -23,13 +23,12 @@ package struct ConfigurationOption: Sendable {
     package var kind: Kind
     /// The default, or `nil` if there is none or it depends on other options.
     package var defaultValue: String?
-    /// A description for the help, without a final period. It is empty for options whose description is not shown
-    /// anywhere.
+    /// A description for the help and the reference, without a final period.
     package var purpose: String
 
     init(
         _ name: String, _ kind: Kind, _ defaultValue: String? = nil, formerly formerNames: [String] = [],
-        for purpose: String = ""
+        for purpose: String
     ) {
         self.purpose = purpose
         self.name = name

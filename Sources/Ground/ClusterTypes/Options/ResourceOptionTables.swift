@@ -3,67 +3,117 @@ extension OptionTable {
     ///
     /// - Source: Pacemaker Explained, "Resource Options", "Clone Options", "Guest Node Options".
     package static let resourceMeta = OptionTable([
-        .init("priority", .score, "0"),
-        .init("critical", .flag, "true"),
+        .init("priority", .score, "0", for: "Which resources keep running if not all can; higher values win"),
         .init(
-            "target-role", .choice(["Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave"]), "Started"),
-        .init("is-managed", .flag, "true"),
-        .init("maintenance", .flag, "false"),
-        .init("resource-stickiness", .score),
-        .init("requires", .choice(["nothing", "quorum", "fencing", "unfencing"])),
-        .init("migration-threshold", .score, "INFINITY"),
-        .init("failure-timeout", .interval, "0"),
-        .init("monitor-on-event", .flag, "true"),
+            "critical", .flag, "true",
+            for: "Whether this resource can make those that it is colocated with move, so that it can keep running"),
         .init(
-            "multiple-active", .choice(["block", "stop_only", "stop_start", "stop_unexpected"]), "stop_start"),
-        .init("allow-migrate", .flag),
-        .init("allow-unhealthy-nodes", .flag, "false"),
-        .init("container-attribute-target", .text),
-        .init("restart-type", .text),
-        .init("container", .text),
-        .init("description", .text),
+            "target-role", .choice(["Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave"]), "Started",
+            for: "The role in which the cluster keeps the resource; Started also allows promotion"),
+        .init(
+            "is-managed", .flag, "true",
+            for: "Whether the cluster may start and stop the resource; monitors run either way"),
+        .init(
+            "maintenance", .flag, "false",
+            for: "Whether the cluster stops monitoring, starting and stopping the resource"),
+        .init(
+            "resource-stickiness", .score,
+            for: "How much the resource prefers its current node; by default 1 for clone instances, otherwise 0"),
+        .init(
+            "requires", .choice(["nothing", "quorum", "fencing", "unfencing"]),
+            for: "What the resource needs before it starts; by default fencing if that is enabled, otherwise quorum"),
+        .init(
+            "migration-threshold", .score, "INFINITY",
+            for: "How many failures on a node ban the resource from that node"),
+        .init(
+            "failure-timeout", .interval, "0",
+            for: "How long after the last failure the fail count is cleared; 0 means never"),
+        .init(
+            "monitor-on-event", .flag, "true",
+            for: "Whether an event, such as the exit of the resource's process, triggers a monitor at once"),
+        .init(
+            "multiple-active", .choice(["block", "stop_only", "stop_start", "stop_unexpected"]), "stop_start",
+            for: "What the cluster does if it finds the resource active on several nodes"),
+        .init(
+            "allow-migrate", .flag,
+            for: "Whether the resource moves by live migration; by default only remote connections do"),
+        .init(
+            "allow-unhealthy-nodes", .flag, "false",
+            for: "Whether the resource may run on a node that node-health-strategy rules out"),
+        .init(
+            "container-attribute-target", .text,
+            for: "If host, a resource in a bundle uses the node attributes of the container's host"),
+        .init(
+            "restart-type", .text, for: "Ignored: use a mandatory ordering constraint to restart dependent resources"),
+        .init("container", .text, for: "The resource, such as a virtual machine, inside which this one runs"),
+        .init("description", .text, for: "A comment for administrators"),
         // For groups and clones.
-        .init("ordered", .flag), .init("collocated", .flag),
-        .init("clone-max", .number), .init("clone-node-max", .number, "1"), .init("clone-min", .number, "0"),
-        .init("globally-unique", .flag, "false"), .init("notify", .flag, "false"), .init("interleave", .flag, "false"),
-        .init("promotable", .flag, "false"),
-        .init("promoted-max", .number, "1", formerly: ["master-max"]),
-        .init("promoted-node-max", .number, "1", formerly: ["master-node-max"]),
+        .init(
+            "ordered", .flag,
+            for: "Whether members or instances start one at a time; by default true for groups, false for clones"),
+        .init("collocated", .flag, for: "Whether the members of a group run on the same node, as they do by default"),
+        .init("clone-max", .number, for: "The number of instances of a clone; by default the number of nodes"),
+        .init(
+            "clone-node-max", .number, "1",
+            for: "The maximum number of instances of a globally unique clone on one node"),
+        .init(
+            "clone-min", .number, "0",
+            for: "How many instances must be runnable before resources that are ordered after the clone can start"),
+        .init("globally-unique", .flag, "false", for: "Whether each instance of a clone has its own identity"),
+        .init(
+            "notify", .flag, "false",
+            for: "Whether a clone's agent is notified before and after any instance changes its role"),
+        .init(
+            "interleave", .flag, "false",
+            for: "Whether an ordering between clones applies only to the instances on the same node"),
+        .init("promotable", .flag, "false", for: "Whether the instances of a clone can be promoted"),
+        .init("promoted-max", .number, "1", formerly: ["master-max"], for: "The maximum number of promoted instances"),
+        .init(
+            "promoted-node-max", .number, "1", formerly: ["master-node-max"],
+            for: "The maximum number of promoted instances on one node"),
         // For resources that run a guest node.
-        .init("remote-node", .text), .init("remote-addr", .text), .init("remote-port", .number, "3121"),
-        .init("remote-connect-timeout", .timeout, "60s"), .init("remote-allow-migrate", .flag, "true"),
+        .init("remote-node", .text, for: "The name of the guest node that this resource runs"),
+        .init("remote-addr", .text, for: "The address of the guest node; by default its name"),
+        .init("remote-port", .number, "3121", for: "The TCP port of Pacemaker Remote on the guest node"),
+        .init("remote-connect-timeout", .timeout, "60s", for: "How long connecting to the guest node may take"),
+        .init(
+            "remote-allow-migrate", .flag, "true",
+            for: "Whether the connection to the guest node can move without stopping the node's resources"),
         // For fence devices.
-        .init("provides", .text),
+        .init(
+            "provides", .text, for: "If unfencing, this fence device must unfence a node before resources start there"),
     ])
 
     /// The meta-attributes of operations. Most can also be attributes of the `op` element.
     ///
     /// - Source: Pacemaker Explained, "Operation Properties".
     package static let operationMeta = OptionTable([
-        .init("interval", .interval, "0"),
-        .init("timeout", .timeout, "20s"),
-        .init("start-delay", .timeout, "0"),
-        .init("interval-origin", .text),
+        .init("interval", .interval, "0", for: "How often the operation runs; 0 means that it does not recur"),
+        .init("timeout", .timeout, "20s", for: "How long the operation may take before it counts as failed"),
+        .init("start-delay", .timeout, "0", for: "How long to wait before the operation first runs"),
+        .init(
+            "interval-origin", .text,
+            for: "An ISO 8601 date and time to which the runs of a recurring operation are aligned"),
         .init(
             "on-fail",
             .choice([
                 "ignore", "nothing", "block", "stop", "demote", "restart", "standby", "fence", "restart-container",
                 "migrate",
-            ])),
-        .init("enabled", .flag, "true"),
-        .init("record-pending", .flag, "true"),
-        .init("role", .text),
-        .init("requires", .text),
-        .init("description", .text),
+            ]), for: "The response to a failure; by default restart, but for a stop fence, or block without fencing"),
+        .init("enabled", .flag, "true", for: "Whether the definition of the operation is in effect"),
+        .init("record-pending", .flag, "true", for: "Whether the status shows the operation while it is in progress"),
+        .init("role", .text, for: "The role in which a recurring monitor runs, such as Promoted or Stopped"),
+        .init("requires", .text, for: "Deprecated: set the meta-attribute requires of the resource instead"),
+        .init("description", .text, for: "A comment for administrators"),
     ])
 
     /// The meta-attributes of alerts and their recipients.
     ///
     /// - Source: Pacemaker Explained, "Alerts".
     package static let alertMeta = OptionTable([
-        .init("enabled", .flag, "true"),
-        .init("timeout", .timeout, "30s"),
-        .init("timestamp-format", .text, "%H:%M:%S.%06N"),
+        .init("enabled", .flag, "true", for: "Whether alerts are sent"),
+        .init("timeout", .timeout, "30s", for: "How long the alert agent may run"),
+        .init("timestamp-format", .text, "%H:%M:%S.%06N", for: "The format of CRM_alert_timestamp, as for date(1)"),
     ])
 
     /// The parameters that every fence device has in addition to its agent's.
@@ -111,10 +161,14 @@ extension OptionTable {
     ///
     /// - Source: Pacemaker Explained, "Node Attributes".
     package static let node = OptionTable([
-        .init("standby", .flag, "false"),
-        .init("maintenance", .flag, "false"),
-        .init("terminate", .text, "false"),
-        .init("site-name", .text),
-        .init("resource-discovery-enabled", .flag, "true"),
+        .init("standby", .flag, "false", for: "Whether the node is barred from running resources; it still votes"),
+        .init(
+            "maintenance", .flag, "false",
+            for: "Whether the cluster stops monitoring, starting and stopping resources on the node"),
+        .init("terminate", .text, "false", for: "If true, the cluster fences the node"),
+        .init("site-name", .text, for: "The value that rules see as #site-name; by default the name of the cluster"),
+        .init(
+            "resource-discovery-enabled", .flag, "true",
+            for: "Whether a remote node is probed for resources that are already running"),
     ])
 }
