@@ -51,6 +51,7 @@ for ((death = 1; death <= ${DEATHS:-1}; death++)); do
 done
 on n2 history outages | grep -q 'until n1 was fenced' || fail "no fencing in: $(on n2 history outages)"
 on n2 history events node-lost | grep -q 'node=n1' || fail "n1 was never lost: $(on n2 history events)"
+on n2 history events n1 | tr -s '[:space:]' ' ' | grep 'Fence (reboot) n1' >/dev/null || fail "no reason for fencing in: $(on n2 history events n1)"
 on n2 history outages --until 1d | grep -q 'No outages' || fail "outages before there was a cluster"
 on n2 events --since 1h --until 2100-01-01 | grep 'node-lost' >/dev/null || fail "no past in: $(on n2 events --since 1h --until 2100-01-01)"
 

@@ -140,12 +140,13 @@ private func show(_ events: [TimelineEvent], _ console: Console) {
 
 extension TimelineEvent {
     /// Returns whether any field of the event contains one of `words`, such as a resource or node name, as a whole
-    /// value.
+    /// value. In the summary of a transition, which says why a node was fenced, any word counts.
     fileprivate func names(oneOf words: Set<String>) -> Bool {
         guard case .object(let members) = fields else { return false }
         let nodes = Set(words.map { NodeName($0) })
         return members.contains { member in
-            let texts = member.value.string.map { [$0] } ?? member.value.array?.compactMap(\.string) ?? []
+            var texts = member.value.string.map { [$0] } ?? member.value.array?.compactMap(\.string) ?? []
+            if member.name == "summary" { texts = texts.flatMap { $0.split(separator: " ").map(String.init) } }
             let namesNodes = ["node", "target", "by", "members"].contains(member.name)
             return texts.contains { words.contains($0) || namesNodes && nodes.contains(NodeName($0)) }
         }
