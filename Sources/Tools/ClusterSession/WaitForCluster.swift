@@ -21,6 +21,7 @@ extension Session {
     package func waitIfAsked() throws(CommandFailure) {
         guard options.waits, try connection().isLive else { return }
         var quiet = 0
+        var shown = ""
         let interval = Duration.milliseconds(100)
         // Without this pause, the first poll could run before the scheduler has seen the change.
         facilities.pause(interval)
@@ -31,7 +32,10 @@ extension Session {
                 console.progress("")
                 return
             }
-            console.progress(activity.progressText)
+            if activity.progressText != shown {
+                shown = activity.progressText
+                console.progress(shown)
+            }
             facilities.pause(interval)
             if facilities.interruptions.isWaiting() {
                 console.progress("")
