@@ -24,7 +24,7 @@ REPORT = .build/integration-report
 # Most Python scripts have no file name extension.
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
-.PHONY: help demo check-compiler programs libraries build test test-long test-machines test-recorded test-cluster test-offline test-low-priority lint unit agents \
+.PHONY: help demo check-compiler programs libraries build test test-long test-clean test-machines test-recorded test-cluster test-offline test-low-priority lint unit agents \
 	simulate fuzz integration chaos compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
@@ -80,6 +80,10 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
 	@echo "make test-long: nothing failed"
 
+test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
+	@tools/packages machines
+	@SWIFT=$(SWIFT) Tests/clean-system/run make demo test
+
 test-machines: package ## follow the guides on machines with their own kernel, and inject faults; ONLY=SCENARIO
 	@tools/packages machines
 	@Tests/machines/run $(ONLY)
@@ -96,7 +100,7 @@ test-low-priority:
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/clean-system/run Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
