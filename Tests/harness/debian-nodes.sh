@@ -52,6 +52,15 @@ new_disk() {
     [ ! -d "$packages" ] || cp "$packages"/*.deb "$disk/root/root/"
 }
 
+# allow_ssh ROOT: lets root log in to every node that has the files below ROOT.
+allow_ssh() {
+    need ssh-keygen
+    mkdir -p "$1/root/.ssh"
+    ssh-keygen -q -t ed25519 -N '' -f "$1/root/.ssh/id_ed25519"
+    cp "$1"/root/.ssh/{id_ed25519.pub,authorized_keys}
+    printf 'StrictHostKeyChecking no\nLogLevel error\n' >"$1/root/.ssh/config"
+}
+
 # first_boot NODE: boots the node from a fresh installation and waits until its systemd has finished starting.
 first_boot() {
     new_disk "$1"
@@ -67,8 +76,6 @@ machine_on() { clusterctl boot-systemd "$1" "$disks/$1/root"; }
 machine_off() { clusterctl power-off "$1"; }
 has_booted() { [[ $(at "$1" systemctl is-system-running 2>/dev/null) =~ running|degraded ]]; }
 
-# init NODE: prints the PID of the node's init process, or fails if the node is powered off.
-init() { clusterctl init "$1"; }
 is_off() { ! init "$1"; }
 
 enter() { nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --wdns=/root "${@:2}"; }

@@ -3,7 +3,6 @@
 # action that changes something to the file $actions, as "ACTION RESOURCE NODE".
 # shellcheck source-path=SCRIPTDIR source=debian-nodes.sh
 . "$(dirname "${BASH_SOURCE[0]}")/debian-nodes.sh"
-need ssh-keygen
 
 clusterctl network "$bridge" 10.0.0 alpha beta gamma
 actions=$scratch/shared/actions output=$scratch/output
@@ -12,10 +11,8 @@ mkdir "$scratch/shared"
 # The files that are added to Debian.
 added=$scratch/added
 LOCKSTEP_BIN=$bin DESTDIR=$added PREFIX=/usr "$top/packaging/install" node >/dev/null
-mkdir -p "$added"/{root/.ssh,shared,usr/lib/ocf/resource.d/logged,etc/systemd/system}
-ssh-keygen -q -t ed25519 -N '' -f "$added/root/.ssh/id_ed25519"
-cp "$added"/root/.ssh/{id_ed25519.pub,authorized_keys}
-printf 'StrictHostKeyChecking no\nLogLevel error\n' >"$added/root/.ssh/config"
+mkdir -p "$added"/{shared,usr/lib/ocf/resource.d/logged,etc/systemd/system}
+allow_ssh "$added"
 (umask 077 && head -c 256 /dev/urandom >"$added/etc/corosync/authkey")
 clusterctl print-conf alpha=10.0.0.1 beta=10.0.0.2 totem.cluster_name=old totem.token=10000 "${encrypted[@]}" quorum.two_node=1 \
     system.allow_knet_handle_fallback=yes >"$added/etc/corosync/corosync.conf"

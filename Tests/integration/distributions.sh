@@ -24,6 +24,8 @@ add_service() {
 # check_shells NODE: pcs and crmsh must control Lockstep on a node that is the only one running.
 check_shells() {
     local shell before
+    # crmsh 4.4 uses SSH even for the local node.
+    allow_ssh "$disks/$1/root"
     prints python "$1" head -n 1 /usr/sbin/crm
     before=$(service_on "$1")
     run "$1" crm resource restart db
@@ -74,14 +76,14 @@ without_pacemaker() {
     prints "^Corosync Cluster Engine, version '3" alpha corosync -v
     prints 'lockstepd .* starting as node alpha' alpha corosync-blackbox
 
-    install_packages beta crmsh dlm-controld liblockstep1
+    install_packages beta crmsh dlm-controld liblockstep1 openssh-server
     prints '^installed' beta dpkg-query -W -f "\${db:Status-Status}" lockstep-compat
     service_on alpha >/dev/null || fail "$suite: the service has left alpha too early"
     machine_off alpha
     wait_for 60 "$suite: the failover" service_on beta
     check_dlm beta
     check_shells beta
-    prints '^[0-9]*: date' beta pcs config checkpoint
+    prints '[0-9]: date' beta pcs config checkpoint
     apt_get beta remove crmsh >/dev/null
     prints lockstep beta readlink /usr/sbin/crm
     machine_off beta
@@ -120,7 +122,7 @@ beside_pacemaker() {
     machine_off alpha
     machine_on alpha
     wait_for 90 "$suite: the service after a reboot" service_on alpha
-    if at alpha pgrep -x 'corosync|pacemakerd'; then fail "$suite: Pacemaker started at boot too"; fi
+    if at alpha pidof corosync pacemakerd; then fail "$suite: Pacemaker started at boot too"; fi
     check_shells alpha
 
     prints 'is running' alpha lockstep-unit-names off

@@ -7,6 +7,8 @@
 set -eu
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 bin=${LOCKSTEP_BIN:-$top/.build/release}
+# Use the distribution's Python. The wrapper of a version manager takes several times as long to start.
+PATH=/usr/bin:$PATH
 scratch=$(mktemp -d /tmp/lockstep-test.XXXXXX)
 chmod 755 "$scratch"
 # The name of the bridge. Node 2 is connected to it through the port ${bridge}v2.
@@ -202,8 +204,20 @@ start_container() {
     clusterctl spawn "$1" : "$2" unshare -m -u -i -p -f --kill-child --mount-proc bash "$scratch/$1/init"
 }
 
+# init NODE: prints the PID of the init process of the node's container, or fails if the node is powered off. Tests call this for every
+# command, so the PID is cached.
+init() {
+    local pid
+    if ! read -r pid 2>/dev/null <"$scratch/.init-$1" || ! [ "/proc/$pid/ns/net" -ef "/run/netns/$bridge-$1" ] ||
+        ! grep -qsP '^NSpid:\t.*\t1$' "/proc/$pid/status"; then
+        pid=$(clusterctl init "$1") || return
+        echo "$pid" >"$scratch/.init-$1"
+    fi
+    echo "$pid"
+}
+
 # in_container NODE COMMAND...: runs a command in all namespaces of the node's container.
-in_container() { nsenter -t "$(clusterctl init "$1")" -m -u -i -n -p -- "${@:2}"; }
+in_container() { nsenter -t "$(init "$1")" -m -u -i -n -p -- "${@:2}"; }
 
 # typed NODE COMMAND: runs the command in a shell on the node.
 typed() { in_container "$1" env -u LOCKSTEP_ROOT HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "cd /root; $2"; }
