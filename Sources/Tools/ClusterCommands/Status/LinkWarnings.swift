@@ -27,15 +27,13 @@ struct LinkCondition: Equatable {
         return
             "Link \(number) from \(node) to \(list(unreachable, last: "and")) is down. To check, run: \(programName) corosync status"
     }
-}
 
-extension Session {
     /// Returns a warning for each link that is down while other links keep the cluster connected. Only root can query
     /// link states.
-    func linkWarnings(_ activity: NodeStatus) -> [String] {
-        guard root != nil || geteuid() == 0, let settings = try? LocalCorosyncConfiguration(self).settings,
+    static func warnings(_ activity: NodeStatus, _ session: Session) -> [String] {
+        guard session.root != nil || geteuid() == 0, let settings = try? LocalCorosyncConfiguration(session).settings,
             settings.links.count > 1, let own = settings.node(named: activity.node),
-            let client = try? CfgClient(at: socketLocation),
+            let client = try? CfgClient(at: session.socketLocation),
             let ownLinks = try? client.status(of: own.id.rawValue).links
         else { return [] }
         let peers = activity.members.filter { $0 != activity.node }.compactMap { name in
@@ -49,10 +47,12 @@ extension Session {
             if link.unreachable.count == peers.count, !address.isEmpty, !addresses.contains(address) {
                 link.missingAddress = address
             }
-            return link.warning(on: activity.node, programName: programName)
+            return link.warning(on: activity.node, programName: session.programName)
         }
     }
+}
 
+extension Session {
     /// The location of this node's messaging layer sockets.
     var socketLocation: ServiceSocketLocation { root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
 }

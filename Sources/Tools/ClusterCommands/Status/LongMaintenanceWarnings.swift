@@ -8,13 +8,13 @@ internal import Scheduler
 internal import XMLTree
 
 /// The cluster, a node or a resource that is in maintenance mode.
-private struct Maintenance: Hashable {
+struct Maintenance: Hashable {
     /// `The cluster`, or the name of a node or a resource.
-    var subject: String
+    private let subject: String
     /// The command that ends maintenance mode, without the program name.
-    var remedy: String
+    private let remedy: String
 
-    static func all(in status: ClusterStatus) -> [Maintenance] {
+    private static func all(in status: ClusterStatus) -> [Maintenance] {
         if status.summary.options.isInMaintenance {
             return [Maintenance(subject: "The cluster", remedy: "maintenance off")]
         }
@@ -31,12 +31,10 @@ private struct Maintenance: Hashable {
         }
         return [Maintenance(subject: resource.configuredID, remedy: "maintenance off \(resource.configuredID)")]
     }
-}
 
-extension Session {
     /// Returns a warning for everything that has been in maintenance mode for a day or more, according to the CIB
     /// versions saved on this node. Only root can read those.
-    func longMaintenanceWarnings(_ present: ClusterSnapshot) -> [String] {
+    static func warnings(_ present: ClusterSnapshot, root: String?, programName: String) -> [String] {
         let all = Maintenance.all(in: present.status)
         guard !all.isEmpty else { return [] }
         let store = CIBFileStore(directory: NodeDirectory(root: root).cib)

@@ -37,7 +37,7 @@ package struct StatusWarnings {
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
         lines += backoffWarnings(present.status, activity)
-        lines += session.linkWarnings(activity)
+        lines += LinkCondition.warnings(activity, session)
         if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let boot = bootWarning(activity) { lines.append(boot) }
@@ -49,7 +49,7 @@ package struct StatusWarnings {
             lines.insert(
                 "A rolling upgrade is unfinished. To see its state, run: lockstep cluster upgrade --dry-run", at: 0)
         }
-        return lines + session.longMaintenanceWarnings(present)
+        return lines + Maintenance.warnings(present, root: session.root, programName: programName)
     }
 
     /// Returns the latest failure, with its exit reason, of each of the three most recently failed resources.

@@ -2,6 +2,7 @@ internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
+internal import JSONText
 internal import NetworkAddresses
 internal import SystemAccess
 internal import ToolReports
@@ -36,7 +37,7 @@ extension ProcedureNode {
                 let resolved = node.addresses.flatMap { (try? HostAddress.all(of: $0.address)) ?? [] }
                 return resolved.compactMap(\.text).contains(where: addresses.contains)
             }
-        let owner = randomBytes(12).map { String($0, radix: 16) }.joined()
+        let owner = HexText.text(randomBytes(12))
         let nodes = configured.map {
             Self(id: String($0.id.rawValue), host: ManagedHost($0, isLocal: $0 == own), owner: owner)
         }
