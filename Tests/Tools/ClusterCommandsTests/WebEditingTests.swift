@@ -140,6 +140,16 @@ import XMLTree
         #expect(refusal { try apply("'action':'undo','change':1", as: "alice") } == .insufficientPrivileges)
     }
 
+    @Test func undoingAMoveDoesNotRevealAStashedValue() throws {
+        try apply(save("'object':'web'", "'meta.priority':'1'"))
+        try apply(save("'kind':'group'", "'id':'g','members':'web'"))
+        // Combine the edit and the move into one change.
+        history.changes[0].new = cluster.stored
+        try apply(save("'object':'web'", "'params.state':'lrm://'"))
+        history.secrets = ["state"]
+        #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .insufficientPrivileges)
+    }
+
     @Test func aclsApplyToFormsChangesAndHistory() throws {
         try apply(save("'object':'web'", "'params.state':'two'"), as: "alice")
         try apply(save("'object':'db'", "'params.state':'private'"))

@@ -37,17 +37,20 @@ struct HistoryPage {
         ])
     }
 
-    /// Reverts one of the changes in `session`, as `crm history undo` does.
+    /// Reverts one of the changes, as `crm history undo` does. `session` must be a dry run.
     func revert(_ number: Int, for cluster: UserCluster, _ session: Session) throws(CommandFailure) {
         guard let change = changes.first(where: { $0.number == number }), cluster.mayRead(change) else {
             throw .noSuchObject("change \(number) is not in this node's history, or your ACLs hide it")
         }
-        guard exposedSecrets(in: change.old).isSubset(of: exposedSecrets(in: change.new)) else {
+        // Check the result, because reverting a move recreates the whole resource with its old values.
+        let before = try session.connection().document()
+        try revertChange(change, session)
+        let after = try session.connection().document()
+        guard exposedSecrets(in: after).isSubset(of: exposedSecrets(in: before)) else {
             throw CommandFailure(
                 .insufficientPrivileges, "undoing change \(number) could put the value of a secret back into the CIB",
                 advice: "To do it anyway, run as root: crm history undo \(number)")
         }
-        try revertChange(change, session)
     }
 
     private func exposedSecrets(in document: CIBDocument) -> Set<XMLElement> {
