@@ -150,6 +150,13 @@ import XMLTree
         #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .insufficientPrivileges)
     }
 
+    @Test func undoingAMoveDoesNotDiscardLaterChanges() throws {
+        try apply(save("'kind':'group'", "'id':'g','members':'web'"))
+        try ask(.plan, "'action':'undo','change':1")
+        try apply(save("'object':'web'", "'params.state':'two'"))
+        #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .failure)
+    }
+
     @Test func aclsApplyToFormsChangesAndHistory() throws {
         try apply(save("'object':'web'", "'params.state':'two'"), as: "alice")
         try apply(save("'object':'db'", "'params.state':'private'"))

@@ -61,7 +61,10 @@ package func revertChange(_ change: ConfigurationChange, _ session: Session) thr
     var patch: CIBPatch
     do { patch = CIBPatch(from: change.new, to: try CIBDocument(former)) } catch { throw CommandFailure(error) }
     (patch.source, patch.target) = (nil, nil)
+    let (old, new) = (resourcesByID(in: change.old.configuration), resourcesByID(in: change.new.configuration))
+    let advice = "Revert the later changes first. To list them, run: crm history changes"
     try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+        let before = resourcesByID(in: draft.configuration)
         do {
             var document = try CIBDocument(draft.edited)
             let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
@@ -70,7 +73,23 @@ package func revertChange(_ change: ConfigurationChange, _ session: Session) thr
         } catch {
             throw CommandFailure(
                 .failure, "cannot revert change \(change.number) because later changes depend on it: \(error)",
-                advice: "Revert the later changes first. To list them, run: crm history changes")
+                advice: advice)
+        }
+        // A patch deletes a group or clone with all its current members, and recreates the former ones as they were.
+        let after = resourcesByID(in: draft.configuration)
+        for id in before.keys.sorted() where old[id] == new[id] {
+            if before[id] == after[id] { continue }
+            throw CommandFailure(
+                .failure, "cannot revert change \(change.number) because later changes to \(id) would be lost",
+                advice: advice)
         }
     }
+}
+
+private func resourcesByID(in configuration: XMLElement) -> [String: XMLElement] {
+    var resources: [String: XMLElement] = [:]
+    configuration.child("resources")?.forEachDescendant { element in
+        if isResource(element), let id = element.id { resources[id] = element }
+    }
+    return resources
 }
