@@ -66,6 +66,7 @@ struct SecretMask {
         if let value = element["value"], value != Secret.placeholder, hides(element["name"] ?? "", value) {
             element["value"] = previous[element.id, default: value] == value ? "******" : "****** (changed)"
         }
+        if let text = element["description"] { element["description"] = redaction.text(text) }
         for index in element.children.indices { hide(in: &element.children[index], previous: previous) }
     }
 }
