@@ -60,6 +60,13 @@ import XMLTree
         #expect(failed.readiness(accepting: failed.failures) == .ready)
     }
 
+    @Test func anyStoppedDaemonCanHideResources() throws {
+        let held = try cib(maintenance: "true")
+        #expect(health(held).nodeWithHiddenResources(current: "n2", original: held) == nil)
+        let incomplete = health(held) { $0.memberNodes.removeFirst() }
+        #expect(incomplete.nodeWithHiddenResources(current: "n2", original: held) == "n1")
+    }
+
     @Test func aResourceMustRunAgain() throws {
         let (running, stopped) = (try cib(), try cib(operation: "stop"))
         #expect(health(stopped).shortfall(since: running, allowsFewer: true) == "r has not started again")

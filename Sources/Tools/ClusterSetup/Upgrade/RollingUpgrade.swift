@@ -151,7 +151,7 @@ struct RollingUpgrade {
 
     private func release(_ node: UpgradeNode) throws {
         if let hold {
-            try cluster.edit(hold.release)
+            try end(hold)
             try cluster.settle(accepting: record.acceptedFailures) {
                 $0.shortfall(since: hold.original, allowsFewer: false)
             }
@@ -164,17 +164,11 @@ struct RollingUpgrade {
 
     /// Ends the upgrade where it is, and undoes its settings.
     ///
-    /// - Throws: if the cluster could then start a resource that is still running on the current node.
+    /// - Throws: if the cluster could then start a resource that is still running on a node whose daemon is down.
     mutating func abort() throws {
         if let hold, record.hidesResources {
             let health = try cluster.health()
-            guard health.knowsResources(on: hold.node, original: record.prepared.map(cluster.read) ?? hold.original)
-            else {
-                throw CommandFailure(
-                    .unsafe, "resources may still be running on \(hold.node), so maintenance mode cannot end yet",
-                    advice: "Start lockstepd there, or run: lockstep node fence \(hold.node). If you have confirmed "
-                        + "that it is powered off, run: lockstep node clearstate \(hold.node)")
-            }
+            try requireKnownResources(hold, health)
             if health.isOnline(hold.node), let prepared = record.prepared,
                 (try? cluster.node(hold.node).incarnation())?.boot == record.incarnation?.boot
             {
@@ -192,12 +186,30 @@ struct RollingUpgrade {
 
     private mutating func undoHold() throws {
         guard let hold else { return }
-        try cluster.edit(hold.release)
+        try end(hold)
         // A cluster that stays busy must not keep the temporary settings.
         if record.hidesResources { try? waitUntilIdle() }
         try cluster.edit(UpgradeHold.unpin)
         record.original = nil
         try save(needsAllNodes: false)
+    }
+
+    /// Ends standby or maintenance mode, unless the cluster could then start a resource a second time.
+    private func end(_ hold: UpgradeHold) throws {
+        if !plan.drains {
+            let health = try cluster.health()
+            if health.cib.isInMaintenance { try requireKnownResources(hold, health) }
+        }
+        try cluster.edit(hold.release)
+    }
+
+    private func requireKnownResources(_ hold: UpgradeHold, _ health: UpgradeHealth) throws {
+        let original = record.prepared.map(cluster.read) ?? hold.original
+        guard let node = health.nodeWithHiddenResources(current: hold.node, original: original) else { return }
+        throw CommandFailure(
+            .unsafe, "resources may still be running on \(node), so maintenance mode cannot end yet",
+            advice: "Start lockstepd there, or run: lockstep node fence \(node). If you have confirmed "
+                + "that it is powered off, run: lockstep node clearstate \(node)")
     }
 
     private func waitUntilIdle() throws {

@@ -65,6 +65,13 @@ struct UpgradeHealth {
         return nil
     }
 
+    /// Returns a node whose resources may have outlived its daemon. In maintenance mode, that can happen on any node.
+    func nodeWithHiddenResources(current: String, original: ObservedCIB) -> String? {
+        // The cluster fences an unclean node before it recovers the resources.
+        let names = [current] + cib.members.filter { !$0.isUnclean }.map(\.name)
+        return names.first { !knowsResources(on: $0, original: original) }
+    }
+
     /// Whether the cluster knows what is running on a node whose daemon was stopped in maintenance mode.
     func knowsResources(on node: String, original: ObservedCIB) -> Bool {
         if isOnline(node) || original.instances(on: node).allSatisfy(\.isFenceDevice) { return true }
