@@ -88,7 +88,7 @@ struct RollingUpgrade {
         // The command of --run, or an interrupted restart, may have stopped the daemon.
         if hold != nil, try cluster.reach(node).daemon == nil { try cluster.startDaemon(on: node) }
         let before = try cluster.settle(accepting: record.acceptedFailures) {
-            try cluster.examine(node, $0.cib, drains: plan.drains).problems(forces: plan.forces).first
+            try cluster.examine(node, $0.cib, plan: plan).problems(forces: plan.forces).first
         }
         let hold = hold ?? UpgradeHold(node: node.name, drains: plan.drains, original: before)
         record.original = hold.original.document
@@ -100,7 +100,7 @@ struct RollingUpgrade {
                 return "\(left.name) is still active on \(node.name)"
             }
             if !plan.forces, let lost = health.shortfall(since: hold.original, allowsFewer: true) { return lost }
-            return try cluster.examine(node, health.cib, drains: true, isDrained: true).problems(forces: plan.forces)
+            return try cluster.examine(node, health.cib, plan: plan, isDrained: true).problems(forces: plan.forces)
                 .first
         }
     }

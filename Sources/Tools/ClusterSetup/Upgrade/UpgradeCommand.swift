@@ -144,7 +144,7 @@ private func check(
     var errors = health.weakness.map { [$0] } ?? []
     var risks = health.cib.failures.map { "\($0). Fix the cause, then run: lockstep resource cleanup" }
     for name in errors.isEmpty ? record.pending : [] {
-        let checks = try cluster.examine(cluster.node(name), health.cib, drains: record.plan.drains)
+        let checks = try cluster.examine(cluster.node(name), health.cib, plan: record.plan)
         errors += checks.errors
         risks += checks.risks
     }

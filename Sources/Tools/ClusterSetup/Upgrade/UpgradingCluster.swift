@@ -43,11 +43,13 @@ struct UpgradingCluster {
     /// Checks whether the daemon on a node can be restarted.
     ///
     /// - Parameter isDrained: Whether the resources have left, so that the remaining clients are known.
-    func examine(_ node: UpgradeNode, _ cib: ObservedCIB, drains: Bool, isDrained: Bool = false) throws -> UpgradeChecks
+    func examine(_ node: UpgradeNode, _ cib: ObservedCIB, plan: UpgradeRecord.Plan, isDrained: Bool = false) throws
+        -> UpgradeChecks
     {
         var checks = UpgradeChecks(node: node.name)
         var groups: [String] = []
-        if configuration.settings.lockstep.messaging == .builtIn {
+        // A separate Corosync keeps its votes and clients, unless the node reboots.
+        if configuration.settings.lockstep.messaging == .builtIn || plan.reboots {
             let messaging = try session.facilities.observeMessaging(session.root)
             groups = messaging.groups.filter { $0.members.contains { String($0.node) == node.id } }.map(\.name)
             // With a witness, a node that shuts down hands over to its peer.
@@ -60,8 +62,8 @@ struct UpgradingCluster {
         _ = try node.host.corosyncConfiguration(matching: configuration, session)
         let facts = try node.facts(groups: groups)
         checks.checkInstallation(facts, id: node.id)
-        if drains { try checks.checkDrain(cib) } else { checks.checkInPlace(cib) }
-        if isDrained || !drains { checks.checkClients(facts, isDrained: drains) }
+        if plan.drains { try checks.checkDrain(cib) } else { checks.checkInPlace(cib) }
+        if isDrained || !plan.drains { checks.checkClients(facts, isDrained: plan.drains) }
         return checks
     }
 
