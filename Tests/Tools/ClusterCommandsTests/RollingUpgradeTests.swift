@@ -65,6 +65,8 @@ import XMLTree
         #expect(health(held).nodeWithHiddenResources(current: "n2", original: held) == nil)
         let incomplete = health(held) { $0.memberNodes.removeFirst() }
         #expect(incomplete.nodeWithHiddenResources(current: "n2", original: held) == "n1")
+        let device = try cib(agent: #"class="stonith" type="fence_x""#, maintenance: "true")
+        #expect(!incomplete.knowsResources(on: "n1", original: device))
     }
 
     @Test func aResourceMustRunAgain() throws {

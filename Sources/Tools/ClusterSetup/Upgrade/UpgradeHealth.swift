@@ -74,7 +74,8 @@ struct UpgradeHealth {
 
     /// Whether the cluster knows what is running on a node whose daemon was stopped in maintenance mode.
     func knowsResources(on node: String, original: ObservedCIB) -> Bool {
-        if isOnline(node) || original.instances(on: node).allSatisfy(\.isFenceDevice) { return true }
+        // Fence devices count too: the cluster would fence a node on which one is still recorded as active.
+        if isOnline(node) || original.instances(on: node).isEmpty { return true }
         guard let id = cib.members.first(where: { $0.name == node })?.id else { return true }
         return cib.document.status.children("node_state").contains {
             $0.id == id && $0["crm-debug-origin"] == "fencing_confirmed"
