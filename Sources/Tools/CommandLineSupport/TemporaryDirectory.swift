@@ -1,5 +1,6 @@
 internal import Glibc
 internal import SystemAccess
+internal import ToolReports
 
 /// A new directory that only the current user can enter. A predictable name in `/tmp` would let other users read or
 /// replace the files, which may contain passwords.
