@@ -43,7 +43,7 @@ if $step != 'shadow' {
   cs_location { 'near': ensure => $temporary, primitive => 'caches', node_name => 'n1', score => '5' }
 } else {
   cs_shadow { 'puppet': provider => crm }
-  cs_primitive { 'extra': primitive_class => 'ocf', provided_by => 'pacemaker', primitive_type => 'Dummy', cib => 'puppet' }
+  cs_primitive { 'extra': ensure => present, primitive_class => 'ocf', provided_by => 'pacemaker', primitive_type => 'Dummy', cib => 'puppet' }
   cs_location { 'extra-home': primitive => 'extra', node_name => 'n1', score => 'INFINITY', cib => 'puppet' }
   cs_commit { 'puppet': provider => crm }
 }
