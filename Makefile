@@ -57,7 +57,7 @@ build: check-compiler libraries ## build the programs, the libraries, the simula
 test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@tools/packages test
 	@$(MAKE) --no-print-directory libraries
-	@$(MAKE) --no-print-directory --jobs 2 build lint
+	@$(MAKE) --no-print-directory --jobs 2 --old-file libraries build lint
 	@$(MAKE) --no-print-directory agents
 	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target test-cluster test-offline test-low-priority || { cat $(REPORT)-* 2>/dev/null; exit 1; }
 	@if grep -h . $(REPORT)-*; then echo "make test: nothing failed, but the tests above are flaky"; else echo "make test: everything passed"; fi
