@@ -111,7 +111,10 @@ follow_comment() {
         wait_for 60 "alpha to be back" both
         ! at beta crm status | grep -q Attention || fail "something is still to be done: $(at beta crm status)"
         ;;
-    "serving on "*) wait_for 60 "the web server on ${1##* }" serves "${1##* }" ;;
+    "serving on "*)
+        (wait_for 60 "the web server on ${1##* }" serves "${1##* }") ||
+            fail "after '$command': $(at beta crm status; at beta journalctl --unit lockstepd --lines 60; tail "$scratch/boards.log")"
+        ;;
     "power off "*) touch "$power/${1##* }.off" ;;
     *) fail "unknown comment in the tutorial: $1" ;;
     esac
