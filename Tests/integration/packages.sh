@@ -70,6 +70,7 @@ supply() {
                 mv "$power/$name.off" "$power/$name.is-off"
             elif [ -e "$power/$name.on" ]; then
                 rm "$power/$name.on" "$power/$name.is-off"
+                while [ -e "$power/slow-boot" ]; do sleep 0.2; done
                 machine_on $name
             fi
         done
@@ -114,8 +115,10 @@ follow_comment() {
     "serving on "*)
         (wait_for 60 "the web server on ${1##* }" serves "${1##* }") ||
             fail "after '$command': $(at beta crm status; at beta journalctl --unit lockstepd --lines 60; tail "$scratch/boards.log")"
+        rm -f "$power/slow-boot"
         ;;
-    "power off "*) touch "$power/${1##* }.off" ;;
+    # A container could otherwise be back before its fence agent has returned, and get the web server again.
+    "power off "*) touch "$power/slow-boot" "$power/${1##* }.off" ;;
     *) fail "unknown comment in the tutorial: $1" ;;
     esac
 }
