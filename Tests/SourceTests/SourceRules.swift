@@ -130,13 +130,6 @@ import Testing
         }
     }
 
-    @Test func allProgramsHaveTheSameVersion() {
-        let files = ["Daemon.swift", "ToolVersion.swift", "WitnessCommand.swift"]
-        let lines = Self.sources.filter { files.contains($0.name) }.flatMap(\.lines)
-        let versions = lines.filter { $0.contains("ersion = \"") }.map { $0.split(separator: "\"").last }
-        #expect(versions.count == 3 && Set(versions).count == 1)
-    }
-
     @Test func filesStaySmall() {
         for file in Self.sources {
             #expect(

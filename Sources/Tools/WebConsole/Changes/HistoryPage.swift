@@ -42,10 +42,17 @@ struct HistoryPage {
         guard let change = changes.first(where: { $0.number == number }), cluster.mayRead(change) else {
             throw .noSuchObject("change \(number) is not in this node's history, or your ACLs hide it")
         }
-        // Check the result, because reverting a move recreates the whole resource with its old values.
+        try requireNoNewSecrets(from: change.new, to: change.old, undoing: number)
+        // Also check the result, because reverting a move recreates the whole resource with its old values.
         let before = try session.connection().document()
         try revertChange(change, session)
         let after = try session.connection().document()
+        try requireNoNewSecrets(from: before, to: after, undoing: number)
+    }
+
+    private func requireNoNewSecrets(
+        from before: CIBDocument, to after: CIBDocument, undoing number: Int
+    ) throws(CommandFailure) {
         guard exposedSecrets(in: after).isSubset(of: exposedSecrets(in: before)) else {
             throw CommandFailure(
                 .insufficientPrivileges, "undoing change \(number) could put the value of a secret back into the CIB",
