@@ -195,7 +195,7 @@ extension Session {
     package func commit(
         _ draft: ConfigurationDraft, checks: Bool = true, consequences: ImpactNotice = .none
     ) throws(CommandFailure) {
-        for note in draft.notes { once(note, console.note) }
+        for note in draft.notes + draft.redirections.map(\.note) { once(note, console.note) }
         // Even without a change, `--wait` must wait for actions that were requested earlier.
         let plan = draft.plan
         guard !plan.operations.isEmpty else {

@@ -140,18 +140,21 @@ import XMLTree
         #expect(refusal { try apply("'action':'undo','change':1", as: "alice") } == .insufficientPrivileges)
     }
 
-    @Test func undoingAMoveDoesNotRevealAStashedValue() throws {
-        try apply(save("'object':'web'", "'meta.priority':'1'"))
-        try apply(save("'kind':'group'", "'id':'g','members':'web'"))
-        // Combine the edit and the move into one change.
-        history.changes[0].new = cluster.stored
+    @Test func undoingTheRenamingOfASetDoesNotRevealAStashedValue() throws {
+        let text = cluster.stored.root.compact().replacing(#""web-instance_attributes""#, with: #""previous""#)
+        let old = try CIBDocument(parsing: Array(text.utf8))
+        history.changes = [ConfigurationChange(number: 1, old: old, new: cluster.stored, times: (0, 0))]
         try apply(save("'object':'web'", "'params.state':'lrm://'"))
         history.secrets = ["state"]
         #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .insufficientPrivileges)
     }
 
-    @Test func undoingAMoveDoesNotDiscardLaterChanges() throws {
+    @Test(arguments: [false, true])
+    func undoingAMoveDoesNotDiscardLaterChanges(includesEdit: Bool) throws {
+        if includesEdit { try apply(save("'object':'web'", "'meta.priority':'1'")) }
         try apply(save("'kind':'group'", "'id':'g','members':'web'"))
+        // Combine the edit and the move into one change.
+        history.changes[0].new = cluster.stored
         try ask(.plan, "'action':'undo','change':1")
         try apply(save("'object':'web'", "'params.state':'two'"))
         #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .failure)

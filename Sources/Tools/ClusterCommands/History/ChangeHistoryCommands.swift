@@ -77,8 +77,10 @@ package func revertChange(_ change: ConfigurationChange, _ session: Session) thr
         }
         // A patch deletes a group or clone with all its current members, and recreates the former ones as they were.
         let after = resourcesByID(in: draft.configuration)
-        for id in before.keys.sorted() where old[id] == new[id] {
-            if before[id] == after[id] { continue }
+        for id in before.keys.sorted() where before[id]?.element != after[id]?.element {
+            let wasMoved = old[id] != nil && old[id]?.containers != new[id]?.containers
+            let wasEditedLater = before[id]?.element != new[id]?.element
+            guard old[id]?.element == new[id]?.element || wasMoved && wasEditedLater else { continue }
             throw CommandFailure(
                 .failure, "cannot revert change \(change.number) because later changes to \(id) would be lost",
                 advice: advice)
@@ -86,10 +88,18 @@ package func revertChange(_ change: ConfigurationChange, _ session: Session) thr
     }
 }
 
-private func resourcesByID(in configuration: XMLElement) -> [String: XMLElement] {
-    var resources: [String: XMLElement] = [:]
-    configuration.child("resources")?.forEachDescendant { element in
-        if isResource(element), let id = element.id { resources[id] = element }
+/// A resource and the IDs of the groups, clones and bundles around it, outermost first.
+private typealias NestedResource = (element: XMLElement, containers: [String])
+
+private func resourcesByID(in configuration: XMLElement) -> [String: NestedResource] {
+    var resources: [String: NestedResource] = [:]
+    func addMembers(of parent: XMLElement, containers: [String]) {
+        for element in parent.children where isResource(element) {
+            guard let id = element.id else { continue }
+            resources[id] = (element, containers)
+            addMembers(of: element, containers: containers + [id])
+        }
     }
+    if let section = configuration.child("resources") { addMembers(of: section, containers: []) }
     return resources
 }

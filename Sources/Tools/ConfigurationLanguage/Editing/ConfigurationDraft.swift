@@ -14,6 +14,8 @@ package struct ConfigurationDraft: Sendable {
     package var configuration: XMLElement
     /// Informational messages about input that was adjusted or converted. They are printed when the draft is committed.
     package var notes: [String] = []
+    /// The redirections that later edits have not superseded. They are printed after the notes.
+    package internal(set) var redirections: [ConstraintRedirection] = []
 
     package init(_ document: CIBDocument) {
         base = document

@@ -1,5 +1,14 @@
 internal import XMLTree
 
+/// A constraint that an edit has moved from the resource `old` to the resource `new`.
+package struct ConstraintRedirection: Sendable {
+    let constraint: String
+    let old: String
+    let new: String
+
+    package var note: String { "constraint \(constraint) now refers to \(new) instead of \(old)" }
+}
+
 extension ConfigurationDraft {
     /// Redirects a resource's constraints to another resource, as crmsh does when a group or clone is created or
     /// deleted.
@@ -18,21 +27,15 @@ extension ConfigurationDraft {
             let redirected = constraint.constraint(on: isGone && hasSets ? nil : new, insteadOf: old)
             if let redirected { constraints.append(redirected) } else { gone.append(constraint.id ?? "") }
             if redirected != constraint {
-                forgetRedirection(of: constraint.id ?? "", to: redirected == nil ? nil : old)
+                redirections.removeAll { $0.constraint == constraint.id && (redirected == nil || $0.new == old) }
             }
             if let new, !(isGone && hasSets), redirected.map({ $0 != constraint }) == true {
-                notes.append("constraint \(constraint.id ?? "") now refers to \(new) instead of \(old)")
+                redirections.append(ConstraintRedirection(constraint: constraint.id ?? "", old: old, new: new))
             }
         }
         let rest = constraints
         configuration.withChild("constraints") { $0.children = rest }
         return gone
-    }
-
-    /// Drops the notes that a constraint now refers to `resource`, or to any resource, when that is no longer true.
-    mutating func forgetRedirection(of constraint: String, to resource: String? = nil) {
-        let start = "constraint \(constraint) now refers to " + (resource.map { $0 + " " } ?? "")
-        notes.removeAll { $0.hasPrefix(start) }
     }
 }
 

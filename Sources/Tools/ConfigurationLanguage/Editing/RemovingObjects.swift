@@ -25,7 +25,7 @@ extension ConfigurationDraft {
         configuration.withChild(object.section) { section in
             section.removeChildren { $0.name == object.element.name && $0.id == object.element.id }
         }
-        forgetRedirection(of: id)
+        redirections.removeAll { $0.constraint == id }
         return object.section == "tags" ? removeFromTags(object.id) : []
     }
 

@@ -43,7 +43,7 @@ struct HistoryPage {
             throw .noSuchObject("change \(number) is not in this node's history, or your ACLs hide it")
         }
         try requireNoNewSecrets(from: change.new, to: change.old, undoing: number)
-        // Also check the result, because reverting a move recreates the whole resource with its old values.
+        // Also check the result, because reverting can recreate a whole set of parameters with its old values.
         let before = try session.connection().document()
         try revertChange(change, session)
         let after = try session.connection().document()
