@@ -121,6 +121,7 @@ agents: ## test Lockstep's resource and fence agents
 	@Tests/agents/run
 
 simulate: ## simulate SEEDS clusters (100), plus the regression seeds
+	@nice $(BIN)/lockstep-simulator --self-tests
 	@nice $(BIN)/lockstep-simulator --merges
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard

@@ -180,23 +180,14 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 }
 
 @Suite struct WideAreaTests {
-    private func options(_ minutes: Int, _ lie: CheckerSelfTest? = nil) -> SimulationOptions {
+    @Test func lossDelayAndJitterCauseNoMembershipChange() {
         var options = SimulationOptions(seed: 1)
         options.scope = .wideArea
         options.nodeCount = 2
-        options.faultTime = .seconds(60 * minutes)
-        options.selfTest = lie
-        return options
-    }
-
-    @Test func lossDelayAndJitterEndNoRing() {
-        let outcome = simulate(options(10))
+        options.faultTime = .seconds(600)
+        let outcome = simulate(options)
         #expect(outcome.violations == [])
         #expect(outcome.deliveredCount > 1000)
-    }
-
-    @Test func aFalseAlarmIsNoticed() {
-        #expect(simulate(options(1, .suspendNode)).violations.contains { $0.promise == .noFalseAlarm })
     }
 }
 
@@ -206,6 +197,13 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(arguments.seeds == 5...9)
         #expect(arguments.jobCount == 2)
         #expect(arguments.selfTest == .swapDeliveries)
+    }
+
+    @Test func aSeedFileSelectsTheFaultsOfEachRun() throws {
+        let arguments = try SimulatorArguments(["--seed-file", "seeds"])
+        let listed = try SeedList(parsing: "mild 1\ncluster 2\nwitness 3").runs
+        let runs = (UInt64(0)..<3).map { SimulatorTool.options(at: $0, arguments, listed: listed) }
+        #expect(runs.map(\.isMild) == [true, false, false])
     }
 
     @Test(arguments: [

@@ -21,27 +21,4 @@ import Testing
         }
         #expect(isAnyFenced)
     }
-
-    @Test(arguments: [(CheckerSelfTest.jamWatchdog, false), (.shortenWatchdogWait, true)])
-    func aNodeThatIsStillRunningIsNoticed(lie: CheckerSelfTest, hasDevice: Bool) {
-        let isNoticed = (UInt64(1)...100).contains { seed in
-            var options = options(seed, hasDevice: hasDevice)
-            options.selfTest = lie
-            options.stopAtCheck = .fencedMeansOff
-            return simulate(options).violations.contains { $0.promise == .fencedMeansOff }
-        }
-        #expect(isNoticed)
-    }
-
-    @Test(arguments: [CheckerSelfTest.jamWatchdog, .acceptEveryClaim])
-    func aBrokenWatchdogOrWitnessOfAPairIsNoticed(lie: CheckerSelfTest) {
-        let isNoticed = (UInt64(1)...100).contains { seed in
-            var options = SimulationOptions(seed: seed)
-            (options.scope, options.hasWitness, options.selfTest, options.stopAtCheck) = (
-                .cluster, true, lie, .fencedMeansOff
-            )
-            return !simulate(options).violations.isEmpty
-        }
-        #expect(isNoticed)
-    }
 }

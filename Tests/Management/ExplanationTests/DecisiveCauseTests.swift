@@ -10,29 +10,19 @@ import XMLTree
 @Suite struct DecisiveCauseTests {
     static let families = ["colocation-", "location-", "utilization-", "migrate-", "failed-", "maintenance-"]
 
-    @Test(
-        "without a constraint that the explanation names, the decision is another",
-        arguments: 1...25 as ClosedRange<UInt64>)
-    func namedIsDecisive(seed: UInt64) throws {
+    @Test("a constraint is named if and only if it changes the decision", arguments: 1...25 as ClosedRange<UInt64>)
+    func decisiveConstraintsAreNamed(seed: UInt64) throws {
         let cluster = GeneratedCluster(seed: seed)
-        for resource in cluster.resources { try checkNamed(resource, cluster.input, "seed \(seed)") }
-    }
-
-    @Test("a constraint without which the decision is another is named", arguments: 1...25 as ClosedRange<UInt64>)
-    func decisiveIsNamed(seed: UInt64) throws {
-        let cluster = GeneratedCluster(seed: seed)
+        let original = decided(cluster.input)
+        let variants = cluster.constraints.map { (removed: $0, output: decided(without($0, cluster.input))) }
         for resource in cluster.resources {
-            let explanation = try explain(ExplanationRequest(resource), cluster.input)
-            // Eight alterations are shown at most.
-            guard explanation.alterations.count < 8 else { continue }
-            let named = explanation.alterations.map(\.object)
-            let before = decision(resource, decided(cluster.input))
-            for constraint in cluster.constraints {
-                let after = decision(resource, decided(without(constraint, cluster.input)))
-                if after != before {
-                    #expect(named.contains(constraint), "seed \(seed): \(resource) depends on \(constraint)")
-                }
-            }
+            let alterations = try explain(ExplanationRequest(resource), cluster.input).alterations
+            let decisive = Set(
+                variants.filter { decision(resource, $0.output) != decision(resource, original) }.map(\.removed))
+            let removals = alterations.filter { $0.kind == "remove-constraint" }.map(\.object)
+            #expect(decisive.isSuperset(of: removals), "\(resource)")
+            // At most eight alterations are shown.
+            if alterations.count < 8 { #expect(decisive.isSubset(of: alterations.map(\.object)), "\(resource)") }
         }
     }
 

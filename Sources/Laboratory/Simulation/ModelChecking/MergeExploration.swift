@@ -8,16 +8,14 @@ struct MergeExploration: Sendable {
 
     /// Explores the model breadth first, and stops at the first counterexample.
     ///
-    /// - Parameters:
-    ///   - usesSymmetryReduction: merges states that differ only in node numbering. This is faster, but node names in a
-    ///     trace may be inconsistent.
-    ///   - limit: the maximum number of states. If it is reached, the exploration is incomplete.
-    init(of model: MergeModel, usesSymmetryReduction: Bool = true, limit: Int = .max) {
+    /// - Parameter usesSymmetryReduction: merges states that differ only in node numbering. This is faster, but node
+    ///   names in a trace may be inconsistent.
+    init(of model: MergeModel, usesSymmetryReduction: Bool = true) {
         var states = [model.initialState]
         var origins: [(parent: UInt32, event: MergeEvent)] = [(0, .met(.none, winnerHasChange: nil))]
         var known: Set<MergeState> = [model.initialState]
         var next = 0
-        while next < states.count, states.count < limit {
+        while next < states.count {
             for (event, found) in model.steps(from: states[next]) {
                 let state = usesSymmetryReduction ? found.canonical(nodeCount: model.nodeCount) : found
                 if model.isOver(state) || !known.insert(state).inserted { continue }

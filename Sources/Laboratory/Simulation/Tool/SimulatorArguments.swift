@@ -24,6 +24,8 @@ package struct SimulatorArguments: Sendable, Equatable {
     package var selfTest: CheckerSelfTest?
     /// Whether to run the model checker (`MergeExploration`) for two and three nodes instead of seeds.
     package var exploresMerges = false
+    /// Whether to verify that the checkers detect every deliberate defect, instead of running seeds.
+    package var runsSelfTests = false
     package var stopAtCheck: Violation.Promise?
     package var allowsHostileUsers = true
     package var isMild = true
@@ -71,6 +73,8 @@ package struct SimulatorArguments: Sendable, Equatable {
           --self-test DEFECT  introduce a defect to verify that the checkers detect it;
                               DEFECT is one of: \(
             CheckerSelfTest.allCases.map(\.rawValue).joined(separator: ", "))
+          --self-tests        instead of running seeds, verify that all of these defects
+                              and each missing merge rule are detected
           --help              print this help
 
         The exit status is 0 if all checks passed, 1 if any failed, and 2 for invalid
@@ -84,6 +88,7 @@ package struct SimulatorArguments: Sendable, Equatable {
             case "--help", "-h": wantsHelp = true
             case "--trace": isTracing = true
             case "--merges": exploresMerges = true
+            case "--self-tests": runsSelfTests = true
             case "--seed":
                 let seed = try Self.number(option, &rest, in: 0...UInt64.max)
                 seeds = seed...seed

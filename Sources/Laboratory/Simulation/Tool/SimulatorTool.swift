@@ -16,6 +16,7 @@ package enum SimulatorTool {
             return 0
         }
         if parsed.exploresMerges { return await exploreMerges() }
+        if parsed.runsSelfTests { return runSelfTests() }
         let work: [SimulationOptions]?
         do { work = try listedRuns(parsed) } catch {
             print("lockstep-simulator: \(error)")
@@ -25,6 +26,21 @@ package enum SimulatorTool {
         let summary = await runAll(parsed, listed: work)
         print(summary.text(elapsed: ContinuousClock.now - start))
         return summary.failedSeeds.isEmpty ? 0 : 1
+    }
+
+    private static func runSelfTests() -> Int32 {
+        var missedCount = 0
+        func report(_ defect: String, isDetected: Bool) {
+            print("\(isDetected ? "detected" : "FAILED to detect"): \(defect)")
+            if !isDetected { missedCount += 1 }
+        }
+        for search in DefectSearch.all {
+            let seed = search.detectingSeed()
+            let details = search.checks.map(\.rawValue).joined(separator: " or ") + (seed.map { ", seed \($0)" } ?? "")
+            report("\(search.defect.rawValue) (\(details))", isDetected: seed != nil)
+        }
+        for model in DefectiveMergeModel.all { report(model.defect, isDetected: model.isDetected()) }
+        return missedCount == 0 ? 0 : 1
     }
 
     private static func exploreMerges() async -> Int32 {
@@ -91,11 +107,12 @@ package enum SimulatorTool {
         return total
     }
 
-    private static func options(
+    static func options(
         at place: UInt64, _ arguments: SimulatorArguments, listed: [SimulationOptions]?
     ) -> SimulationOptions {
         var options = SimulationOptions(seed: arguments.seeds.lowerBound &+ place)
         options.scope = arguments.scope
+        options.isMild = arguments.isMild
         if let listed { options = listed[Int(place)] }
         options.nodeCount = arguments.nodeCount
         options.resourceCounts = arguments.resourceCounts
@@ -108,7 +125,6 @@ package enum SimulatorTool {
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
         options.hasWitness = (arguments.hasWitness || options.hasWitness) && options.scope == .cluster
         options.usesAIS = arguments.usesAIS && options.scope == .cluster
-        options.isMild = arguments.isMild || (listed != nil && options.isMild)
         return options
     }
 
@@ -126,7 +142,7 @@ package enum SimulatorTool {
         if options.usesAIS { command += " --ais" }
         if options.hasWitness { command += " --witness" }
         if options.hasWatchdogs { command += " --watchdog" }
-        if let lie = options.selfTest { command += " --self-test \(lie.rawValue)" }
+        if let defect = options.selfTest { command += " --self-test \(defect.rawValue)" }
         if !options.allowsHostileUsers { command += " --no-hostile-users" }
         if options.scope == .cluster { command += options.isMild ? " --mild" : " --hard" }
         lines.append("seed \(outcome.seed): replay with: \(command) --trace")

@@ -1,0 +1,15 @@
+import Testing
+
+@testable import Simulation
+
+/// The searches themselves take minutes in a debug build, so `make simulate` runs them.
+@Suite struct DefectSearchTests {
+    @Test func everyDefectHasASearch() {
+        #expect(Set(DefectSearch.all.map(\.defect)) == Set(CheckerSelfTest.allCases))
+    }
+
+    @Test func onlyTheResponsibleCheckCounts() {
+        #expect(DefectSearch(.suspendNode, fails: .noFalseAlarm, in: .wideArea).detectingSeed(seedCount: 1) == 1)
+        #expect(DefectSearch(.suspendNode, fails: .durability, in: .wideArea).detectingSeed(seedCount: 1) == nil)
+    }
+}
