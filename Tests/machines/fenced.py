@@ -9,7 +9,9 @@ from observers import Writer, web_server_answers
 
 class FencedScenario:
     """A subclass provides `set_up`, `wait_for_service(survivor)`, and the context manager `workload`, which surrounds each fault."""
-    steps = ["power-loss", "cable-pull", "kernel-panic", "short-pause", "long-pause", "reboot", "reboot-both", "power-loss-of-both"]
+    steps = ["power-loss", "cable-pull", "kernel-panic", "short-pause", "long-pause", "reboot", "reboot-both", "power-loss-of-both",
+             "rolling-restart"]
+    restart_options = []
 
     def __init__(self, pair):
         self.pair = pair
@@ -60,6 +62,10 @@ class FencedScenario:
                 node.power_off()
             for node in self.pair.nodes:
                 node.power_on()
+
+    def rolling_restart(self):
+        with self.workload():
+            self.pair.rolling_restart(*self.restart_options)
 
     def _fail_over(self, fault):
         node = self.pair.active()
@@ -134,6 +140,8 @@ class DRBDWithNFS(StorageScenario):
 class GFS2(StorageScenario):
     """Both nodes append to the same file, so a node that fails is likely to hold its lock."""
     path = "/srv/shared/records"
+    # DLM does not survive a restart of the daemon.
+    restart_options = ["--drain"]
 
     def set_up(self):
         self.pair.follow(guides.commands("docs/how-to/gfs2.md"))

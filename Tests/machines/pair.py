@@ -103,6 +103,15 @@ class Pair:
         for node in nodes:
             expect("reboot: Restarting system" in node.console(node.boots - 1), f"{node.name} was fenced or reset while it shut down")
 
+    def rolling_restart(self, *options):
+        """Checks that the command restarts both daemons, and that neither node is fenced or reset."""
+        def daemons():
+            return {node.run("systemctl show -P InvocationID lockstepd") for node in self.nodes}
+        before = daemons()
+        with self.expecting_boots():
+            self.type(self.alpha, " ".join(["crm cluster rolling-restart", *options]))
+        expect(before.isdisjoint(daemons()), "a daemon was not restarted")
+
     def save_logs(self):
         for name, machine in self.machines.items():
             write_file(f"{self._logs}/{name}.journal", machine.attempt("journalctl --merge -o short-precise; timeout 20 crm status").stdout)

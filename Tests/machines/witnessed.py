@@ -13,7 +13,7 @@ WARNING = "cannot rely on the witness"
 
 class Witness:
     steps = ["power-loss", "cable-pull", "partition", "daemon-killed", "daemon-killed-alone", "daemon-frozen", "short-pause", "witness-loss",
-             "clean-stop", "fencing-test", "reboot", "reboot-both", "start-alone", "removal", "nfs-directory"]
+             "clean-stop", "fencing-test", "reboot", "reboot-both", "start-alone", "rolling-restart", "removal", "nfs-directory"]
 
     def __init__(self, pair):
         self.pair = pair
@@ -116,6 +116,13 @@ class Witness:
             self.pair.beta.power_on()
             self._wait_for_service(self.pair.beta)
             self.pair.alpha.power_on()
+        self._wait_until_protected()
+
+    def rolling_restart(self):
+        node = self.pair.active()
+        server = node.run("pgrep --oldest apache2")
+        self.pair.rolling_restart()
+        expect(node.run("pgrep --oldest apache2") == server, "the web server was restarted")
         self._wait_until_protected()
 
     def removal(self):
