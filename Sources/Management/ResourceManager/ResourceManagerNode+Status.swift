@@ -33,7 +33,8 @@ extension ResourceManagerNode {
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
-        status.witness = quorum.view?.witness.map {
+        // A node whose peer was removed keeps its last standing, but no longer has a witness.
+        status.witness = (settings.nodes.count > 1 ? quorum.view?.witness : nil).map {
             .init(standing: $0, problems: detection.witnessProblems(in: cluster))
         }
         status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)

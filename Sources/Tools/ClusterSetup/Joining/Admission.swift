@@ -25,7 +25,8 @@ enum Admission: Sendable, Equatable {
                 "the cluster already has a node named \(name), at \(namesake.addresses.map(\.address).joined(separator: ", ")); "
                     + "choose another name with --as NAME")
         }
-        if let namesake, namesake.addresses.map(\.address) == addresses {
+        // A witness could not tell a replacement from the failed host, which could then win if it ever came back.
+        if let namesake, namesake.addresses.map(\.address) == addresses, settings.witness == nil {
             self = .known
             return
         }
