@@ -19,10 +19,6 @@ COMPAT ?= yes
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only
 BIN = .build/release
-# Compiling each module as a whole makes a clean debug build faster, but an incremental one slower. It therefore has its own directory,
-# and leaves .build/debug to `swift build` and `swift test`. Without -num-threads, SwiftPM would not get one object file per source file.
-DEBUG_DIRECTORY = .build-debug
-DEBUG = --scratch-path $(DEBUG_DIRECTORY) $(addprefix -Xswiftc ,-gline-tables-only -wmo -no-emit-module-separately-wmo -num-threads 2)
 # Failed and flaky integration tests are written here, and repeated at the end of `make test`.
 REPORT = .build/integration-report
 # Most Python scripts have no file name extension.
@@ -36,9 +32,9 @@ help: ## list the targets
 
 # The demo uses a debug build: it compiles in a third of the time, is fast enough for one resource, and the unit tests reuse it.
 demo: check-compiler ## start two nodes on loopback, kill the active one, and watch the failover
-	@$(SWIFT) build $(DEBUG) --product lockstepd
-	@$(SWIFT) build $(DEBUG) --product lockstep
-	@$(DEBUG_DIRECTORY)/debug/lockstep demo
+	@$(SWIFT) build --product lockstepd
+	@$(SWIFT) build --product lockstep
+	@.build/debug/lockstep demo
 
 check-compiler:
 	@tools/packages build
@@ -95,11 +91,11 @@ test-machines: package ## follow the guides on machines with their own kernel, a
 test-recorded: build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
 	@LOCKSTEP_CASES=$(abspath $(CASES)) Tests/integration/run --group recorded
-	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test $(DEBUG) --filter InCases
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test --filter InCases
 
 # Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
 test-low-priority:
-	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build $(DEBUG) --build-tests # some containers forbid chrt
+	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
 	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate fuzz
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
@@ -119,7 +115,7 @@ reference: programs ## regenerate the pages in docs/reference that come from the
 	@tools/reference/generate
 
 unit: ## run the unit tests
-	@$(SWIFT) test $(DEBUG) --skip InCases
+	@$(SWIFT) test --skip InCases
 
 agents: ## test Lockstep's resource and fence agents
 	@Tests/agents/run
@@ -192,4 +188,4 @@ docs: .build/docs-tools/installed ## build the documentation site in .build/site
 	@touch $@
 
 clean: ## remove all build output
-	rm -rf .build $(DEBUG_DIRECTORY)
+	rm -rf .build
