@@ -1,6 +1,6 @@
 #!/bin/bash
 # `crm fencing setup witness` and `crm fencing remove witness` work while a resource keeps running, and a failed setup changes nothing.
-# So does replacing a node. The watchdogs are regular files below the nodes' root directories.
+# The watchdogs are regular files below the nodes' root directories.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need /usr/lib/ocf/resource.d/heartbeat/Dummy
@@ -31,11 +31,10 @@ wait_for 20 "the resource to start" runs_on n1 d n2
 touch -d 2001-01-01 "$scratch/d.state"
 
 files() { find "$scratch"/n[12]/etc -type f | sort | xargs md5sum && lockstep-witness list && ls "$scratch/shared"; }
-node=n1
-# says STATUS PATTERN COMMAND...: on $node, the command exits with 0 (ok) or not (error), and prints the pattern.
+# says STATUS PATTERN COMMAND...: the command exits with 0 (ok) or not (error), and prints the pattern.
 says() {
     local status=ok
-    on $node "${@:3}" >"$scratch/output" 2>&1 </dev/null || status=error
+    on n1 "${@:3}" >"$scratch/output" 2>&1 </dev/null || status=error
     cat "$scratch/output" >>"${SCREENS:-/dev/null}"
     if [ $status != "$1" ] || ! tr -s '[:space:]' ' ' <"$scratch/output" | grep -qE "$2"; then
         fail "${*:3}: expected $1 and '$2', got $status: $(cat "$scratch/output")"
@@ -90,28 +89,5 @@ on n1 configure property stonith-watchdog-timeout=0
 says ok "The witness does not fence a failed node" status
 says ok "no longer uses the witness" fencing remove witness --yes
 [ "$(files)" = "$before" ] || fail "the removal left something behind: $(files)"
-
-# n1 fails and is replaced by a host with the same name and address.
-# The nodes share the state file, so the new one must not probe the resource.
-on n1 --wait configure location only d resource-discovery=exclusive 100: n2
-says ok "both nodes use the witness" fencing setup witness $third
-clusterctl kill n1
-rm -r "$scratch"/n1/{etc/*,var}
-node=n2
-wait_for 30 "n1 to count as down" status_says n2 'OFFLINE: \[ n1 \]'
-says error "cluster remove n1" fencing remove witness --yes
-join_n1() {
-    local invitation
-    invitation=$(in_node n2 lockstep --root "$scratch/n2" cluster invite --quiet)
-    in_node n1 lockstep --root "$scratch/n1" cluster join "${invitation##* }" --as n1 >"$scratch/output" 2>&1
-}
-if join_n1 || ! grep -q "cluster remove n1" "$scratch/output"; then fail "n1 joined without having been removed: $(cat "$scratch/output")"; fi
-says ok "no longer uses the witness" cluster remove n1
-says ok 'Online: \[ n2 \]' status
-! grep -q "rely on the witness" "$scratch/output" || fail "the status warns about the removed witness"
-join_n1 || fail "the new n1 did not join: $(cat "$scratch/output")"
-says ok "both nodes use the witness" fencing setup witness $third
-# Removing a running node stops it first.
-says ok "no longer uses the witness.*removed n1" cluster remove n1
 [ "$(date -r "$scratch/d.state" +%Y)" = 2001 ] || fail "the resource was restarted"
-echo "the witness was set up, checked and removed, and a node was replaced, while the resource kept running"
+echo "the witness was set up, checked and removed while the resource kept running"

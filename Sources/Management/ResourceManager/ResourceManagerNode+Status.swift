@@ -33,8 +33,7 @@ extension ResourceManagerNode {
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
-        // A node whose peer was removed keeps its last standing, but no longer has a witness.
-        status.witness = (settings.nodes.count > 1 ? quorum.view?.witness : nil).map {
+        status.witness = quorum.view?.witness.map {
             .init(standing: $0, problems: detection.witnessProblems(in: cluster))
         }
         status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)

@@ -24,8 +24,7 @@ extension ClusterSettings {
     /// Returns the text of a corosync.conf(5) with `change` applied. A change of the authkey returns the text as is.
     ///
     /// Any other change also updates `two_node` and `expected_votes` to match the nodes, and increments
-    /// `config_version` if the file has one. Removing a node also removes the witness, which needs exactly two. The
-    /// rest of the file is preserved.
+    /// `config_version` if the file has one. The rest of the file is preserved.
     ///
     /// - Throws: if the change was based on a different nodelist, or the result would be an invalid configuration.
     package static func text(
@@ -50,7 +49,6 @@ extension ClusterSettings {
                 throw ClusterFileFailure("cannot remove \(node.name): it is the only node in the cluster")
             }
             editor.removeSection(at: found.line)
-            editor.setSection("witness", to: nil)
         case .setAddresses(let node, let addresses):
             guard let found = present.node(node.id) else {
                 throw ClusterFileFailure("\(file): the nodelist has no node \(node.name) with nodeid \(node.id)")

@@ -123,16 +123,6 @@ import XMLTree
         #expect(late.code == .unavailable)
     }
 
-    @Test(arguments: [WitnessStanding.undecided, .won, .peerDown])
-    func withAWitnessOnlyANodeThatIsDownIsRemoved(standing: WitnessStanding) {
-        let cluster = pair()
-        cluster.loneWitnessStanding = standing
-        cluster.crash(2)
-        cluster.run(.seconds(5))
-        let removal = ClusterFileChange(.remove(NamedNode(id: NodeID(2), name: "n2")), basis: 1)
-        #expect((ask(.changeFiles(removal), cluster) == .done) == (standing == .peerDown))
-    }
-
     @Test func aNodeThatRunsIsNotRemoved() {
         let cluster = pair()
         let second = NamedNode(id: NodeID(2), name: "n2")

@@ -49,14 +49,6 @@ struct ClusterFileChanges: Sendable {
         if case .remove(let node) = change.step, cluster.isMember(node.id) {
             return ClientFailure(.invalid, "node \(node.name) is running: it must be stopped before it is removed")
         }
-        // After the removal, this node would start alone without asking the witness.
-        if case .remove(let node) = change.step, let witness = cluster.witness, witness != .peerDown {
-            return ClientFailure(
-                .unavailable,
-                "cannot remove \(node.name) while it may be running resources. Wait until the witness has chosen this "
-                    + "node. If you have confirmed that \(node.name) is powered off, run: crm node clearstate \(node.name)"
-            )
-        }
         if case .setWitness = change.step, cluster.protocolVersion < 2 {
             return ClientFailure(
                 .unavailable,

@@ -66,7 +66,6 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
         try session.connection().perform(.changeFiles(change))
     }
     try forget(node.name, session)
-    if let witness = settings.witness { try WitnessSteps(session).cleanUpAfterNodeRemoval(witness) }
     guard !isQuiet else { return }
     session.console.note("removed \(node.name) from the cluster")
     let fencing = try session.clusterSnapshot(of: session.connection().document()).fencing()

@@ -32,7 +32,7 @@ func setUpWitness(_ words: [String], _ session: Session, _ arguments: Arguments)
             advice: "To remove the device, run: \(program) cluster remove --qdevice")
     }
     let location = try location(place, arguments, local.settings)
-    try WitnessSteps(session).requireBothNodes(local.settings)
+    try WitnessSteps(session).requireBothNodes(local.settings, advice: "Start it first.")
     let device = arguments.value("watchdog")
     if let present, present.location != location || device ?? present.watchdogDevice != present.watchdogDevice {
         throw CommandFailure(
@@ -93,7 +93,11 @@ func removeWitness(_ session: Session, _ arguments: Arguments) throws {
     try session.refuseConfirmWithin(of: "\"fencing remove\"")
     let local = try LocalCorosyncConfiguration(session)
     guard let witness = local.settings.witness else { return session.console.note("the cluster has no witness") }
-    try WitnessSteps(session).requireBothNodes(local.settings)
+    try WitnessSteps(session).requireBothNodes(
+        local.settings,
+        advice:
+            "Start it first. If it is permanently down, run: \(session.programName) configure property stonith-watchdog-timeout=0. "
+            + "Then delete the witness section from \(local.directory.configuration), and restart lockstepd.")
     let present = try session.clusterSnapshot(of: session.connection().document())
     let fencing = present.fencing()
     let bare = local.settings.nodes.map(\.name).filter {
@@ -137,24 +141,12 @@ struct WitnessSteps {
 
     init(_ session: Session) { self.session = session }
 
-    fileprivate func requireBothNodes(_ settings: ClusterSettings) throws(CommandFailure) {
+    fileprivate func requireBothNodes(_ settings: ClusterSettings, advice: String) throws(CommandFailure) {
         let members = try session.connection().activity()?.members ?? []
         for node in settings.nodes where !members.contains(node.name) {
             throw CommandFailure(
-                .unavailable, "cannot change the witness while \(node.name) is offline",
-                advice:
-                    "Start it first. If it is permanently down, run: \(session.programName) cluster remove \(node.name)"
-            )
+                .unavailable, "cannot change the witness while \(node.name) is offline", advice: advice)
         }
-    }
-
-    /// Turns off fencing by watchdog and unregisters the cluster, once it has only one node left.
-    func cleanUpAfterNodeRemoval(_ witness: WitnessSettings) throws(CommandFailure) {
-        try setClusterOptions(["stonith-watchdog-timeout": nil])
-        unregister(witness, login: witness.place)
-        session.console.warning(
-            "the cluster no longer uses the witness \(witness.location), which requires two nodes. After another node "
-                + "has joined, run: \(session.programName) fencing setup witness \(witness.place)")
     }
 
     /// Sets cluster options, whichever of their names is in use. A value of `nil` removes the option.
