@@ -9,7 +9,7 @@ import Testing
     }
 
     @Test func onlyTheResponsibleCheckCounts() {
-        #expect(DefectSearch(.suspendNode, fails: .noFalseAlarm, in: .wideArea).detectingSeed(seedCount: 1) == 1)
-        #expect(DefectSearch(.suspendNode, fails: .durability, in: .wideArea).detectingSeed(seedCount: 1) == nil)
+        #expect(DefectSearch(.suspendNode, fails: .noFalseAlarm, in: .wideArea).detectingSeed() == 1)
+        #expect(DefectSearch(.suspendNode, fails: .durability, in: .wideArea).detectingSeed() == nil)
     }
 }

@@ -87,6 +87,9 @@ import ToolReports
         #expect(throws: JoinRefusal.self) { try Admission(of: request("beta", taken), to: settings, online: ["alpha"]) }
         // The same machine after an attempt that was interrupted.
         #expect(try Admission(of: request("alpha", taken), to: settings, online: []) == .known)
+        var witnessed = settings
+        witnessed.witness = WitnessSettings(location: .directory("/mnt/witness"), id: "pair")
+        #expect(throws: JoinRefusal.self) { try Admission(of: request("alpha", taken), to: witnessed, online: []) }
     }
 
     @Test func everyLinkFindsItsAddress() throws {

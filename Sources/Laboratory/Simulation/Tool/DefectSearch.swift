@@ -4,6 +4,7 @@ struct DefectSearch: Sendable {
     /// The defect counts as detected if any of these checks fails.
     let checks: [Violation.Promise]
     private let firstRun: SimulationOptions
+    private let lastSeed: UInt64
 
     /// `firstSeed` only saves time, by starting at a seed that is known to show a rare defect.
     init(
@@ -12,12 +13,12 @@ struct DefectSearch: Sendable {
         var run = setting.options(seed: firstSeed)
         run.selfTest = defect
         if checks.count == 1 { run.stopAtCheck = checks[0] }
-        (self.defect, self.checks, firstRun) = (defect, checks, run)
+        (self.defect, self.checks, firstRun, lastSeed) = (defect, checks, run, setting.lastSeed)
     }
 
-    /// Returns the first seed with which the defect is detected, or `nil` if there is none among `seedCount` seeds.
-    func detectingSeed(seedCount: UInt64 = 200) -> UInt64? {
-        (firstRun.seed..<firstRun.seed + seedCount).first { seed in
+    /// Returns the first seed with which the defect is detected, or `nil` if there is none up to the setting's limit.
+    func detectingSeed() -> UInt64? {
+        (firstRun.seed...lastSeed).first { seed in
             var run = firstRun
             run.seed = seed
             return simulate(run).violations.contains { checks.contains($0.promise) }
@@ -27,6 +28,17 @@ struct DefectSearch: Sendable {
     /// The kind of simulation into which a defect is introduced.
     enum Setting {
         case shortMessaging, messaging, wideArea, cluster, hardPair, watchdog, watchdogAndDevice, witness, ais
+
+        /// A checker that needs more seeds than this has become too insensitive.
+        fileprivate var lastSeed: UInt64 {
+            switch self {
+            case .wideArea: 1
+            case .cluster: 20
+            case .shortMessaging, .hardPair: 40
+            case .watchdog, .watchdogAndDevice, .witness, .ais: 100
+            case .messaging: 200
+            }
+        }
 
         fileprivate func options(seed: UInt64) -> SimulationOptions {
             var run = SimulationOptions(seed: seed)
