@@ -614,7 +614,7 @@ components:
           description: Present if the cluster has a witness (docs/how-to/witness.md)
           required: [standing, problems]
           properties:
-            standing: { type: string, enum: [paired, undecided, won, peer-down, lost] }
+            standing: { type: string, enum: [paired, undecided, won, peer-down, peer-assumed-down, lost] }
             problems:
               type: object
               additionalProperties: { type: string }

@@ -13,7 +13,8 @@ WARNING = "cannot rely on the witness"
 
 class Witness:
     steps = ["power-loss", "cable-pull", "partition", "daemon-killed", "daemon-killed-alone", "daemon-frozen", "short-pause", "witness-loss",
-             "clean-stop", "fencing-test", "reboot", "reboot-both", "start-alone", "rolling-restart", "removal", "nfs-directory"]
+             "clean-stop", "fencing-test", "reboot", "reboot-both", "start-alone", "rolling-restart", "replacement", "removal",
+             "nfs-directory"]
 
     def __init__(self, pair):
         self.pair = pair
@@ -124,6 +125,27 @@ class Witness:
         self.pair.rolling_restart()
         expect(node.run("pgrep --oldest apache2") == server, "the web server was restarted")
         self._wait_until_protected()
+
+    def replacement(self):
+        """Beta fails and is removed. It returns with its old configuration, which must be harmless, and then joins as a new host."""
+        pair = self.pair
+        remove, *rejoin = guides.commands("docs/how-to/witness.md", "Replacing a node")
+        with pair.expecting_boots(pair.beta):
+            pair.beta.power_off()
+            pair.wait_for_status(pair.alpha, "OFFLINE: [ beta ]")
+            self._wait_for_service(pair.alpha)
+            server = pair.alpha.run("pgrep --oldest apache2")
+            pair.follow([remove])
+            # The watchdog is disarmed, so a paused daemon does not reset the remaining node.
+            pair.alpha.run(f"pkill -STOP -x lockstepd; sleep {WATCHDOG_WAIT}; pkill -CONT -x lockstepd")
+            pair.beta.power_on()
+            pair.wait_for_status(pair.beta, "has not chosen it")
+            time.sleep(WATCHDOG_WAIT)
+            pair.beta.run("crm cluster stop --force && crm cluster remove --force")
+            pair.follow(rejoin)
+        expect(pair.alpha.run("pgrep --oldest apache2") == server, "the web server was restarted")
+        self._wait_until_protected()
+        self.power_loss()
 
     def removal(self):
         with self.pair.expecting_boots():

@@ -8,13 +8,19 @@ package enum WitnessStanding: String, Sendable, Hashable {
     case undecided
     /// This node is alone and may continue, but its peer may still be running resources.
     case won
-    /// This node is alone and may continue, and its peer runs no resources.
+    /// This node is alone and may continue. Its peer runs no resources, and cannot start any on its own.
     case peerDown = "peer-down"
+    /// This node is alone and may continue, because an administrator has confirmed that its peer is down. The witness
+    /// has not recorded that yet, so the peer could still win if it started.
+    case peerAssumedDown = "peer-assumed-down"
     /// This node is alone and must not run resources, so it has no quorum.
     case lost
 
     /// Whether this node is the only one that can act for the cluster.
-    package var hasWon: Bool { self == .won || self == .peerDown }
+    package var hasWon: Bool { self == .won || isPeerDown }
+
+    /// Whether the peer runs no resources.
+    package var isPeerDown: Bool { self == .peerDown || self == .peerAssumedDown }
 }
 
 /// What the resource manager and the AIS services tell the messaging layer of a node that has a witness.

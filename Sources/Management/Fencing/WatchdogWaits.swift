@@ -58,7 +58,7 @@ struct WatchdogWaits: Sendable {
     var hasMajority: Bool { partition?.hasMajority ?? false }
 
     /// Whether a witness has established that the other node of this pair runs no resources.
-    var isPeerDown: Bool { partition?.witness == .peerDown }
+    var isPeerDown: Bool { partition?.witness?.isPeerDown == true }
 
     mutating func begin(_ step: FencingStep) -> [Fencer.Effect] {
         guard hasMajority else { return [Self.giveUp(step)] }

@@ -27,6 +27,8 @@ struct ClusterView {
     /// nodes, and this is `false` during that wait.
     let isControllerActive: Bool
     let isQuorate: Bool
+    /// What the witness allows this node to do, or `nil` if there is no witness.
+    let witness: WitnessStanding?
     /// The protocol version that all members support (docs/development/protocol.md). It is 1 while they are
     /// negotiating.
     let protocolVersion: ProtocolVersion

@@ -96,8 +96,8 @@ package struct ResourceManagerNode: Sendable {
             settings: settings, document: document, configuration: configuration.running,
             options: configuration.options, phase: lifecycle.phase, incarnation: lifecycle.incarnation,
             groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
-            isSettledDC: isSettledDC, isControllerActive: controller.isActive,
-            isQuorate: quorum.isQuorate, protocolVersion: channel.version ?? 1, now: now, wallTime: wallTime)
+            isSettledDC: isSettledDC, isControllerActive: controller.isActive, isQuorate: quorum.isQuorate,
+            witness: quorum.view?.witness, protocolVersion: channel.version ?? 1, now: now, wallTime: wallTime)
     }
 
     // MARK: - Events

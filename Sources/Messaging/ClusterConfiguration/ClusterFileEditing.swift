@@ -21,10 +21,25 @@ extension ClusterSettings {
         return digest.value
     }
 
+    /// The highest node ID that Kronosnet supports.
+    private static let highestAssignedID = UInt32(UInt16.max)
+
+    /// The ID for a new node, chosen so that a removed host that restarts is not mistaken for that node.
+    ///
+    /// If possible, it is above the existing IDs and `config_version`, which is at least the ID of any removed node.
+    package var unusedNodeID: NodeID {
+        let assigned = nodes.map(\.id.rawValue).filter { $0 <= Self.highestAssignedID }
+        let highest = max(UInt64(assigned.max() ?? 0), totem.configVersion)
+        if highest < Self.highestAssignedID { return NodeID(UInt32(highest) + 1) }
+        // `config_version` uses another scheme, such as a date. A restarted host is refused for its older version.
+        return NodeID((UInt32(1)...).first { !assigned.contains($0) } ?? 1)
+    }
+
     /// Returns the text of a corosync.conf(5) with `change` applied. A change of the authkey returns the text as is.
     ///
     /// Any other change also updates `two_node` and `expected_votes` to match the nodes, and increments
-    /// `config_version` if the file has one. The rest of the file is preserved.
+    /// `config_version` if the file has one. Removing a node also removes the witness, which needs exactly two nodes,
+    /// and sets `config_version` to at least that node's ID (see `unusedNodeID`). The rest of the file is preserved.
     ///
     /// - Throws: if the change was based on a different nodelist, or the result would be an invalid configuration.
     package static func text(
@@ -36,6 +51,7 @@ extension ClusterSettings {
                 "\(file): this node's nodelist differs from that of the node that requested the change")
         }
         var editor = try ConfigurationEditor(text, file: file)
+        var lowestVersion: UInt64 = 0
         switch change.step {
         case .add(let node, let addresses):
             editor.addNode(
@@ -49,6 +65,8 @@ extension ClusterSettings {
                 throw ClusterFileFailure("cannot remove \(node.name): it is the only node in the cluster")
             }
             editor.removeSection(at: found.line)
+            editor.setSection("witness", to: nil)
+            lowestVersion = node.id.rawValue <= Self.highestAssignedID ? UInt64(node.id.rawValue) : 1
         case .setAddresses(let node, let addresses):
             guard let found = present.node(node.id) else {
                 throw ClusterFileFailure("\(file): the nodelist has no node \(node.name) with nodeid \(node.id)")
@@ -62,7 +80,7 @@ extension ClusterSettings {
         case .setName(let name): editor.set("cluster_name", in: "totem", to: name)
         case .setKey: return text
         }
-        return try finish(editor, from: present, growth: change.growth(of: present))
+        return try finish(editor, from: present, growth: change.growth(of: present), lowestVersion: lowestVersion)
     }
 
     /// Returns the text of a corosync.conf(5) with a different quorum device. `two_node`, `expected_votes` and
@@ -86,7 +104,8 @@ extension ClusterSettings {
 
     /// Updates the settings that depend on the number of nodes and votes, and returns the validated text.
     private static func finish(
-        _ editor: ConfigurationEditor, from present: ClusterSettings, growth: (nodes: Int, votes: Int)
+        _ editor: ConfigurationEditor, from present: ClusterSettings, growth: (nodes: Int, votes: Int),
+        lowestVersion: UInt64 = 0
     ) throws(ClusterFileFailure) -> String {
         var editor = editor
         let (nodes, votes) = growth
@@ -97,19 +116,22 @@ extension ClusterSettings {
         if let expected = present.quorum.expectedVotes {
             editor.set("expected_votes", in: "quorum", to: String(max(1, expected + votes)))
         }
-        return try nextVersion(editor, of: present)
+        return try nextVersion(editor, of: present, atLeast: lowestVersion)
     }
 
-    /// Increments `config_version` if the file has one, and returns the validated text.
+    /// Increments `config_version`, and returns the validated text. If the file has none, it gets one only if `lowest`
+    /// is above 0.
     private static func nextVersion(
-        _ editor: ConfigurationEditor, of present: ClusterSettings
+        _ editor: ConfigurationEditor, of present: ClusterSettings, atLeast lowest: UInt64 = 0
     ) throws(ClusterFileFailure) -> String {
         var editor = editor
         let version = present.totem.configVersion
         guard version < .max else {
             throw ClusterFileFailure("totem.config_version in \(present.file) is too large. Lower it on all nodes")
         }
-        if version > 0 { editor.set("config_version", in: "totem", to: String(version + 1)) }
+        if version > 0 || lowest > 0 {
+            editor.set("config_version", in: "totem", to: String(max(version + 1, lowest)))
+        }
         let result = editor.text
         _ = try parsed(result, file: present.file)
         return result

@@ -51,7 +51,8 @@ package struct WitnessArbiter: Sendable, Hashable {
     package private(set) var sharedRing: UInt64 = 0
     /// Whether this node may be running resources, so that its peer relies on its watchdog.
     private var isEngaged: Bool
-    private var hasWon = false
+    /// Whether this node has written its name into the record, and has not begun to open the record again.
+    package private(set) var hasWon = false
     /// Whether the peer has handed over, or an administrator has confirmed that it is down, since `sharedRing`.
     private var isPeerGone = false
     /// Whether a reply since the last renewal of the lease has shown that this node cannot win.

@@ -65,7 +65,7 @@ extension Node {
             let answer: () -> Void = { [manager] in manager?.post(.filesChanged(order, refusal: refusal)) }
             if refusal == nil, !order.isDryRun { reload(requester: 0, completion: answer) } else { answer() }
         }
-        configurationDisk.submit { [settings] in
+        configurationDisk.submit { [settings, log] in
             do {
                 let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
                 if case .setWitness(let witness?) = order.change.step {
@@ -78,7 +78,10 @@ extension Node {
                     unlink(path + ".rehearsal")
                 } else {
                     try File.replace(path, with: content, permissions: .preserved(orNew: 0o400, isSecret: isKey))
-                    if order.change.step == .setWitness(nil) { try WitnessInstallation(settings).remove() }
+                    // The file has changed, so nothing may prevent the reload.
+                    do { try WitnessInstallation(settings).cleanUp(after: order.change.step) } catch {
+                        log.warning("cannot delete a file of the witness, which is no longer needed: \(error)")
+                    }
                 }
                 reply.post(nil)
             } catch { reply.post("\(error)") }

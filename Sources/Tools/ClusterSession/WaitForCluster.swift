@@ -14,12 +14,15 @@ extension Session {
     }
 
     /// Waits for the cluster to become idle if `--wait` was given, and otherwise returns immediately.
-    ///
-    /// The cluster counts as idle when two consecutive polls find no pending actions. Progress is shown on a terminal.
-    ///
-    /// - Throws: `.timeout`, with the actions that were still in progress.
     package func waitIfAsked() throws(CommandFailure) {
         guard options.waits, try connection().isLive else { return }
+        try waitUntilIdle(advice: "The change itself was applied. To check progress, run: \(programName) status")
+    }
+
+    /// Waits until two consecutive polls find no pending actions. Progress is shown on a terminal.
+    ///
+    /// - Throws: `.timeout`, with the actions that were still in progress and with `advice`.
+    package func waitUntilIdle(advice: String) throws(CommandFailure) {
         var quiet = 0
         var shown = ""
         let interval = Duration.milliseconds(100)
@@ -47,6 +50,6 @@ extension Session {
         throw CommandFailure(
             .timeout,
             "the cluster did not settle within \(options.waitLimit) s: " + (activity?.progressText ?? ""),
-            advice: "The change itself was applied. To check progress, run: \(programName) status")
+            advice: advice)
     }
 }

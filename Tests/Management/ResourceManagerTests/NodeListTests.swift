@@ -123,6 +123,16 @@ import XMLTree
         #expect(late.code == .unavailable)
     }
 
+    @Test(arguments: [WitnessStanding.undecided, .won, .lost, .peerDown, .peerAssumedDown])
+    func withAWitnessOnlyANodeThatIsDownIsRemoved(standing: WitnessStanding) {
+        let cluster = pair()
+        cluster.loneWitnessStanding = standing
+        cluster.crash(2)
+        cluster.run(.seconds(5))
+        let removal = ClusterFileChange(.remove(NamedNode(id: NodeID(2), name: "n2")), basis: 1)
+        #expect((ask(.changeFiles(removal), cluster) == .done) == standing.isPeerDown)
+    }
+
     @Test func aNodeThatRunsIsNotRemoved() {
         let cluster = pair()
         let second = NamedNode(id: NodeID(2), name: "n2")

@@ -59,6 +59,18 @@ import Testing
         #expect(back == Self.one.replacing("config_version: 4", with: "config_version: 6"))
     }
 
+    @Test(arguments: ["", "config_version: 1", "config_version: 4"], [UInt32(2), 9])
+    func theIDOfARemovedNodeIsNotUsedAgain(version: String, id: UInt32) throws {
+        let pair = try add("beta", id, to: Self.one.replacing("config_version: 4", with: version))
+        let alone = try change(pair, .remove(NamedNode(id: NodeID(id), name: "beta")))
+        #expect(try settings(alone).unusedNodeID > NodeID(id))
+    }
+
+    @Test(arguments: [65535, 100_000, 2_026_122_901]) func aNewIDSuitsKronosnet(version: Int) throws {
+        let text = Self.one.replacing("config_version: 4", with: "config_version: \(version)")
+        #expect(try settings(text).unusedNodeID == NodeID(2))
+    }
+
     @Test func theLargestVersionIsRefused() {
         let text = Self.one.replacing("config_version: 4", with: "config_version: \(UInt64.max)")
         #expect(throws: ClusterFileFailure.self) { try add("beta", 2, to: text) }

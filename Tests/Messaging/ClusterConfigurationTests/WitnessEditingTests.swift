@@ -23,6 +23,13 @@ import Testing
         #expect(try change(text, to: nil) == pair)
     }
 
+    @Test func removingANodeRemovesTheSection() throws {
+        let text = try change(pair, to: ["id: a", "address: third"])
+        let basis = try ClusterSettings.parse(text, file: "f").settings.nodeListDigest
+        let removal = ClusterFileChange(.remove(NamedNode(id: NodeID(2), name: "n2")), basis: basis)
+        #expect(try !ClusterSettings.text(text, file: "f", after: removal).contains("witness"))
+    }
+
     @Test(arguments: [["id: a"], ["id: a", "address: w", "}", "logging {"]])
     func anInvalidSectionIsRefused(lines: [String]) {
         #expect(throws: ClusterFileFailure.self) { try change(pair, to: lines) }

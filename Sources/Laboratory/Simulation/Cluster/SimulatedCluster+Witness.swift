@@ -148,7 +148,7 @@ extension SimulatedCluster {
 
     /// Checks that a node counts its peer as down only if that peer runs nothing.
     func checkWitness(_ view: QuorumView, on node: Int) {
-        guard view.witness == .peerDown, case let running = nodes[1 - node].machine.active else { return }
+        guard view.witness?.isPeerDown == true, case let running = nodes[1 - node].machine.active else { return }
         activityChecker.met(nodes[1 - node].id, running: running)
         if running.isEmpty { return outcome.fencingCount += 1 }
         violations.append(

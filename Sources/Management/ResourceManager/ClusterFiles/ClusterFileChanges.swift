@@ -32,6 +32,14 @@ struct ClusterFileChanges: Sendable {
     /// All nodes must be online. An offline node would come back with the old node list or key, and would then disrupt
     /// the Totem ring or fail to join it.
     private func objection(to change: ClusterFileChange, in cluster: ClusterView) -> ClientFailure? {
+        // After the removal, this node would start alone without asking the witness.
+        if case .remove(let node) = change.step, let witness = cluster.witness, witness != .paired, !witness.isPeerDown
+        {
+            return ClientFailure(
+                .unavailable,
+                "cannot remove \(node.name), because it may still be running resources. If you have confirmed that it "
+                    + "is powered off, run: crm node clearstate \(node.name)")
+        }
         guard cluster.isQuorate else {
             return ClientFailure(.unavailable, "cannot change corosync.conf or the key while the cluster has no quorum")
         }
@@ -46,7 +54,8 @@ struct ClusterFileChanges: Sendable {
                     + "miss the change. Start all nodes first, or remove \(first.name) permanently with: "
                     + "crm cluster remove \(first.name)")
         }
-        if case .remove(let node) = change.step, cluster.isMember(node.id) {
+        // A node that is shutting down leaves the process group before it leaves the ring.
+        if case .remove(let node) = change.step, cluster.isMember(node.id) || cluster.witness == .paired {
             return ClientFailure(.invalid, "node \(node.name) is running: it must be stopped before it is removed")
         }
         if case .setWitness = change.step, cluster.protocolVersion < 2 {

@@ -58,13 +58,14 @@ struct WitnessService: Sendable {
         reportProblem(at: now, into: &effects)
     }
 
-    /// Changes the settings, but only while the peer is there. A node that is alone must keep its promise to be reset.
+    /// Changes the settings, but only while the peer is there or once it has been removed from the cluster. Any other
+    /// node that is alone must keep its promise to be reset.
     private mutating func reconfigure(
         _ node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect]
     ) {
         let isPaired = node.peerWitnessDigest != nil && node.pairing.confirmedAt != nil
         if let session, !session.hasWithdrawn {
-            if isPaired { self.session?.withdraw() }
+            if isPaired || session.isPeerRemoved(node) { self.session?.withdraw() }
         } else if session != nil || isPaired {
             exchange.abandon()
             start(at: now, into: &effects)

@@ -48,6 +48,11 @@ struct WitnessSession: Sendable {
     var tickInterval: Duration { watchdog.interval }
     var hasWithdrawn: Bool { watchdog.isDisarmed }
 
+    /// Whether the peer is down and no longer part of the cluster, so that nothing relies on this node's watchdog.
+    func isPeerRemoved(_ node: borrowing MessagingNode) -> Bool {
+        announcedStanding?.isPeerDown == true && node.isQuorateAsOnlyNode && node.pairing.aloneIn != nil
+    }
+
     /// Why this node cannot rely on the witness, apart from the witness being unreachable.
     func problem(at now: Instant) -> String? {
         if let problem = watchdog.problem { return problem }
@@ -70,15 +75,16 @@ struct WitnessSession: Sendable {
     ) {
         let pairing = node.pairing
         observe(pairing, node)
-        if isWithdrawing, agrees != nil, node.witnessVote.isWithdrawalSeen, announcedDigest == 0 {
+        if isWithdrawing, announcedDigest == 0,
+            (agrees != nil && node.witnessVote.isWithdrawalSeen) || isPeerRemoved(node)
+        {
             watchdog.disarm(into: &effects)
         }
         watchdog.advance(leaseStart: leaseStart, needsNoLease: arbiter.needsNoLease, at: now, into: &effects)
         let digest = watchdog.isReliable && !isWithdrawing ? self.digest : 0
         if digest != announcedDigest { effects.append(.messaging(.witnessUpdated(.digest(digest)))) }
         announcedDigest = digest
-        let waitBegan = max(pairing.lastShared?.at ?? startedAt, startedAt)
-        let standing = arbiter.standing(hasWaited: now - waitBegan >= takeover)
+        let standing = standing(pairing, node, at: now)
         if standing != announcedStanding { effects.append(.messaging(.witnessUpdated(.standing(standing)))) }
         announcedStanding = standing
         log(pairing.aloneIn == nil ? nil : standing, into: &effects)
@@ -101,6 +107,13 @@ struct WitnessSession: Sendable {
         agrees = node.peerWitnessDigest.map { $0 != 0 && $0 == announcedDigest }
         if agrees == false { arbiter.disagreed() }
         if isSynchronised(pairing) { arbiter.synchronised() }
+    }
+
+    private func standing(_ pairing: RingPairing, _ node: borrowing MessagingNode, at now: Instant) -> WitnessStanding {
+        let waitBegan = max(pairing.lastShared?.at ?? startedAt, startedAt)
+        let standing = arbiter.standing(hasWaited: now - waitBegan >= takeover)
+        guard standing == .peerDown, !arbiter.hasWon else { return standing }
+        return node.witnessVote.hasPeerHandedOver(in: arbiter.sharedRing) ? .peerDown : .peerAssumedDown
     }
 
     private func isSynchronised(_ pairing: RingPairing) -> Bool {
@@ -127,6 +140,7 @@ struct WitnessSession: Sendable {
             case .paired, .undecided: "asking the witness whether this node may continue alone"
             case .won: "the witness has chosen this node. Waiting until the other node has stopped or been reset"
             case .peerDown: "the other node has stopped its resources or been reset, so this node continues alone"
+            case .peerAssumedDown: "an administrator has confirmed that the other node is down, so this node continues"
             case .lost: "this node may not run resources alone, because the witness has not chosen it"
             }
         effects.append(.report(.init(standing == .lost ? .warning : .notice, text)))
@@ -157,7 +171,8 @@ struct WitnessSession: Sendable {
         }
     }
 
-    /// Tells the peer to stop relying on this node's watchdog, and disarms the watchdog once the peer has confirmed.
+    /// Tells the peer to stop relying on this node's watchdog, and disarms the watchdog once the peer has confirmed
+    /// or has been removed.
     mutating func withdraw() { isWithdrawing = true }
 
     /// Gives up this node's claim if the peer can take over. Returns the ring to announce, or `nil` if it cannot.

@@ -91,6 +91,9 @@ extension VoteQuorum {
 extension MessagingNode {
     package var witnessVote: WitnessVote { quorum.witness }
 
+    /// Whether the cluster expects only one vote, and this node would have quorum without a witness.
+    package var isQuorateAsOnlyNode: Bool { quorum.expectedVotes == 1 && quorum.isQuorate }
+
     /// The digest of the peer's witness settings, which is 0 if it has none. It is `nil` unless the two nodes are in one
     /// ring and have exchanged their votes.
     package var peerWitnessDigest: UInt32? {

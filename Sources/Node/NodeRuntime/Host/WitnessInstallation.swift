@@ -45,8 +45,13 @@ struct WitnessInstallation {
         if running.witness?.watchdogDevice != witness.watchdogDevice { try watchdog.check(timeouts.watchdog) }
     }
 
-    /// Deletes the files that `install` has written.
-    func remove() throws {
+    /// Deletes the files that `install` has written, if `step` has removed the witness.
+    func cleanUp(after step: ClusterFileChange.Step) throws {
+        switch step {
+        case .setWitness(nil): break
+        case .remove where running.witness != nil: break
+        default: return
+        }
         for path in [directory.witnessKey] + WatchdogCheck.bootFiles(directory).map(\.path) {
             if unlink(path) != 0, errno != ENOENT { throw SystemCallFailure.latest(path) }
         }

@@ -45,6 +45,18 @@ package struct WitnessWarnings {
                 "The witness has chosen \(activity.node). It recovers the other node's resources as soon as that node "
                     + "has stopped them or must have been reset.")
         }
+        // Removing a node also removes the cluster from the witness, which is all that the removed host can see.
+        if witness.standing == .lost, !witness.problems.isEmpty {
+            lines.append(
+                "If \(activity.node) has been removed from the cluster, ignore the advice above, and run: "
+                    + "\(programName) cluster stop; \(programName) cluster remove --force")
+        }
+        if witness.standing == .peerAssumedDown {
+            lines.append(
+                "The witness has not recorded that \(activity.node) is running alone. Keep the other node powered off "
+                    + "until this warning disappears or the nodes can reach each other, or both could run the resources."
+            )
+        }
         let options = status.summary.options
         return options.countsOnWatchdogs && options.isFencingEnabled ? lines : lines + [unusedWitnessWarning]
     }

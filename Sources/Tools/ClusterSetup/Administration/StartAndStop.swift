@@ -89,6 +89,12 @@ private func stop(local: Bool, _ others: [String], _ session: Session) throws(Co
         for node in others { _ = try shellOutput(on: node, "lockstep cluster stop") }
         return
     }
+    // A daemon that is busy or still joining may be slow to provide the CIB, which must not delay its shutdown.
+    if activity.isSettled, let status = try? session.status() {
+        for node in others + (local ? [activity.node] : []) {
+            if let left = ResourcesLeftRunning(on: node, in: status) { session.console.warning(left.description) }
+        }
+    }
     // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
     for node in others {
         if activity.members.contains(node) {

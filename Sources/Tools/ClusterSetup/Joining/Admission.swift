@@ -39,7 +39,7 @@ enum Admission: Sendable, Equatable {
         if let owner { throw JoinRefusal("address \(addresses[0]) is already used by node \(owner.name)") }
         self = .new(
             ClusterFileChange(
-                .add(NamedNode(id: Self.nextID(in: settings), name: name), addresses: addresses),
+                .add(NamedNode(id: settings.unusedNodeID, name: name), addresses: addresses),
                 basis: settings.nodeListDigest))
     }
 
@@ -48,20 +48,6 @@ enum Admission: Sendable, Equatable {
     static func isUsable(_ name: String) -> Bool {
         !name.isEmpty && name != "localhost" && name.utf8.count < 256
             && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
-    }
-
-    /// Returns a node ID that has never been used, so that a removed host that restarts is not mistaken for the new
-    /// node.
-    ///
-    /// The ID is higher than both the existing IDs and `config_version`, which the `cluster` commands increment on
-    /// every change to corosync.conf.
-    private static func nextID(in settings: ClusterSettings) -> NodeID {
-        let highest = settings.nodes.map(\.id.rawValue).max() ?? 0
-        let next = max(highest, UInt32(clamping: settings.totem.configVersion)) &+ 1
-        // Fall back to the lowest free ID if `config_version` uses another scheme, such as a date.
-        if next > highest, next < 1_000_000 { return NodeID(next) }
-        let free = (UInt32(1)...).first { id in settings.node(NodeID(id)) == nil }
-        return NodeID(free ?? 1)
     }
 
     /// Returns the joining host's address for each of the cluster's links.

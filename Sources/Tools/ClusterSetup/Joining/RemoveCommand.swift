@@ -15,7 +15,7 @@ let removeCommand = Command(
         If the node is running, its resources are moved away and it is stopped. Then it is removed from the
         configuration of all nodes. This also works for a node that is down or unreachable. To discard the cluster
         configuration on the removed host, run the command there with --force and without NODE. The host can then join
-        again or create a new cluster.
+        again or create a new cluster. In a pair with a witness, the witness is removed too.
         """,
     options: quietAndYesOptions + [
         CommandOption("cluster-node", "c", value: "NODE", "Node to remove (same as the NODE argument)"),
@@ -30,10 +30,10 @@ let removeCommand = Command(
     try session.refuseConfirmWithin(of: "the removal of a node")
     if names.isEmpty, session.options.forces { return try discardConfiguration(session) }
     guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: no node specified") }
-    for name in names { try remove(name, session, isQuiet: arguments.has("quiet")) }
+    for name in names { try remove(name, session, arguments) }
 }
 
-private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(CommandFailure) {
+private func remove(_ name: String, _ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     let program = session.programName
     guard let activity = try session.connection().activity() else {
         throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
@@ -57,16 +57,24 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
         )
     }
     let change = ClusterFileChange(.remove(NamedNode(id: node.id, name: node.name)), basis: settings.nodeListDigest)
+    try requireLastingQuorum(without: node.name, settings)
+    if activity.members.contains(node.name) { try checkResources(on: node.name, session, arguments) }
+    let witness = WitnessPairRemoval(of: node.name, from: settings, session)
+    try witness?.prepare(isConfirmed: arguments.has("yes"))
     do throws(CommandFailure) { try session.connection().perform(.changeFiles(change)) } catch {
         // Stop the node only if the change was rejected because it is still running, never for a change that would fail
         // anyway.
         guard error.code == .dataError, activity.members.contains(node.name) else { throw error }
         try session.requestNodeShutdown(node.name)
         try session.waitForDeparture(of: node.name)
+        try witness?.waitUntilSafe()
         try session.connection().perform(.changeFiles(change))
     }
+    // corosync.conf no longer has the witness's ID, so this must happen even if a later step fails.
+    defer { witness?.unregister() }
     try forget(node.name, session)
-    guard !isQuiet else { return }
+    try witness?.finish()
+    guard !arguments.has("quiet") else { return }
     session.console.note("removed \(node.name) from the cluster")
     let fencing = try session.clusterSnapshot(of: session.connection().document()).fencing()
     for device in fencing.devices where device["pcmk_host_list"] == node.name {
@@ -75,8 +83,34 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
         )
     }
     session.console.note(
-        "\(node.name) still has its cluster configuration. To discard it, run on that host: \(program) cluster remove --force"
+        "\(node.name) still has its cluster configuration. To discard it, run on that host: \(program) cluster stop; \(program) cluster remove --force"
     )
+}
+
+/// Refuses to shrink a pair whose expected votes are tracked, because that number never decreases.
+private func requireLastingQuorum(without name: String, _ settings: ClusterSettings) throws(CommandFailure) {
+    let quorum = settings.quorum
+    guard settings.nodes.count == 2, quorum.device == nil, quorum.tracksExpectedVotes || quorum.allowsDownscale else {
+        return
+    }
+    throw CommandFailure(
+        .unsafe, "cannot remove \(name): this node would still expect two votes, and lose quorum",
+        advice: "Delete expected_votes_tracking and allow_downscale from corosync.conf, and restart lockstepd.")
+}
+
+/// Reports what happens to the resources of a running node. Refuses if any would stay active, because the cluster
+/// forgets them with the node and could start them a second time.
+private func checkResources(on name: String, _ session: Session, _ arguments: Arguments) throws(CommandFailure) {
+    if let left = ResourcesLeftRunning(on: name, in: try session.status()) {
+        guard session.options.forces else {
+            throw CommandFailure(
+                .unsafe, "cannot remove \(name): \(left.description)",
+                advice:
+                    "Resources could run twice afterwards. First run: \(session.programName) \(left.remedy)")
+        }
+        session.console.warning("\(left.description). Stop them by hand, or they could run twice")
+    }
+    if !arguments.has("quiet") { try session.reportImpact([(name, "shutdown", "1")], in: session.currentDraft()) }
 }
 
 /// Removes the node from the CIB. Another member may already have done so.
@@ -98,7 +132,7 @@ private func discardConfiguration(_ session: Session) throws(CommandFailure) {
                 : "To stop it first, run: \(session.programName) cluster stop")
     }
     let directory = NodeDirectory(root: session.root)
-    let files = [directory.configuration, directory.authKey, directory.state].filter(fileExists)
+    let files = [directory.configuration, directory.authKey, directory.witnessKey, directory.state].filter(fileExists)
     guard !files.isEmpty else { throw .noSuchObject("this host has no cluster configuration") }
     withdrawInvitations(session)
     if hasServiceManager(session) {

@@ -32,7 +32,7 @@ func setUpWitness(_ words: [String], _ session: Session, _ arguments: Arguments)
             advice: "To remove the device, run: \(program) cluster remove --qdevice")
     }
     let location = try location(place, arguments, local.settings)
-    try WitnessSteps(session).requireBothNodes(local.settings, advice: "Start it first.")
+    try WitnessSteps(session).requireBothNodes(local.settings)
     let device = arguments.value("watchdog")
     if let present, present.location != location || device ?? present.watchdogDevice != present.watchdogDevice {
         throw CommandFailure(
@@ -93,11 +93,7 @@ func removeWitness(_ session: Session, _ arguments: Arguments) throws {
     try session.refuseConfirmWithin(of: "\"fencing remove\"")
     let local = try LocalCorosyncConfiguration(session)
     guard let witness = local.settings.witness else { return session.console.note("the cluster has no witness") }
-    try WitnessSteps(session).requireBothNodes(
-        local.settings,
-        advice:
-            "Start it first. If it is permanently down, run: \(session.programName) configure property stonith-watchdog-timeout=0. "
-            + "Then delete the witness section from \(local.directory.configuration), and restart lockstepd.")
+    try WitnessSteps(session).requireBothNodes(local.settings)
     let present = try session.clusterSnapshot(of: session.connection().document())
     let fencing = present.fencing()
     let bare = local.settings.nodes.map(\.name).filter {
@@ -127,7 +123,7 @@ func removeWitness(_ session: Session, _ arguments: Arguments) throws {
 
 extension WitnessSettings {
     /// The host or the directory.
-    fileprivate var place: String {
+    var place: String {
         switch location {
         case .server(let host, _): host
         case .directory(let path): path
@@ -141,16 +137,19 @@ struct WitnessSteps {
 
     init(_ session: Session) { self.session = session }
 
-    fileprivate func requireBothNodes(_ settings: ClusterSettings, advice: String) throws(CommandFailure) {
+    fileprivate func requireBothNodes(_ settings: ClusterSettings) throws(CommandFailure) {
         let members = try session.connection().activity()?.members ?? []
         for node in settings.nodes where !members.contains(node.name) {
             throw CommandFailure(
-                .unavailable, "cannot change the witness while \(node.name) is offline", advice: advice)
+                .unavailable, "cannot change the witness while \(node.name) is offline",
+                advice:
+                    "Start it first. If it is permanently down, run: \(session.programName) cluster remove \(node.name)"
+            )
         }
     }
 
     /// Sets cluster options, whichever of their names is in use. A value of `nil` removes the option.
-    fileprivate func setClusterOptions(_ options: KeyValuePairs<String, String?>) throws(CommandFailure) {
+    func setClusterOptions(_ options: KeyValuePairs<String, String?>) throws(CommandFailure) {
         session.invalidateCachedCIB()
         try session.edit(checks: false) { draft throws(CommandFailure) in
             for (name, value) in options where draft.clusterOption(name) != value {

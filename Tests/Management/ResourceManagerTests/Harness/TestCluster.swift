@@ -99,6 +99,8 @@ final class TestCluster {
     var isNameless = false
     /// Keeps what happens as lines, to read when a test fails.
     var isTracing = false
+    /// The witness's decision for a node that is alone.
+    var loneWitnessStanding: WitnessStanding?
     private(set) var trace: [String] = []
     /// What must never be: a resource on two machines.
     var violations: [String] = []
@@ -216,9 +218,11 @@ final class TestCluster {
         let votes = members.count
         // As two_node does it: half of two is enough.
         let quorum = nodes.count <= 2 ? 1 : nodes.count / 2 + 1
-        return QuorumView(
+        var view = QuorumView(
             isQuorate: votes >= quorum, ring: RingID(representative: members.first?.node ?? NodeID(1), sequence: ring),
             members: members.map(\.node), votes: votes, expectedVotes: nodes.count, quorum: quorum)
+        if votes == 1 { view.witness = loneWitnessStanding }
+        return view
     }
 
     /// The service dies on its own.

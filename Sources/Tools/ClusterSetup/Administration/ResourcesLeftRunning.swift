@@ -1,0 +1,41 @@
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// The resources that stay active on a node when its daemon shuts down, because the cluster may not stop them.
+struct ResourcesLeftRunning {
+    /// A clause that names the resources, the node and the reason.
+    let description: String
+    /// The command that lets the cluster stop them, without the program's name.
+    let remedy: String
+
+    /// Returns `nil` if the node is offline, or if the cluster may stop all its resources.
+    init?(on name: String, in status: ClusterStatus) {
+        guard let node = status.nodes.first(where: { $0.name == name && $0.isOnline }) else { return nil }
+        let options = status.summary.options
+        let lacksFencing = options.isFencingEnabled && !options.hasFencing
+        let resources = node.running.filter { $0.definition["class"] != "stonith" && (lacksFencing || !$0.isManaged) }
+        guard let first = resources.first else { return nil }
+        let id = first.configuredID
+        let reason: String
+        (reason, remedy) =
+            if lacksFencing {
+                ("no fence device is configured", "fencing setup")
+            } else if options.isInMaintenance {
+                ("the cluster is in maintenance mode", "maintenance off")
+            } else if node.isInMaintenance {
+                ("\(name) is in maintenance mode", "node ready \(name)")
+            } else if first.isInMaintenance {
+                ("\(id) is in maintenance mode", "resource maintenance \(id) off")
+            } else if first.hasFailed {
+                ("\(id) has failed and is blocked", "resource cleanup \(id)")
+            } else {
+                ("\(id) is unmanaged", "resource manage \(id)")
+            }
+        let names = resources.map(\.name).uniqued
+        let shown = names.count > 4 ? names.prefix(3) + ["\(names.count - 3) other resources"] : names
+        description = "the cluster cannot stop \(list(shown, last: "and")) on \(name), because \(reason)"
+    }
+}
