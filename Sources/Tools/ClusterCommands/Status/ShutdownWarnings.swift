@@ -3,6 +3,29 @@ internal import ClusterTypes
 internal import CommandLineSupport
 package import Scheduler
 
+/// Why the cluster may not stop a resource.
+package enum StopObstacle {
+    case failure, maintenance, unmanaged
+
+    /// A phrase that follows the resource's name.
+    package var state: String {
+        switch self {
+        case .failure: "has failed and is blocked"
+        case .maintenance: "is in maintenance mode"
+        case .unmanaged: "is unmanaged"
+        }
+    }
+
+    /// Returns the command that removes the obstacle, without the program's name.
+    package func remedy(for id: String) -> String {
+        switch self {
+        case .failure: "resource cleanup \(id)"
+        case .maintenance: "resource maintenance \(id) off"
+        case .unmanaged: "resource manage \(id)"
+        }
+    }
+}
+
 /// Returns a warning for each node that cannot finish its shutdown, because the cluster has nothing left to do and
 /// resources are still active there.
 package func shutdownWarnings(_ status: ClusterStatus, _ activity: NodeStatus, programName: String) -> [String] {
@@ -17,12 +40,8 @@ package func shutdownWarnings(_ status: ClusterStatus, _ activity: NodeStatus, p
             return "\(start). To find the cause, run: \(programName) explain \(waiting[0])"
         }
         let id = cause.configuredID
-        let (state, remedy) =
-            cause.hasFailed
-            ? ("has failed and is blocked", "cleanup \(id)")
-            : cause.isInMaintenance
-                ? ("is in maintenance mode", "maintenance \(id) off") : ("is unmanaged", "manage \(id)")
-        return "\(start). The cluster cannot stop \(id), which \(state), or anything that it depends on. "
-            + "To continue, run: \(programName) resource \(remedy)"
+        let obstacle: StopObstacle = cause.hasFailed ? .failure : cause.isInMaintenance ? .maintenance : .unmanaged
+        return "\(start). The cluster cannot stop \(id), which \(obstacle.state), or anything that it depends on. "
+            + "To continue, run: \(programName) \(obstacle.remedy(for: id))"
     }
 }

@@ -72,9 +72,8 @@ package struct StatusWarnings {
         guard let activity else { return [] }
         // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
         guard activity.pacemakerNodes.isEmpty else { return obstacles(among: status.nodes, activity) }
-        let options = status.summary.options
         let isJoining = activity.isJoining(status.nodes)
-        guard options.isFencingEnabled, !options.hasFencing, !isJoining else {
+        guard status.summary.options.lacksFencing, !isJoining else {
             let separations = obstacles(among: status.nodes, activity)
             if isJoining { return separations }
             return (separations.isEmpty ? lostQuorum(status, activity) : separations)

@@ -1,7 +1,7 @@
 package import CIB
 package import CommandLineSupport
 package import ConfigurationLanguage
-internal import Scheduler
+package import Scheduler
 internal import ToolReports
 internal import XMLTree
 
@@ -16,6 +16,11 @@ package enum ImpactNotice: Equatable {
     case reportedIfOthersAffected([String])
     /// Report the effects and, on a terminal, ask for confirmation unless forced.
     case confirm
+}
+
+extension ClusterStatus.Options {
+    /// Whether fencing is enabled but nothing can fence. The cluster then starts and stops no resources.
+    package var lacksFencing: Bool { isFencingEnabled && !hasFencing }
 }
 
 extension Session {
@@ -99,8 +104,7 @@ extension Session {
     /// It uses the scheduler's view instead of the configuration alone, because the scheduler still counts a deleted
     /// fence device as long as the device has an operation history.
     private func waitsForFencing(_ document: CIBDocument) throws(CommandFailure) -> Bool {
-        let options = try status(of: document).summary.options
-        return options.isFencingEnabled && !options.hasFencing
+        try status(of: document).summary.options.lacksFencing
     }
 
     /// Returns a copy of the CIB with fencing disabled.

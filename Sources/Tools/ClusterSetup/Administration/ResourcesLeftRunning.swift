@@ -1,3 +1,5 @@
+internal import ClusterCommands
+internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Scheduler
@@ -15,24 +17,22 @@ struct ResourcesLeftRunning {
     init?(on name: String, in status: ClusterStatus) {
         guard let node = status.nodes.first(where: { $0.name == name && $0.isOnline }) else { return nil }
         let options = status.summary.options
-        let lacksFencing = options.isFencingEnabled && !options.hasFencing
-        let resources = node.running.filter { $0.definition["class"] != "stonith" && (lacksFencing || !$0.isManaged) }
+        let resources = node.running.filter {
+            $0.definition["class"] != "stonith" && (options.lacksFencing || !$0.isManaged)
+        }
         guard let first = resources.first else { return nil }
         let id = first.configuredID
+        let obstacle: StopObstacle = first.isInMaintenance ? .maintenance : first.hasFailed ? .failure : .unmanaged
         let reason: String
         (reason, remedy) =
-            if lacksFencing {
+            if options.lacksFencing {
                 ("no fence device is configured", "fencing setup")
             } else if options.isInMaintenance {
                 ("the cluster is in maintenance mode", "maintenance off")
             } else if node.isInMaintenance {
                 ("\(name) is in maintenance mode", "node ready \(name)")
-            } else if first.isInMaintenance {
-                ("\(id) is in maintenance mode", "resource maintenance \(id) off")
-            } else if first.hasFailed {
-                ("\(id) has failed and is blocked", "resource cleanup \(id)")
             } else {
-                ("\(id) is unmanaged", "resource manage \(id)")
+                ("\(id) \(obstacle.state)", obstacle.remedy(for: id))
             }
         let names = resources.map(\.name).uniqued
         let shown = names.count > 4 ? names.prefix(3) + ["\(names.count - 3) other resources"] : names
