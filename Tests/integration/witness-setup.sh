@@ -156,5 +156,8 @@ says ok "has not recorded that n2 is running alone" status
 says error "witness $third is unreachable.*--force cluster remove n1" cluster remove n1 --yes
 says ok "both hosts will run the resources.*removed n1" --force cluster remove n1
 is_removed
+# The warning is given only by an idle cluster, which --wait ensures.
+on n2 --wait maintenance on 2>/dev/null
+says ok "cannot stop d on n2, because no fence device is configured" cluster stop
 [ "$(date -r "$scratch/d.state" +%Y)" = 2001 ] || fail "the resource was restarted"
 echo "the witness was set up, checked and removed, and a node was replaced, while the resource kept running"
