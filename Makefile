@@ -67,10 +67,10 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@$(MAKE) --no-print-directory build
 	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
-	@Tests/reintroduced-bugs/run
+	@Tests/simulator/reintroduced-bugs/run
 	@$(BIN)/lockstep-witness-model large rules
 	@$(BIN)/lockstep-witness-model walks 1000000
-	@Tests/witness-guards/run
+	@Tests/simulator/witness-guards
 	@Tests/integration/run --group long
 	@KILLS=30 CIBS=5000 Tests/integration/run kills scheduler-fuzz
 	@ROUNDS=50 Tests/integration/run lock-failures
@@ -82,7 +82,7 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 
 test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
 	@tools/packages machines
-	@SWIFT=$(SWIFT) Tests/clean-system/run make demo test
+	@SWIFT=$(SWIFT) Tests/machines/clean-system make demo test
 
 test-machines: package ## follow the guides on machines with their own kernel, and inject faults; ONLY=SCENARIO
 	@tools/packages machines
@@ -100,14 +100,14 @@ test-low-priority:
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/clean-system/run Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/machines/clean-system Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
 	@flake8 $(PYTHON_FILES)
 	@tools/prose --self-test && tools/prose
 	@tools/quoted-messages
-	@Tests/reintroduced-bugs/run --check
+	@Tests/simulator/reintroduced-bugs/run --check
 	@! grep -rnIE 'type[", ]+bridge|netns[", ]+add' Benchmarks Tests --exclude=network.py || { echo "Only Tests/harness/network.py may create bridges and namespaces."; exit 1; }
 
 reference: programs ## regenerate the pages in docs/reference that come from the code
@@ -118,12 +118,12 @@ unit: ## run the unit tests
 	@$(SWIFT) test --skip InCases
 
 agents: ## test Lockstep's resource and fence agents
-	@Tests/agents/run
+	@Tests/integration/agents.sh
 
 simulate: ## simulate SEEDS clusters (100), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --self-tests
 	@nice $(BIN)/lockstep-simulator --merges
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator/seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(DEVICE_SEEDS) --hard --quorum-device
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --hard --watchdog
@@ -154,7 +154,7 @@ chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=
 
 compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and show the differences; ONLY=NAME
 	@tools/packages test
-	@Tests/scenario-runner/run --both $(ONLY)
+	@Tests/scenarios/run --both $(ONLY)
 
 bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker and Corosync
 	@tools/packages bench || true

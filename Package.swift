@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 // The targets form seven layers (see docs/development/modules.md). A layer may import only the layers above it in this
 // file, and Messaging, Management and AIS never import each other. A core module imports only value types and other
-// cores, never a module that does I/O. Tests/SourceTests enforces both rules.
+// cores, never a module that does I/O. Tests/unit/SourceTests enforces both rules.
 import PackageDescription
 
 let strict: [SwiftSetting] = [
@@ -46,9 +46,9 @@ func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: 
         swiftSettings: strict)
 }
 
-/// Places a layer's targets in `Sources/NAME` and its tests in `Tests/NAME`.
+/// Places a layer's targets in `Sources/NAME` and its tests in `Tests/unit/NAME`.
 func layer(_ name: String, _ targets: [Target]) -> [Target] {
-    for target in targets { target.path = "\(target.type == .test ? "Tests" : "Sources")/\(name)/\(target.name)" }
+    for target in targets { target.path = "\(target.type == .test ? "Tests/unit" : "Sources")/\(name)/\(target.name)" }
     return targets
 }
 
@@ -488,6 +488,6 @@ let package = Package(
                     name: "lockstep-cib-generator", dependencies: ["SchedulerComparison"], swiftSettings: strict),
             ]),
         // Tests that check the source files against the project's coding rules.
-        [.testTarget(name: "SourceTests", swiftSettings: strict)],
+        [.testTarget(name: "SourceTests", path: "Tests/unit/SourceTests", swiftSettings: strict)],
     ].flatMap { $0 }
 )

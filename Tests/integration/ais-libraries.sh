@@ -20,7 +20,7 @@ export PKG_CONFIG_LIBDIR=$lib/pkgconfig LD_LIBRARY_PATH=$lib LOCKSTEP_ROOT=$scra
 compile() {
     local flags
     read -ra flags <<<"$(pkg-config --cflags --libs "${@:3}")"
-    cc -Wall -Wextra -Werror -pthread -o "$scratch/$1" "$top/Tests/ais/$2.c" "${flags[@]}"
+    cc -Wall -Wextra -Werror -pthread -o "$scratch/$1" "$top/Tests/integration/ais-clients/$2.c" "${flags[@]}"
 }
 dependencies() { objdump -p "$1" | awk '$1 == "NEEDED" && $2 !~ /^(libc|libgcc_s|ld-linux.*)\.so/ { print $2 }'; }
 
@@ -53,7 +53,7 @@ as_user=(setpriv --clear-groups --regid "$outsider" --reuid)
 "${as_user[@]}" $outsider "$scratch/restart" 11 >/dev/null || fail "another user does not get SA_AIS_ERR_ACCESS"
 
 "${as_user[@]}" $permitted env PATH=/usr/bin timeout 120 python3 - "$scratch/n1/run/ais.sock" \
-    <"$top/Tests/ais/hostile-clients.py" >"$scratch/hostile.txt" &
+    <"$top/Tests/integration/ais-clients/hostile-clients.py" >"$scratch/hostile.txt" &
 hostile=$!
 has_settled() { grep -q holding "$scratch/hostile.txt" || ! kill -0 $hostile; }
 wait_for 60 "the hostile clients" has_settled

@@ -6,8 +6,8 @@
 need_root
 need /usr/sbin/crm /usr/sbin/pcs /usr/sbin/pacemakerd /usr/lib/ocf/resource.d/pacemaker/Stateful
 
-LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/compare-sessions" --sides pacemaker,lockstep "$top"/Tests/scenario-runner/sessions/*.txt >"$scratch/output" 2>&1 || fail "$(cat "$scratch/output")"
-LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/compare-sessions" --sides pacemaker,shell "$top"/Tests/scenario-runner/sessions/crmsh-*.txt >"$scratch/own" 2>&1 ||
+LOCKSTEP_BIN=$bin "$top/Tests/scenarios/compare-sessions" --sides pacemaker,lockstep "$top"/Tests/scenarios/sessions/*.txt >"$scratch/output" 2>&1 || fail "$(cat "$scratch/output")"
+LOCKSTEP_BIN=$bin "$top/Tests/scenarios/compare-sessions" --sides pacemaker,shell "$top"/Tests/scenarios/sessions/crmsh-*.txt >"$scratch/own" 2>&1 ||
     fail "$(cat "$scratch/own")"
-LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/compare-sessions" --sides twins "$top/Tests/scenario-runner/tool-queries.txt" >"$scratch/twins" 2>&1 || fail "$(cat "$scratch/twins")"
+LOCKSTEP_BIN=$bin "$top/Tests/scenarios/compare-sessions" --sides twins "$top/Tests/scenarios/tool-queries.txt" >"$scratch/twins" 2>&1 || fail "$(cat "$scratch/twins")"
 tail -n 1 "$scratch/output"

@@ -11,7 +11,7 @@ for node in n1 n2; do start_node $node; done
 build=$scratch/libraries
 make -s -j2 -C "$top/Libraries" BUILD="$build" CFLAGS=-O0 evs confdb
 for library in evs confdb; do
-    cc -Wall -Wextra -Werror -pthread -I"$build/include" -o "$scratch/$library" "$top/Tests/ais/$library.c" \
+    cc -Wall -Wextra -Werror -pthread -I"$build/include" -o "$scratch/$library" "$top/Tests/integration/ais-clients/$library.c" \
         -L"$build/lib" -Wl,-rpath,"$build/lib" -l$library
 done
 

@@ -34,12 +34,12 @@ status=0
 for suite in ${SUITES:-bookworm trixie testing}; do
     for side in ${SIDES:-pacemaker mixed lockstep}; do
         prepare "$suite" "$side"
-        for file in ${SESSIONS:-$top/Tests/scenario-runner/sessions/*.txt}; do
+        for file in ${SESSIONS:-$top/Tests/scenarios/sessions/*.txt}; do
             machine_off n2
             for node in n1 n2; do first_boot $node; done
             for node in n1 n2; do at $node systemctl start pacemaker; done
             wait_for 120 "$suite: the pair of the side $side" is_pair_online
-            "$top/Tests/scenario-runner/compare-sessions" --node "$(init n1)" --keep "${KEEP:-$scratch}/$suite" --sides "$side" --limit 300 "$file" \
+            "$top/Tests/scenarios/compare-sessions" --node "$(init n1)" --keep "${KEEP:-$scratch}/$suite" --sides "$side" --limit 300 "$file" \
                 >"$scratch/output" 2>&1 || status=1
             sed "1s/^/$suite: /" "$scratch/output"
         done

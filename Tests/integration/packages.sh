@@ -268,7 +268,7 @@ left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journa
 install_packages gamma liblockstep1 liblockstep-dev
 root=$disks/gamma/root
 read -ra flags <<<"$(PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_LIBDIR=$(echo "$root"/usr/lib/*/pkgconfig) pkg-config --cflags --libs libSaTmr)"
-cc -pthread -o "$root/root/timers" "$top/Tests/ais/tmr.c" "${flags[@]}"
+cc -pthread -o "$root/root/timers" "$top/Tests/integration/ais-clients/tmr.c" "${flags[@]}"
 inside ./timers >/dev/null || fail "the packaged libSaTmr does not work"
 
 # The witness needs no other package of ours, starts by itself, and can read what root registers.

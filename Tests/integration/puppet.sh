@@ -7,6 +7,6 @@ need_root
 need puppet /usr/share/puppet/modules/{corosync,augeas_core} /usr/sbin/crm /usr/sbin/pacemakerd /usr/lib/ocf/resource.d/pacemaker/Stateful
 
 files=$top/Tests/integration/puppet
-LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/compare-sessions" --sides pacemaker,shell --must-succeed --limit 900 \
+LOCKSTEP_BIN=$bin "$top/Tests/scenarios/compare-sessions" --sides pacemaker,shell --must-succeed --limit 900 \
     --install "$files" "$files/session.txt" >"$scratch/output" 2>&1 || fail "$(cat "$scratch/output")"
 tail -n 1 "$scratch/output"

@@ -3,7 +3,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 
-play() { LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/run" "$@" >"$scratch/output" 2>&1; }
+play() { LOCKSTEP_BIN=$bin "$top/Tests/scenarios/run" "$@" >"$scratch/output" 2>&1; }
 status=0
 play --jobs "${SCENARIO_JOBS:-12}" || status=$?
 if [ "$status" = 1 ]; then

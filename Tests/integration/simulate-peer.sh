@@ -5,10 +5,10 @@
 need crm_simulate python3
 
 mkdir "$scratch/cases"
-for directory in "$top"/Tests/Management/SchedulerTests/Scenarios/*/; do
+for directory in "$top"/Tests/unit/Management/SchedulerTests/Scenarios/*/; do
     cp "$directory/cib.xml" "$scratch/cases/$(basename "$directory").xml"
 done
-cp "$top/Tests/Tools/SimulateCommandTests/Scenarios/cib.xml" "$scratch/cases/injections.xml"
+cp "$top/Tests/unit/Tools/SimulateCommandTests/Scenarios/cib.xml" "$scratch/cases/injections.xml"
 ln -s "$bin/lockstep" "$scratch/crm_simulate"
 
 # What differs because of changes after Pacemaker 2.1.5; docs/reference/simulate.md has the reasons.

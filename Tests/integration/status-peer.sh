@@ -6,6 +6,6 @@ need /usr/sbin/crm_mon python3 xmllint
 
 ln -s "$bin/lockstep" "$scratch/crm_mon"
 # A sample that has every document and all options in it, but not each with each.
-"$top/Tests/peers/status-peer" "$top/Tests/Management/SchedulerTests/Scenarios" --pairs 6 --show -- "$scratch/crm_mon" >"$scratch/differences" ||
+"$top/Tests/peers/status-peer" "$top/Tests/unit/Management/SchedulerTests/Scenarios" --pairs 6 --show -- "$scratch/crm_mon" >"$scratch/differences" ||
     fail "crm_mon differs: $(cat "$scratch/differences")"
 tail -n 1 "$scratch/differences"

@@ -1,5 +1,5 @@
 /// A rule that the arbiter's surroundings must follow, and that a `PairModel` can leave out. The guards inside the
-/// arbiter are removed by Tests/witness-guards/run.
+/// arbiter are removed by Tests/simulator/witness-guards.
 enum PairRule: String, CaseIterable {
     case compareAndSwap, copyIsMarked, requestsEndWithRecord
     case leaseBeginsAtPreviousToken, duplicateTokensAreIgnored, leaseCoversPings

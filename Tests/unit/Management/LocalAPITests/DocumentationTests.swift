@@ -7,7 +7,7 @@ import Testing
 @Suite struct DocumentationTests {
     /// The paths of docs/local-api.yaml with their methods: a path is indented by two spaces, a method by four.
     private func documentedPlaces() throws -> [(method: String, path: String)] {
-        var root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
+        var root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(5)
         root += ["docs", "local-api.yaml"]
         let file = try #require(fopen(root.joined(separator: "/"), "r"))
         defer { fclose(file) }

@@ -7,7 +7,7 @@ import XMLTree
 @testable import ClusterSession
 @testable import ClusterShell
 
-/// `crm` as programs call it. `Tests/scenario-runner/sessions/crmsh-programs.txt` compares such calls with crmsh.
+/// `crm` as programs call it. `Tests/scenarios/sessions/crmsh-programs.txt` compares such calls with crmsh.
 @Suite struct CrmshConventionTests {
     private let resources = ["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy", "group g a b"]
 

@@ -24,7 +24,7 @@ private final class Node {
         _ = try #require(mkdtemp(&template))
         state = String(decoding: template.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
         loop = try EventLoop()
-        let own = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/resource-agents"
+        let own = #filePath.split(separator: "/").dropLast(5).map { "/" + $0 }.joined() + "/resource-agents"
         let directories = AgentDirectories(ownDirectory: own)
         executor = OperationExecutor(
             settings: ExecutorSettings(nodeName: "n1", directories: directories, stateDirectory: state, root: state))

@@ -4,7 +4,7 @@ import os
 import re
 from dataclasses import dataclass, field
 
-DIRECTORY = os.path.normpath(f"{os.path.dirname(os.path.abspath(__file__))}/../scenarios")
+DIRECTORY = f"{os.path.dirname(os.path.abspath(__file__))}/cases"
 # Matches a line that records a result of a step.
 RESULT = re.compile(r"([<>]?)([-=|!] .*|[|]$)")
 SIDES = {"pacemaker": "<", "lockstep": ">"}

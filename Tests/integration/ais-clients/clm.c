@@ -1,4 +1,4 @@
-/* Tests libSaClm on a cluster whose membership is stable. Tests/ais/restart.c covers changes. */
+/* Tests libSaClm on a cluster whose membership is stable. Tests/integration/ais-clients/restart.c covers changes. */
 #include "check.h"
 
 #include <poll.h>

@@ -6,7 +6,7 @@ import time
 from harness import REPOSITORY
 from steps import CRM
 
-DIRECTORY = f"{REPOSITORY}/Tests/survival"
+DIRECTORY = f"{REPOSITORY}/Tests/scenarios/survival-cases"
 
 
 def check_predictions(player):

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks our agents as the daemon would call them: meta-data, parameters, life cycle, exit codes.
-#   Tests/agents/run          all of them
+#   Tests/integration/agents.sh          all of them
 set -u
 cd "$(dirname "$0")/../.." || exit
 agents=$PWD/resource-agents/lockstep
@@ -257,7 +257,7 @@ expect_fence 0 action=off root="$node"
 expect_fence 0 action=on root="$node"
 
 if command -v shellcheck >/dev/null; then
-    present "shellcheck has something to say" shellcheck "$agents"/* "$agents/$controld" "$fence" Tests/agents/run
+    present "shellcheck has something to say" shellcheck "$agents"/* "$agents/$controld" "$fence" Tests/integration/agents.sh
 else
     echo "agents: shellcheck is not installed: the scripts are not linted"
 fi

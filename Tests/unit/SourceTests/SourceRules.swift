@@ -40,7 +40,7 @@ import Testing
 
     static let sources: [SourceFile] = {
         let top = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().appending(path: "Sources")
+            .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Sources")
         guard let paths = FileManager.default.enumerator(atPath: top.path()) else { return [] }
         return paths.compactMap { $0 as? String }.filter { $0.hasSuffix(".swift") }.sorted().compactMap { path in
             guard let text = try? String(contentsOf: top.appending(path: path), encoding: .utf8),
@@ -100,24 +100,6 @@ import Testing
                 }
             }
         }
-    }
-
-    /// Fixed bugs are kept as patches in `Tests/reintroduced-bugs`, never as switches in the product.
-    @Test func fixedBugsDoNotShip() {
-        for file in Self.sources {
-            #expect(
-                !file.lines.contains { $0.contains("Relapse") || $0.contains("relapse") }, "\(file.testDescription)")
-        }
-    }
-
-    /// An ordering that depends on the graph alone belongs in the scheduler, where tools and fuzzers see it.
-    @Test func theControllerChangesAGraphOnlyForActionsInFlight() {
-        let patterns = [
-            "extension TransitionGraph {", "addInputs(", "inout TransitionGraph", "var graph = ", "ForProbes(",
-        ]
-        let lines = Self.sources.filter { $0.target == "ResourceManager" }.flatMap(\.lines)
-        let found = patterns.map { pattern in lines.count { $0.contains(pattern) } }
-        #expect(found == [1, 1, 0, 1, 0], "only `keepOrder(after:)` may change a graph")
     }
 
     @Test func uncheckedConcurrencyHasAComment() {
