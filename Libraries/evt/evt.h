@@ -7,7 +7,7 @@
 
 #include <saEvt.h>
 
-/* Programs written for OpenAIS rely on a few behaviours that OpenSAF rejects; docs/ais/evt.md lists them. */
+/* Programs written for OpenAIS rely on a few behaviors that OpenSAF rejects; docs/ais/evt.md lists them. */
 #ifdef LOCKSTEP_OPENAIS_ABI
 #define EVT_FOLLOWS_OPENAIS true
 #else

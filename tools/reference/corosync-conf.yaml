@@ -37,7 +37,7 @@ totem:
     max_messages: 17 | The maximum number of messages from one node in one token rotation
     netmtu: depends on the transport | The maximum size of a Totem packet, in bytes
     block_unlisted_ips: yes | Whether packets from addresses outside the nodelist are dropped
-    ip_dscp: 0 | The DSCP value of the packets, for networks that prioritise traffic
+    ip_dscp: 0 | The DSCP value of the packets, for networks that prioritize traffic
     clear_node_high_bit: no | With udp and udpu, whether node IDs that are derived from addresses have their top bit cleared
     knet_mtu: 0 | A fixed MTU in bytes; 0 means path MTU discovery
     knet_pmtud_interval: 30 s | The time between path MTU discoveries

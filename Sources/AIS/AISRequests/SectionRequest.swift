@@ -11,7 +11,7 @@ package struct SectionRequest: Sendable, Equatable {
         case ifEqual([UInt8])
     }
 
-    /// What to do. The unlabelled bytes are a section's ID. See `CheckpointOperation` for the replies.
+    /// What to do. The unlabeled bytes are a section's ID. See `CheckpointOperation` for the replies.
     package enum Action: Sendable, Equatable {
         case get([UInt8])
         case put([UInt8], data: [UInt8], Condition)

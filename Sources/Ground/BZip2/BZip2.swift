@@ -46,14 +46,14 @@ package func compressBZip2(_ data: [UInt8], limit: Int) -> [UInt8]? {
     guard let count = UInt32(exactly: data.count), var length = UInt32(exactly: limit), limit > 0 else { return nil }
     var input = data
     var isDone = false
-    let result = [UInt8](unsafeUninitializedCapacity: limit) { output, initialised in
+    let result = [UInt8](unsafeUninitializedCapacity: limit) { output, initialized in
         isDone = input.withUnsafeMutableBytes { bytes in
             // Uses 400 kB blocks. Larger blocks are slower and save little space.
             BZ2_bzBuffToBuffCompress(
                 UnsafeMutableRawPointer(output.baseAddress)?.assumingMemoryBound(to: CChar.self), &length,
                 bytes.assumingMemoryBound(to: CChar.self).baseAddress, count, 4, 0, 0) == BZ_OK
         }
-        initialised = isDone ? Int(length) : 0
+        initialized = isDone ? Int(length) : 0
     }
     return isDone ? result : nil
 }

@@ -1,6 +1,6 @@
 /// The limit on Unicode combining marks in untrusted text.
 ///
-/// Swift normalises a string to compare or hash it, which takes quadratic time in the length of a run of marks. No language needs a
+/// Swift normalizes a string to compare or hash it, which takes quadratic time in the length of a run of marks. No language needs a
 /// long run, so every parser of untrusted text refuses one.
 ///
 /// - Source: Unicode Standard Annex 15, "Stream-Safe Text Format".

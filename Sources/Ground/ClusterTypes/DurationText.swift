@@ -4,12 +4,12 @@ extension Duration {
     /// Parses a timeout or delay: a number of seconds, or a number with a unit, such as `20`, `20s`, `1500ms`, `5min`
     /// or `2 hours`.
     ///
-    /// Units are recognised by a case-insensitive prefix: `ms`, `us`, `s`, `m` or `h`. The rest is ignored, so
+    /// Units are recognized by a case-insensitive prefix: `ms`, `us`, `s`, `m` or `h`. The rest is ignored, so
     /// `5minutes` is five minutes and `1m30s` is one minute. Fractions and anything below a millisecond are truncated.
     /// The result is capped at 49 days (2^32 - 1 ms). Returns `nil` for anything else, including days and negative
     /// values.
     ///
-    /// - Source: behaviour of Pacemaker 2.1.5 and 3.0.2. They differ on a leading `+`, where this follows 3.0.2.
+    /// - Source: behavior of Pacemaker 2.1.5 and 3.0.2. They differ on a leading `+`, where this follows 3.0.2.
     package init?(timeText text: String) {
         var rest = text.utf8[...].drop(while: DateScanner.isSpace)
         if rest.first == UInt8(ascii: "+") { rest = rest.dropFirst() }

@@ -11,7 +11,7 @@ package struct FNV1a: Sendable {
     package init(_ bytes: some Sequence<UInt8>) { add(bytes) }
 
     package mutating func add(_ bytes: some Sequence<UInt8>) {
-        // A fast path for contiguous bytes, because every message is hashed and this generic code is not specialised.
+        // A fast path for contiguous bytes, because every message is hashed and this generic code is not specialized.
         if bytes.withContiguousStorageIfAvailable({ add(UnsafeRawBufferPointer($0)) }) != nil { return }
         for byte in bytes { mix(byte) }
     }

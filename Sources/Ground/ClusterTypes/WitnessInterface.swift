@@ -26,7 +26,7 @@ package enum WitnessStanding: String, Sendable, Hashable {
 /// What the resource manager and the AIS services tell the messaging layer of a node that has a witness.
 package enum WitnessHint: Sendable, Equatable {
     /// Both members of this ring have the same CIB on disk.
-    case synchronised(RingID)
+    case synchronized(RingID)
     /// Whether this node should win a network partition, because it runs the more important resources.
     case preferred(Bool)
     /// This node has lost, and has stopped all its resources. It is the only member of this ring.

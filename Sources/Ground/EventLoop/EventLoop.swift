@@ -25,7 +25,7 @@ package final class EventLoop {
     private var lastGeneration: UInt32 = 0
     private var timers = TimerQueue<() -> Void>()
     private var isStopping = false
-    /// Whether the inbox has signalled that it contains work.
+    /// Whether the inbox has signaled that it contains work.
     private var hasPostedWork = false
     private var events = [epoll_event](repeating: epoll_event(), count: 64)
 

@@ -20,7 +20,7 @@ package final class SharedRing {
     package enum Damage: Error, Equatable {
         /// The peer's read position is outside the ring buffer.
         case position(UInt32)
-        /// The client signalled that it had written a chunk (a message), but the chunk's marker word is not the value
+        /// The client signaled that it had written a chunk (a message), but the chunk's marker word is not the value
         /// for a complete chunk. The payload is the value that was found.
         case mark(UInt32)
         case length(UInt32)
@@ -51,7 +51,7 @@ package final class SharedRing {
         return (chunkLimit + margin + 1 + page - 1) / page * page
     }
 
-    /// Initialises a ring in memory that is already mapped.
+    /// Initializes a ring in memory that is already mapped.
     ///
     /// - Parameters:
     ///   - header: `headerSize` zeroed bytes of shared memory.
@@ -70,7 +70,7 @@ package final class SharedRing {
         _ = lockstep_semaphore_init(header + Self.semaphore)
     }
 
-    /// Attaches, as a client, to a ring that the server has initialised.
+    /// Attaches, as a client, to a ring that the server has initialized.
     ///
     /// - Parameters:
     ///   - header: `headerSize` bytes of shared memory.
@@ -97,7 +97,7 @@ package final class SharedRing {
 
     // MARK: Reading
 
-    /// Copies the next chunk (message) to the end of `block`. Call it only after the peer has signalled a new chunk on
+    /// Copies the next chunk (message) to the end of `block`. Call it only after the peer has signaled a new chunk on
     /// the socket. Throws if the chunk is incomplete or larger than `limit` bytes.
     package func read(limit: Int, into block: inout [UInt8]) throws(Damage) {
         lockstep_semaphore_take(header + Self.semaphore)

@@ -9,7 +9,7 @@ package struct SocketHolder: Sendable, Equatable, CustomStringConvertible {
     package let user: UInt32
 
     package var description: String {
-        // The name is sanitised, because a process can choose it freely.
+        // The name is sanitized, because a process can choose it freely.
         let name = String(processName(processID).map { $0.isASCII && !$0.isNewline && $0 >= " " ? $0 : "?" })
         return (processID == 0 ? "a process" : "process \(processID)") + (name.isEmpty ? "" : " (\(name))")
             + " of user \(user)"

@@ -14,7 +14,7 @@ package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
         case comparing
         /// Waiting for the given member to send its whole state.
         case receiving(from: GroupMember)
-        case synchronised
+        case synchronized
     }
 
     package typealias Held = (sender: GroupMember, update: Update)
@@ -58,7 +58,7 @@ package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
     /// - Returns: the buffered updates, which the caller must now apply in this order.
     package mutating func finish() -> [Held] {
         defer { held = [] }
-        phase = .synchronised
+        phase = .synchronized
         return held
     }
 }

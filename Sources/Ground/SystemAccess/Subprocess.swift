@@ -34,18 +34,18 @@ package struct Subprocess: Sendable {
     /// How a process ended.
     package enum Termination: Sendable, Equatable {
         case exited(Int32)
-        case signalled(Int32)
+        case signaled(Int32)
 
         /// Decodes a status from waitpid(2).
         package init(waitStatus status: Int32) {
-            self = status & 0x7F == 0 ? .exited(status >> 8 & 0xFF) : .signalled(status & 0x7F)
+            self = status & 0x7F == 0 ? .exited(status >> 8 & 0xFF) : .signaled(status & 0x7F)
         }
 
         /// The status that a shell would report: the exit code, or 128 plus the signal number.
         package var shellStatus: Int32 {
             switch self {
             case .exited(let code): code
-            case .signalled(let signal): 128 + signal
+            case .signaled(let signal): 128 + signal
             }
         }
     }

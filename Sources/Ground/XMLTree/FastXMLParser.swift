@@ -210,7 +210,7 @@ struct FastXMLParser {
         }
     }
 
-    /// Expands the predefined entities, and normalises white space in attribute values. Returns `nil` for any other
+    /// Expands the predefined entities, and normalizes white space in attribute values. Returns `nil` for any other
     /// entity.
     private func resolve(_ bytes: UnsafeBufferPointer<UInt8>, isValue: Bool) -> [UInt8]? {
         var resolved: [UInt8] = []

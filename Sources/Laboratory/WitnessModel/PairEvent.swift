@@ -6,7 +6,7 @@ enum PairEvent: Equatable {
     enum Action: Equatable {
         case losePower, crash, shutDown, announceHandover, exit
         case start(NodeState.Defect)
-        case receiveToken, receiveDuplicateToken, leaveRing, synchronise, receiveHandover
+        case receiveToken, receiveDuplicateToken, leaveRing, synchronize, receiveHandover
         case stopResources, reportStop, confirmPeerDown, writeMemory
         case pingWithoutLease, pingLate
         /// Sends the arbiter's next request. In a model without time, `hasLease` is a free choice.
@@ -86,7 +86,7 @@ enum PairEvent: Equatable {
         case .receiveToken: "receives the token"
         case .receiveDuplicateToken: "receives a duplicate of the token"
         case .leaveRing: "forms a ring of its own"
-        case .synchronise: "learns that both nodes have the same CIB on disk"
+        case .synchronize: "learns that both nodes have the same CIB on disk"
         case .receiveHandover: "receives the handover"
         case .stopResources: "stops its resources"
         case .reportStop: "tells its arbiter that its resources are stopped"

@@ -41,7 +41,7 @@ extension PairModel {
         return isReady && state.record?.owner == nil ? nil : "the reunited nodes do not open the record"
     }
 
-    /// Whether a node is entitled to take over: it has been synchronised since it last handed over or disagreed, and
+    /// Whether a node is entitled to take over: it has been synchronized since it last handed over or disagreed, and
     /// the record is intact and not its peer's.
     private func mayWin(_ index: Int, in state: PairState) -> Bool {
         guard let memory = state[index].arbiter?.memory, let record = state.record else { return false }

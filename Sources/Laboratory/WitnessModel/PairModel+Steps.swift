@@ -38,7 +38,7 @@ extension PairModel {
     private func settle(_ index: Int, _ state: inout PairState) {
         let stage = state[index].stage
         if stage == .alone, state.tokenReceiver == UInt8(index) { state.tokenReceiver = nil }
-        if stage == .synchronised { state[index].arbiter?.synchronised() }
+        if stage == .synchronized { state[index].arbiter?.synchronized() }
         guard let arbiter = state[index].arbiter else { return }
         if !faults.contains(.slowDisk) { state[index].disk = arbiter.memory }
         guard state[index].departure == .none else { return }
@@ -56,7 +56,7 @@ extension PairModel {
         case .start(let defect): start(index, defect, &state)
         case .shutDown:
             (state[index].runsResources, state[index].departure) = (false, .leaving)
-            guard isSynchronised(index, in: state), state[index].arbiter?.mayHandOver == true else { return }
+            guard isSynchronized(index, in: state), state[index].arbiter?.mayHandOver == true else { return }
             state[index].arbiter?.handOver()
             state[index].departure = .storing(ring: UInt64(state.ring))
         case .announceHandover:
@@ -67,10 +67,10 @@ extension PairModel {
         case .receiveToken: receiveToken(index, &state)
         case .receiveDuplicateToken: noteToken(&state[index], ring: state.ring)
         case .leaveRing: state[index].stage = .alone
-        case .synchronise:
+        case .synchronize:
             guard state.first.defect == .none, state.second.defect == .none else { return }
             if !state.isCIBShared { (state.first.hasLatestCIB, state.second.hasLatestCIB) = (true, true) }
-            (state.isCIBShared, state[index].stage) = (true, .synchronised)
+            (state.isCIBShared, state[index].stage) = (true, .synchronized)
         case .stopResources:
             (state[index].runsResources, state[index].hasStopReport) = (false, true)
             if !faults.contains(.delays) { apply(.reportStop, on: index, to: &state) }

@@ -29,7 +29,7 @@ struct PairModel {
     enum Origin {
         /// Both nodes have just started, and the witness has no record.
         case setup
-        /// Both nodes are synchronised, and the record is open.
+        /// Both nodes are synchronized, and the record is open.
         case paired
         /// After `paired`, the nodes have lost contact, A has won, and B has learned that.
         case split
@@ -89,11 +89,11 @@ struct PairModel {
         }
     }
 
-    /// Forms a ring, and synchronises both nodes in it.
+    /// Forms a ring, and synchronizes both nodes in it.
     func reunite(_ state: inout PairState) {
         apply(.formRing(firstReceiver: 0), to: &state)
         for visit in 0..<6 { apply(.of(visit % 2, .receiveToken), to: &state) }
-        run([.of(0, .synchronise), .of(1, .synchronise)], on: &state)
+        run([.of(0, .synchronize), .of(1, .synchronize)], on: &state)
     }
 
     // MARK: - Possible steps
@@ -111,8 +111,8 @@ struct PairModel {
         if state.strayRequest != nil { events.append(.strayRequestArrives) }
         if state.recordLosses < recordLosses, state.record != nil {
             events += [.loseRecord(.missing), .loseRecord(.copy)]
-            let isRecognisable = min(state.first.disk.version, state.second.disk.version) > Self.backup.version
-            if isRecognisable || !follows(.snapshotIsOld) { events.append(.loseRecord(.rollback)) }
+            let isRecognizable = min(state.first.disk.version, state.second.disk.version) > Self.backup.version
+            if isRecognizable || !follows(.snapshotIsOld) { events.append(.loseRecord(.rollback)) }
         }
         return events
     }
@@ -139,7 +139,7 @@ struct PairModel {
         add(.receiveToken, if: state.tokenReceiver == UInt8(index))
         add(.receiveDuplicateToken, if: !follows(.duplicateTokensAreIgnored) && node.stage >= .operational)
         add(.leaveRing, if: node.stage != .alone)
-        add(.synchronise, if: node.stage == .active && (state.isCIBShared || peer.stage == .active))
+        add(.synchronize, if: node.stage == .active && (state.isCIBShared || peer.stage == .active))
         add(.receiveHandover, if: state.handover?.receiver == index)
         add(.stopResources, if: node.stage == .alone && node.standing == .lost && !arbiter.needsNoLease)
         add(.reportStop, if: node.hasStopReport && node.stage == .alone)
@@ -178,13 +178,13 @@ struct PairModel {
     func situation(of index: Int, in state: PairState, hasLease: Bool) -> WitnessArbiter.Situation {
         WitnessArbiter.Situation(
             isAlone: state[index].stage == .alone || !follows(.stopIsReportedAlone),
-            isSynchronised: hasLease && isSynchronised(index, in: state),
+            isSynchronized: hasLease && isSynchronized(index, in: state),
             leaseCoversPings: state[index].clocks.leaseCoversPings || !follows(.leaseCoversPings),
             isClaimDue: !hasLease, isRefreshDue: index == 0 && faults.contains(.refresh))
     }
 
-    func isSynchronised(_ index: Int, in state: PairState) -> Bool {
-        state[index].stage >= (follows(.openingNeedsSameCIB) ? .synchronised : .active)
+    func isSynchronized(_ index: Int, in state: PairState) -> Bool {
+        state[index].stage >= (follows(.openingNeedsSameCIB) ? .synchronized : .active)
     }
 
     // MARK: - Safety

@@ -88,7 +88,7 @@ extension PairEvent.Action {
     fileprivate var activity: UInt8? {
         switch self {
         case .start(.none): 1
-        case .receiveToken, .synchronise: 2
+        case .receiveToken, .synchronize: 2
         case .announceHandover, .receiveHandover: 3
         case .stopResources, .reportStop: 4
         case .writeMemory: 5

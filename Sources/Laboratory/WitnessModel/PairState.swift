@@ -11,7 +11,7 @@ struct NodeState: Hashable {
         /// The node knows its peer's settings.
         case active
         /// The node knows that both have the same CIB on disk.
-        case synchronised
+        case synchronized
 
         static func < (left: Stage, right: Stage) -> Bool { left.rawValue < right.rawValue }
     }

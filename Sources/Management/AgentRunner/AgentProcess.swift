@@ -152,9 +152,9 @@ final class AgentProcess {
     private func reap(_ process: pid_t, _ descriptor: Int32) -> AgentOutcome.Ending {
         loop.unwatch(descriptor)
         close(descriptor)
-        switch (try? Subprocess.wait(for: process)) ?? .signalled(0) {
+        switch (try? Subprocess.wait(for: process)) ?? .signaled(0) {
         case .exited(let code): return .exited(code)
-        case .signalled(let signal): return .signalled(signal)
+        case .signaled(let signal): return .signaled(signal)
         }
     }
 

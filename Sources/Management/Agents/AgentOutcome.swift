@@ -4,7 +4,7 @@ package struct AgentOutcome: Sendable, Equatable {
         /// The process exited with a status from 0 to 255.
         case exited(Int32)
         /// The process was killed by a signal that the daemon did not send.
-        case signalled(Int32)
+        case signaled(Int32)
         /// The process was killed because it timed out.
         case timedOut
         /// The process was killed at the request of the executor or fencer.

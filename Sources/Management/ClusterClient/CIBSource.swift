@@ -24,7 +24,7 @@ package enum CIBSource: Sendable, Equatable {
 
 /// The directory that holds shadow CIBs, each in a file `shadow.NAME`. It is shared with Pacemaker's tools.
 ///
-/// - Source: behaviour of crm_shadow(8) 2.1.5.
+/// - Source: behavior of crm_shadow(8) 2.1.5.
 package struct ShadowDirectory: Sendable, Equatable {
     package let path: String
 

@@ -23,7 +23,7 @@ struct OutcomeTranslation {
             self.init(
                 .done, Self.code(ofExit: status, output: outcome.output, request.operation, standard),
                 Self.words(in: outcome, of: request, standard))
-        case .signalled(let signal):
+        case .signaled(let signal):
             self.init(.error, .genericError, "the agent was killed by signal \(signal)")
         case .timedOut:
             self.init(.timedOut, .genericError, "did not complete within \(Self.words(for: request.timeout))")

@@ -6,7 +6,7 @@ extension AgentOutcome {
         if let lastErrorLine { return lastErrorLine }
         switch ending {
         case .exited(let status): return "the fence agent exited with status \(status)"
-        case .signalled(let signal): return "the fence agent was killed by signal \(signal)"
+        case .signaled(let signal): return "the fence agent was killed by signal \(signal)"
         case .timedOut: return "the fence agent timed out"
         case .terminated: return "the fence agent was stopped"
         case .notStarted(.missing(let path)): return "\(path) does not exist"

@@ -66,7 +66,7 @@ package final class PacemakerIPCServer {
         }
     }
 
-    private let outlets: Callbacks
+    private let callbacks: Callbacks
     private let report: (String) -> Void
     private var daemons: PacemakerDaemons
     private var rights: Rights
@@ -85,8 +85,8 @@ package final class PacemakerIPCServer {
     /// Creates the server and, if `settings.hasSockets` is true, opens the IPC sockets.
     ///
     /// - Parameter report: Receives log messages.
-    package init(_ settings: Settings, loop: EventLoop, outlets: Callbacks, report: @escaping (String) -> Void) {
-        self.outlets = outlets
+    package init(_ settings: Settings, loop: EventLoop, callbacks: Callbacks, report: @escaping (String) -> Void) {
+        self.callbacks = callbacks
         self.report = report
         daemons = PacemakerDaemons(executor: settings.executor, fencer: settings.fencer)
         rights = Rights(group: settings.group)
@@ -202,8 +202,8 @@ package final class PacemakerIPCServer {
             case .tell(let saying, let id): say(saying, to: id, answering: nil)
             case .ask(let id, let request, let identity): ask(id, request, identity)
             case .disconnect(let id, let reason): host?.disconnect(id, reason: reason)
-            case .sendToRemote(let message, let remote): outlets.sendToRemote(message, remote)
-            case .work(let work): outlets.work(work)
+            case .sendToRemote(let message, let remote): callbacks.sendToRemote(message, remote)
+            case .work(let work): callbacks.work(work)
             case .resumeReading(let id): for message in gates[id]?.permit() ?? [] { hear(message[...], of: id) }
             }
         }
@@ -213,7 +213,7 @@ package final class PacemakerIPCServer {
         let known = rights.present(identity)
         // The groups of a user on a remote node cannot be looked up here.
         if identity.subject != nil, !identity.hasGroups { restricted[id] = (request, known) }
-        outlets.submit(id, request, known)
+        callbacks.submit(id, request, known)
     }
 
     private func say(_ saying: ClientMessageBody, to id: UInt64, answering number: Int32?) {

@@ -305,7 +305,7 @@ package struct RemoteConnection: Sendable {
         return effects + [.arm(.execution(run), after: request.timeout + Self.answerGrace)]
     }
 
-    private func run(labelled label: String) -> AgentRunID? {
+    private func run(labeled label: String) -> AgentRunID? {
         guard case .open(let client) = phase, label.hasPrefix(client + ".") else { return nil }
         return UInt64(label.dropFirst(client.count + 1)).map { AgentRunID($0) }
     }
@@ -331,7 +331,7 @@ package struct RemoteConnection: Sendable {
                 ]
             }
         case .finished(let label, let outcome):
-            guard let run = run(labelled: label), executions.remove(run) != nil else { return [] }
+            guard let run = run(labeled: label), executions.remove(run) != nil else { return [] }
             return [.cancel(.execution(run)), .executed(run, outcome)]
         case .otherClientConnected:
             hasSuccessor = true

@@ -32,7 +32,7 @@ extension ResourceManagerNode {
                 alerts.cibWasReplaced()
                 loadConfiguration()
                 publish(.configurationAdopted(version: version.description, active: cluster.activeResources))
-            case .synchronised:
+            case .synchronized:
                 if cluster.groupMembers.count > 1 { quorum.endInitialWait() }
                 settleMembership()
             case .awaitingDisks(let id, let summary):

@@ -107,7 +107,7 @@ extension ResourceManagerNode {
         }
     }
 
-    /// Marks this node as part of a working cluster once it is synchronised and has quorum. This decides which node
+    /// Marks this node as part of a working cluster once it is synchronized and has quorum. This decides which node
     /// must leave if protocol versions are incompatible: from now on, it is the joining node and not this one.
     private mutating func beginServingIfQuorate() {
         if isSettled, quorum.isQuorate, quorum.view?.ring == channel.view?.ring { channel.beginServing(at: now) }

@@ -87,7 +87,7 @@ package struct ResourceManagerNode: Sendable {
     var settings: ManagerSettings { configuration.settings }
 
     /// Whether all members have exchanged their state and have the same CIB.
-    var isSettled: Bool { membership.isEstablished && replica.isSynchronised }
+    var isSettled: Bool { membership.isEstablished && replica.isSynchronized }
 
     var isSettledDC: Bool { isSettled && membership.controller == settings.node }
 
@@ -251,7 +251,7 @@ package struct ResourceManagerNode: Sendable {
 
     private mutating func serve(_ request: ClientRequest, id: RequestID, for client: ClientIdentity) {
         let access = ClientAccess(
-            client: client, cluster: cluster, isSynchronised: replica.isSynchronised,
+            client: client, cluster: cluster, isSynchronized: replica.isSynchronized,
             hasPendingChanges: !pendingChanges.isEmpty)
         perform(requests.serve(request, id: id, access: access, attributes: attributes, fencing: fencing))
     }

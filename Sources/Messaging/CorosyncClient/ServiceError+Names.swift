@@ -31,7 +31,7 @@ extension ServiceError {
         case .ok: "success"
         case .library: "CS_ERR_LIBRARY"
         case .version: "CS_ERR_VERSION"
-        case .initialisation: "CS_ERR_INIT"
+        case .initialization: "CS_ERR_INIT"
         case .timeout: "CS_ERR_TIMEOUT"
         case .tryAgain: "CS_ERR_TRY_AGAIN"
         case .invalidParameter: "CS_ERR_INVALID_PARAM"

@@ -90,9 +90,9 @@ final class SharedBufferFile {
             return nil
         }
         let count = Self.requestSize + messageSize
-        return [UInt8](unsafeUninitializedCapacity: count) { buffer, initialised in
+        return [UInt8](unsafeUninitializedCapacity: count) { buffer, initialized in
             if let target = buffer.baseAddress { memcpy(target, request, count) }
-            initialised = count
+            initialized = count
         }
     }
 }

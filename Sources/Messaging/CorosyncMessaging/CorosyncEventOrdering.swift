@@ -6,7 +6,7 @@ package import ClusterTypes
 /// rings behind. For every new ring, the output is: the messages of the old ring, the quorum of the new ring, the group
 /// changes, and then the messages of the new ring.
 ///
-/// - Source: corosync's cpg.c: when a ring is synchronised, every group's changes come first, then the ring itself.
+/// - Source: corosync's cpg.c: when a ring is synchronized, every group's changes come first, then the ring itself.
 struct CorosyncEventOrdering: Sendable {
     private let group: GroupName
     /// The configured votes. They are used only to display vote counts, because Corosync itself decides quorum.

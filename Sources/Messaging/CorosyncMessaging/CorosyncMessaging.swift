@@ -50,7 +50,7 @@ package final class CorosyncMessaging {
 
     private let settings: Settings
     private let loop: EventLoop
-    private let outlets: Callbacks
+    private let callbacks: Callbacks
     private var connection: CorosyncConnection?
     private var alignment: CorosyncEventOrdering?
     /// The requests that corosync has not accepted yet, in order.
@@ -61,10 +61,10 @@ package final class CorosyncMessaging {
     private var isBlocked = false
     private var hasEnded = false
 
-    package init(_ settings: Settings, loop: EventLoop, outlets: Callbacks) {
+    package init(_ settings: Settings, loop: EventLoop, callbacks: Callbacks) {
         self.settings = settings
         self.loop = loop
-        self.outlets = outlets
+        self.callbacks = callbacks
     }
 
     /// Connects to corosync, which may still be starting, and retries for up to `connectLimit`.
@@ -109,7 +109,7 @@ package final class CorosyncMessaging {
                 "corosync reports local node ID \(descriptors.localNode), but corosync.conf gives this node nodeid "
                     + "\(settings.localNode)")
         }
-        outlets.connected(descriptors.localNode)
+        callbacks.connected(descriptors.localNode)
         for descriptor in [descriptors.groups, descriptors.quorum] {
             do { try loop.watch(descriptor, for: .readable) { [unowned self] _ in dispatch() } } catch {
                 throw CorosyncFailure(error.description)
@@ -127,7 +127,7 @@ package final class CorosyncMessaging {
             for notice in try connection.dispatch() {
                 for event in alignment?.receive(notice) ?? [] {
                     if case .quorumChanged = event { try findPacemaker(connection) }
-                    outlets.deliver(event)
+                    callbacks.deliver(event)
                 }
             }
         } catch { fail(error) }
@@ -147,7 +147,7 @@ package final class CorosyncMessaging {
         }
         guard found != Set(pacemakerNodes) else { return }
         pacemakerNodes = found.sorted()
-        outlets.deliver(.pacemakerNodesChanged(pacemakerNodes))
+        callbacks.deliver(.pacemakerNodesChanged(pacemakerNodes))
     }
 
     private func sendRequests() {
@@ -167,7 +167,7 @@ package final class CorosyncMessaging {
         let isBlocked = requests.count > Self.queueLimit
         if isBlocked != self.isBlocked, isBlocked || requests.isEmpty {
             self.isBlocked = isBlocked
-            outlets.deliver(.flowControlChanged(isBlocked: isBlocked))
+            callbacks.deliver(.flowControlChanged(isBlocked: isBlocked))
         }
     }
 
@@ -185,6 +185,6 @@ package final class CorosyncMessaging {
     private func fail(_ failure: CorosyncFailure) {
         if hasEnded { return }
         stop()
-        outlets.failed(failure)
+        callbacks.failed(failure)
     }
 }

@@ -36,7 +36,7 @@ package final class DatagramTransport: PacketTransport {
 
     /// Opens this node's socket and starts receiving.
     ///
-    /// - Parameter receive: called on `loop`, never from within this initialiser.
+    /// - Parameter receive: called on `loop`, never from within this initializer.
     /// - Throws: if an address is in use or not local.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void

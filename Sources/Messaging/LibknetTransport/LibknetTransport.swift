@@ -26,7 +26,7 @@ package final class LibknetTransport: PacketTransport {
 
     /// Opens all links and starts sending and receiving.
     ///
-    /// - Parameter receive: called on `loop`, never from within this initialiser.
+    /// - Parameter receive: called on `loop`, never from within this initializer.
     /// - Throws: if an address is in use, no address is local, or libknet rejects a setting.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void

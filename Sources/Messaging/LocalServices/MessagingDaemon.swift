@@ -250,8 +250,8 @@ package struct MessagingDaemon: Sendable {
                 notify(.groupMessages(messages, processIDs: processIDs), at: now)
             case .deliverFragment(let piece, let processID):
                 notify(.groupFragment(piece, processID: processID), at: now)
-            case .synchronised(let membership):
-                notify(.synchronised(membership), at: now)
+            case .synchronized(let membership):
+                notify(.synchronized(membership), at: now)
                 effects.append(.messaging(effect))
             case .votingBegan(let ring, let members):
                 notify(.votingBegan(ring, members: members), at: now)
@@ -286,7 +286,7 @@ package struct MessagingDaemon: Sendable {
         case .groupEvent, .groupMessages, .groupFragment, .bufferRead:
             processGroups.received(notice, node: node, at: now, into: &asked)
             return
-        case .synchronised, .votingBegan, .quorumChanged, .flowControlChanged, .administration, .configurationVersion,
+        case .synchronized, .votingBegan, .quorumChanged, .flowControlChanged, .administration, .configurationVersion,
             .statisticsGathered, .timerFired:
             break
         }

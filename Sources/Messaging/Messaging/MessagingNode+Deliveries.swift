@@ -41,8 +41,8 @@ extension MessagingNode {
             return nil
         }
         switch message {
-        case .synchronisation(let message):
-            synchronise(.messageDelivered(message, sender: sender), at: now, into: &effects)
+        case .synchronization(let message):
+            synchronize(.messageDelivered(message, sender: sender), at: now, into: &effects)
         case .processGroups(let message):
             let asked = groups.delivered(message, sender: sender)
             if let run = DeliveryBatch(beginningWith: range, in: block, message, asked) { return run }

@@ -67,7 +67,7 @@ extension MessagingNode {
         case deliverFragment(GroupMessageFragment, processID: UInt32)
         /// A new ring is ready for use: its members have exchanged the state of all services, and the resulting process
         /// group changes have been delivered.
-        case synchronised(NodeMembership)
+        case synchronized(NodeMembership)
         /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
         case votingBegan(RingID, members: [NodeID])
         /// The quorum state changed. This effect is meant for the services that notify IPC clients. Each client inside

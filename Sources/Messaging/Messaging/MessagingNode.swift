@@ -15,7 +15,7 @@ package import Totem
 ///   member with outdated quorum information.
 package struct MessagingNode: Sendable {
     private var ring: PackedRing
-    private var synchronisation: Synchronisation
+    private var synchronization: Synchronization
     var groups: ProcessGroups
     var quorum: VoteQuorum
     var versions: ConfigurationVersions
@@ -31,14 +31,14 @@ package struct MessagingNode: Sendable {
     var held: [(processID: UInt32?, effect: Effect)] = []
     var isHolding = false
     private var announcedQuorum: QuorumView?
-    /// The membership of the most recently synchronised ring.
+    /// The membership of the most recently synchronized ring.
     package private(set) var membership: NodeMembership?
-    /// The members of the last fully synchronised ring that have left since, even if they have already rejoined.
+    /// The members of the last fully synchronized ring that have left since, even if they have already rejoined.
     private var lostNodes: [NodeID] = []
     private var nextMembers: [NodeID] = []
     /// This node's barrier message for the votequorum service, which tells the other members of a new ring that it has
     /// sent all its votes. It is held here until the quorum device has responded, and is `nil` at other times.
-    private var heldBarrier: SynchronisationMessage?
+    private var heldBarrier: SynchronizationMessage?
     /// Whether the node has left the ring. If so, nothing more is sent or delivered.
     package private(set) var hasLeft = false
     /// The recorded traffic between the ring and the services; `nil` unless `observeRing` was called.
@@ -60,7 +60,7 @@ package struct MessagingNode: Sendable {
         let services =
             [ServiceID.configurationMap, ServiceID.processGroups] + (rules.isEnabled ? [ServiceID.voteQuorum] : [])
         serviceIDs = services.map { UInt32($0) }
-        synchronisation = Synchronisation(services: serviceIDs)
+        synchronization = Synchronization(services: serviceIDs)
     }
 
     /// The quorum state last reported to clients; `nil` before the first ring.
@@ -188,8 +188,8 @@ extension MessagingNode {
     package func refusal(of request: QuorumDeviceRequest) -> QuorumDeviceRefusal? { quorum.refusal(of: request) }
 
     /// The send queue for announcing the quorum device's vote. The application queue is paused while a new ring is
-    /// being synchronised, so the synchronisation queue is used if that ring is waiting for the vote.
-    private var deviceVoteLane: PackedRing.Lane { quorum.device.isAwaited ? .synchronisation : .application }
+    /// being synchronized, so the synchronization queue is used if that ring is waiting for the vote.
+    private var deviceVoteLane: PackedRing.Lane { quorum.device.isAwaited ? .synchronization : .application }
 
     private mutating func request(_ change: QuorumChange, at now: Instant, into effects: inout [Effect]) {
         if let refusal = quorum.refusal(of: change) {
@@ -246,42 +246,42 @@ extension MessagingNode {
 
     private mutating func enter(_ configuration: RingConfiguration, at now: Instant, into effects: inout [Effect]) {
         switch configuration.kind {
-        case .transitional: synchronise(.transitional(configuration.members), at: now, into: &effects)
+        case .transitional: synchronize(.transitional(configuration.members), at: now, into: &effects)
         case .regular:
-            synchronise(.regular(configuration.ring, members: configuration.members), at: now, into: &effects)
+            synchronize(.regular(configuration.ring, members: configuration.members), at: now, into: &effects)
         }
     }
 }
 
-// The synchronisation of a new ring.
+// The synchronization of a new ring.
 extension MessagingNode {
-    mutating func synchronise(
-        _ event: Synchronisation.Event, at now: Instant, into effects: inout [Effect]
+    mutating func synchronize(
+        _ event: Synchronization.Event, at now: Instant, into effects: inout [Effect]
     ) {
         var isVoting = false
-        for effect in synchronisation.receive(event) {
+        for effect in synchronization.receive(event) {
             switch effect {
             case .begin(let ring, let members, let together):
                 lostNodes = (membership?.members ?? []).filter { !together.contains($0) || !members.contains($0) }
                 nextMembers = members
                 heldBarrier = nil
-                groups.synchronisationBegan(ring: ring, members: members, together: together)
+                groups.synchronizationBegan(ring: ring, members: members, together: together)
                 perform(
-                    quorum.synchronisationBegan(ring: ring, members: members, together: together),
-                    lane: .synchronisation, at: now, into: &effects)
-                versions.synchronisationBegan(members: members)
+                    quorum.synchronizationBegan(ring: ring, members: members, together: together),
+                    lane: .synchronization, at: now, into: &effects)
+                versions.synchronizationBegan(members: members)
             case .multicast(.barrier(let ring)) where isVoting && quorum.device.isAwaited: heldBarrier = .barrier(ring)
-            case .multicast(let message): send(message.encoded(), lane: .synchronisation, at: now)
+            case .multicast(let message): send(message.encoded(), lane: .synchronization, at: now)
             case .sendState(UInt32(ServiceID.configurationMap)):
                 let message = CmapMessage(
-                    version: versions.own, reason: CmapMessage.Reason.synchronisation)
-                send(message.encoded(), lane: .synchronisation, at: now)
+                    version: versions.own, reason: CmapMessage.Reason.synchronization)
+                send(message.encoded(), lane: .synchronization, at: now)
             case .sendState(UInt32(ServiceID.processGroups)):
-                perform(groups.sendState(), lane: .synchronisation, at: now, into: &effects)
+                perform(groups.sendState(), lane: .synchronization, at: now, into: &effects)
             case .sendState:
                 isVoting = true
                 effects.append(.votingBegan(quorum.ring, members: nextMembers))
-                perform(quorum.sendState(), lane: .synchronisation, at: now, into: &effects)
+                perform(quorum.sendState(), lane: .synchronization, at: now, into: &effects)
             case .activate(UInt32(ServiceID.configurationMap)):
                 if !versions.activate() {
                     effects.append(.configurationOutdated(own: versions.own, newest: versions.highest))
@@ -292,7 +292,7 @@ extension MessagingNode {
             case .activate(UInt32(ServiceID.voteQuorum)):
                 perform(quorum.activate(), lane: .application, at: now, into: &effects)
             case .activate: break  // Only other nodes run this service.
-            case .abort: groups.synchronisationAborted()
+            case .abort: groups.synchronizationAborted()
             case .complete: complete(at: now, into: &effects)
             }
         }
@@ -308,8 +308,8 @@ extension MessagingNode {
         let joined = nextMembers.filter { !known.contains($0) || lostNodes.contains($0) }
         let membership = NodeMembership(ring: view.ring, members: nextMembers, joined: joined, left: lostNodes)
         self.membership = membership
-        effects.append(.synchronised(membership))
-        ring.begin(.synchronisationCompleted(view.ring), at: now, into: &pending)
+        effects.append(.synchronized(membership))
+        ring.begin(.synchronizationCompleted(view.ring), at: now, into: &pending)
     }
 
     private mutating func announce(_ view: QuorumView, into effects: inout [Effect]) {
@@ -320,7 +320,7 @@ extension MessagingNode {
     }
 
     /// Multicasts `message`, followed by `tail`, through the ring's send queue `lane`. A message for the
-    /// synchronisation queue is dropped if a newer ring has formed in the meantime, because that ring's synchronisation
+    /// synchronization queue is dropped if a newer ring has formed in the meantime, because that ring's synchronization
     /// sends its own messages.
     private mutating func send(
         _ message: [UInt8], tail: ArraySlice<UInt8> = [], _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane,
@@ -332,7 +332,7 @@ extension MessagingNode {
     private mutating func send(
         _ run: MessageBatch, _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane, at now: Instant
     ) {
-        if lane == .synchronisation, ring.configuration?.ring != synchronisation.ring { return }
+        if lane == .synchronization, ring.configuration?.ring != synchronization.ring { return }
         traffic.sent(run.count, like: run.heads[...])
         observeSending(run, guarantee, lane)
         ring.begin(.multicastRequested(run, guarantee, lane), at: now, into: &pending)
@@ -378,7 +378,7 @@ extension MessagingNode {
             case .deviceAnswered:
                 guard let heldBarrier else { break }
                 self.heldBarrier = nil
-                send(heldBarrier.encoded(), lane: .synchronisation, at: now)
+                send(heldBarrier.encoded(), lane: .synchronization, at: now)
             case .storeExpectedVotes(let votes): effects.append(.storeExpectedVotes(votes))
             case .leavingAnnounced: leaveRing(at: now)
             case .report(let report): effects.append(.report(report))

@@ -1,6 +1,6 @@
 /// A decoded service message from the ring.
 enum ServiceMessage: Equatable, Sendable {
-    case synchronisation(SynchronisationMessage)
+    case synchronization(SynchronizationMessage)
     case processGroups(CPGMessage)
     case voteQuorum(VoteQuorumMessage)
     case configurationMap(CmapMessage, isSwapped: Bool)
@@ -13,8 +13,8 @@ enum ServiceMessage: Equatable, Sendable {
     init(_ message: ArraySlice<UInt8>) throws(MessageFailure) {
         let opened = try GroupEnvelope.open(message)
         switch opened.stream {
-        case .synchronisation:
-            self = .synchronisation(try SynchronisationMessage(opened.payload, isSwapped: opened.isSwapped))
+        case .synchronization:
+            self = .synchronization(try SynchronizationMessage(opened.payload, isSwapped: opened.isSwapped))
         case .services:
             var reader = WireReader(opened.payload, isSwapped: opened.isSwapped)
             let header = try ServiceHeader(from: &reader)

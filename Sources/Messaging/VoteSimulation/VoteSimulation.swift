@@ -111,7 +111,7 @@ extension VoteSimulation {
         }
         let alone = RingID(representative: id, sequence: 1)
         nodes[id] = Node(quorum: VoteQuorum(localNode: id, rules: rules, ring: alone), ring: alone)
-        synchronise([id], ring: alone)
+        synchronize([id], ring: alone)
         partitions[partition].members.append(id)
         formRing(in: partition)
     }
@@ -206,18 +206,18 @@ extension VoteSimulation {
         let sequence = partitions[number].ring.sequence &+ 4
         let representative = partitions[number].members.first ?? partitions[number].ring.representative
         partitions[number].ring = RingID(representative: representative, sequence: sequence)
-        synchronise(partitions[number].members, ring: partitions[number].ring)
+        synchronize(partitions[number].members, ring: partitions[number].ring)
         for state in states(in: number) { occurrences.append(.decided(state)) }
     }
 
     /// Exchanges votes among all members, and then lets each member decide quorum.
-    private mutating func synchronise(_ members: [NodeID], ring: RingID) {
+    private mutating func synchronize(_ members: [NodeID], ring: RingID) {
         let sorted = members.sorted()
         let previous = Dictionary(grouping: sorted) { nodes[$0]?.ring }
         for id in members {
             let together = previous[nodes[id]?.ring] ?? [id]
             perform(
-                nodes[id]?.quorum.synchronisationBegan(ring: ring, members: sorted, together: together) ?? [], of: id)
+                nodes[id]?.quorum.synchronizationBegan(ring: ring, members: sorted, together: together) ?? [], of: id)
         }
         for id in members { perform(nodes[id]?.quorum.sendState() ?? [], of: id) }
         for id in members { askDevice(of: id) }

@@ -16,18 +16,18 @@ package struct WitnessArbiter: Sendable, Hashable {
         /// Whether this node is the only member of an operational ring.
         package var isAlone: Bool
         /// Whether this node has a valid lease in a ring in which both nodes have had the same CIB on disk.
-        package var isSynchronised: Bool
+        package var isSynchronized: Bool
         /// Whether the lease began after the last ping that this node sent without one.
         package var leaseCoversPings: Bool
         /// Whether the peer is absent, or has been silent for so long that this node should claim the record.
         package var isClaimDue: Bool
-        /// Whether this node should write a new version of an open record, so that older backups can be recognised.
+        /// Whether this node should write a new version of an open record, so that older backups can be recognized.
         package var isRefreshDue: Bool
 
-        package init(isAlone: Bool, isSynchronised: Bool, leaseCoversPings: Bool, isClaimDue: Bool, isRefreshDue: Bool)
+        package init(isAlone: Bool, isSynchronized: Bool, leaseCoversPings: Bool, isClaimDue: Bool, isRefreshDue: Bool)
         {
             self.isAlone = isAlone
-            self.isSynchronised = isSynchronised
+            self.isSynchronized = isSynchronized
             self.leaseCoversPings = leaseCoversPings
             self.isClaimDue = isClaimDue
             self.isRefreshDue = isRefreshDue
@@ -118,7 +118,7 @@ package struct WitnessArbiter: Sendable, Hashable {
         let owner = record?.owner
         if hasHandedOver { return .read }
         if hasWon || isPeerGone { return hasWon && !distrustsWitness && owner == node ? .read : write(owner: node) }
-        if situation.isSynchronised, situation.leaseCoversPings {
+        if situation.isSynchronized, situation.leaseCoversPings {
             // Neither node alone can vouch for a lost record, because the other may have won. So this node gives up
             // its own claim, and only the peer can open the record.
             if distrustsWitness { return write(owner: peer) }
@@ -148,7 +148,7 @@ package struct WitnessArbiter: Sendable, Hashable {
         // Reading this node's name is not enough: a delayed request of its own could still open the record.
         if case .replace(_, record) = request, memory.mayClaim { (hasWon, isEngaged) = (true, true) }
         // The win is kept for as long as the witness is unreachable, because the peer cannot take over anyway.
-        if situation.isSynchronised, !isPeerGone { hasWon = false }
+        if situation.isSynchronized, !isPeerGone { hasWon = false }
     }
 
     /// Call this when the token of a two-node ring arrives, before anything else that it causes.
@@ -160,7 +160,7 @@ package struct WitnessArbiter: Sendable, Hashable {
     package mutating func leaseRenewed() { (isEngaged, isRefused) = (true, false) }
 
     /// Call this when both nodes have the same CIB on disk and the same witness settings.
-    package mutating func synchronised() { if !hasHandedOver { memory.mayClaim = true } }
+    package mutating func synchronized() { if !hasHandedOver { memory.mayClaim = true } }
 
     /// Call this when the peer turns out to have other witness settings, or either node has no working watchdog.
     /// Neither node can then rely on the other's reset.
@@ -175,7 +175,7 @@ package struct WitnessArbiter: Sendable, Hashable {
     /// Call this when this node is alone, has lost, and has stopped everything. It then needs no reset.
     package mutating func resourcesStopped() { if standing(hasWaited: false) == .lost { isEngaged = false } }
 
-    /// Gives up the right to claim, in a clean shutdown of a synchronised node that has stopped its resources. The
+    /// Gives up the right to claim, in a clean shutdown of a synchronized node that has stopped its resources. The
     /// caller tells the peer once `memory` is on disk. The peer then continues even if the witness is unreachable.
     package mutating func handOver() {
         (hasHandedOver, memory.mayClaim, hasWon, isPeerGone) = (true, false, false, false)

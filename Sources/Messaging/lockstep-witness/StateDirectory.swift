@@ -91,7 +91,7 @@ struct StateDirectory: Sendable {
 
     /// Replaces a cluster's record atomically. It is durable only after `Directory.sync(containing:)`.
     func write(_ record: WitnessRecord, of cluster: String) throws(SystemCallFailure) {
-        // Every record gets a new file, so that a backup is recognised even if it is copied over the current file.
+        // Every record gets a new file, so that a backup is recognized even if it is copied over the current file.
         let temporary = recordFile(cluster) + ".new"
         unlink(temporary)
         let file = try File(temporary, flags: O_WRONLY | O_CREAT | O_EXCL)

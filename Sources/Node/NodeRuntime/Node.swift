@@ -259,10 +259,10 @@ final class Node {
 
     private func startManager(
         _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
-        _ outlets: ManagerDriver.Callbacks
+        _ callbacks: ManagerDriver.Callbacks
     ) throws {
         let worker = SchedulerWorker.Settings(inputDirectory: settings.directory.schedulerInputs)
-        let driver = ManagerDriver(managerSettings, worker: worker, loop: loopWorker.loop, log: log, outlets: outlets)
+        let driver = ManagerDriver(managerSettings, worker: worker, loop: loopWorker.loop, log: log, callbacks: callbacks)
         loopWorker.setReceiver { driver.receive($0) }
         threads.append(try LoopWorker.start(loopWorker, name: "manager"))
     }
@@ -270,12 +270,12 @@ final class Node {
     /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
     /// and queued agents.
     private func startAgents(
-        _ outlets: AgentDriver.Callbacks
+        _ callbacks: AgentDriver.Callbacks
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
         let loopWorker = try LoopWorker<AgentDriver.Message>()
         let mailbox = loopWorker.mailbox
         let secrets = SecretDirectory(path: settings.directory.secrets)
-        let driver = try AgentDriver(secrets: secrets, loop: loopWorker.loop, log: log, outlets: outlets)
+        let driver = try AgentDriver(secrets: secrets, loop: loopWorker.loop, log: log, callbacks: callbacks)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()
             mailbox.post(.killAll)

@@ -101,7 +101,7 @@ private func offers(
     case .node: return (try? session.currentDraft().allNodeNames) ?? []
     case .object: return (try? orderedObjects(of: session.currentDraft().configuration).map(\.id)) ?? []
     case .agent:
-        let agents = session.agents.catalogue.agents
+        let agents = session.agents.catalog.agents
         return agents.filter { $0.standard == .ocf || $0.standard == .stonith }.flatMap {
             $0.provider == "heartbeat" ? [$0.type, $0.description] : [$0.description]
         }

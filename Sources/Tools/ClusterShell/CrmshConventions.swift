@@ -34,7 +34,7 @@ func runOptionsCommand(_ words: ArraySlice<String>, _ session: Session) throws(C
     guard words.count == 2, !["show", "list"].contains(words[0]) else {
         throw .usage(
             "options: expected NAME VALUE, because preferences are not stored",
-            advice: "Set EDITOR in the environment, and use the options --colour, --force and --wait.")
+            advice: "Set EDITOR in the environment, and use the options --color, --force and --wait.")
     }
     guard session.isShell else {
         return session.console.warning("preferences are not stored, so setting \(words[0]) has no effect")

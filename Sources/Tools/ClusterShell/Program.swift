@@ -41,15 +41,15 @@ private func standardConsole(
     _ environment: [String: String], _ arguments: [String], _ streams: StandardStreams
 ) -> Console {
     let isTerminal = isatty(STDOUT_FILENO) == 1 && isatty(STDIN_FILENO) == 1
-    var usesColour = isatty(STDOUT_FILENO) == 1 && environment["NO_COLOR"] == nil && environment["TERM"] != "dumb"
-    // Determine colour use before parsing, so that it also applies to parse errors.
+    var usesColor = isatty(STDOUT_FILENO) == 1 && environment["NO_COLOR"] == nil && environment["TERM"] != "dumb"
+    // Determine color use before parsing, so that it also applies to parse errors.
     for (index, word) in arguments.enumerated() {
         let next = index + 1 < arguments.count ? arguments[index + 1] : ""
         switch (word, next) {
-        case ("--colour=always", _), ("--colour", "always"), ("-D", "color-always"): usesColour = true
-        case ("--colour=never", _), ("--colour", "never"), ("-D", "plain"), ("--display", "plain"),
+        case ("--color=always", _), ("--color", "always"), ("-D", "color-always"): usesColor = true
+        case ("--color=never", _), ("--color", "never"), ("-D", "plain"), ("--display", "plain"),
             ("--display=plain", _):
-            usesColour = false
+            usesColor = false
         default: break
         }
     }
@@ -58,7 +58,7 @@ private func standardConsole(
     let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }
     let canEdit = isTerminal && isatty(STDIN_FILENO) == 1 && environment["TERM"].map { $0 != "dumb" } == true
     return Console(
-        isTerminal: isTerminal, usesColour: usesColour, width: terminalWidth(of: STDOUT_FILENO) ?? 80,
+        isTerminal: isTerminal, usesColor: usesColor, width: terminalWidth(of: STDOUT_FILENO) ?? 80,
         messageWidth: terminalWidth(of: STDERR_FILENO),
         source: { isatty(STDIN_FILENO) == 1 ? readTerminalLine() : readLine(strippingNewline: true) },
         editor: canEdit ? { lines.read(prompt: $0, completions: $1) } : nil,

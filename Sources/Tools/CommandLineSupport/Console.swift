@@ -1,11 +1,11 @@
-/// A command's input and output, with colours and line wrapping on a terminal.
+/// A command's input and output, with colors and line wrapping on a terminal.
 package final class Console {
     package enum Stream: Sendable { case output, error }
 
     /// Whether standard output is a terminal. Progress and prompts are shown only if it is.
     package let isTerminal: Bool
-    /// Whether output may use colours.
-    package let usesColour: Bool
+    /// Whether output may use colors.
+    package let usesColor: Bool
     /// The terminal width in columns, or 80 if unknown.
     package let width: Int
     /// The width at which error and warning messages are wrapped. It is `nil`, for no wrapping, if standard error is
@@ -29,14 +29,14 @@ package final class Console {
     ///   - source: Returns the next line of standard input without its newline, or `nil` at end of file.
     ///   - sink: Receives the output, unbuffered.
     package init(
-        isTerminal: Bool = false, usesColour: Bool = false, width: Int = 80, messageWidth: Int? = nil,
+        isTerminal: Bool = false, usesColor: Bool = false, width: Int = 80, messageWidth: Int? = nil,
         source: @escaping () -> String? = { nil },
         editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)? = nil,
         secretReader: ((_ prompt: String) -> String?)? = nil,
         sink: @escaping (Stream, String) -> Void
     ) {
         self.isTerminal = isTerminal
-        self.usesColour = usesColour
+        self.usesColor = usesColor
         self.width = width
         self.messageWidth = messageWidth
         self.source = source
@@ -127,7 +127,7 @@ package final class Console {
     package func styled(_ text: String, _ style: TextStyle...) -> String { styled(text, style) }
 
     package func styled(_ text: String, _ styles: [TextStyle]) -> String {
-        usesColour && !text.isEmpty ? TextStyle.mark(text, styles) : text
+        usesColor && !text.isEmpty ? TextStyle.mark(text, styles) : text
     }
 }
 

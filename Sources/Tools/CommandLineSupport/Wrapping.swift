@@ -1,6 +1,6 @@
 /// Word-wraps lines to a terminal width, with a hanging indent.
 ///
-/// Colour codes have zero width, and a tab advances to the next multiple of eight.
+/// Color codes have zero width, and a tab advances to the next multiple of eight.
 ///
 /// - Parameter hanging: The column where continuation lines start, or `nil` for two more than the line's own indent.
 package func wrapped(_ text: String, to width: Int, hanging: Int? = nil) -> String {

@@ -5,11 +5,11 @@ internal import Glibc
 struct DemoOutput: Sendable {
     private let isTerminal = isatty(1) == 1
 
-    func title(_ text: String) { line("\n" + coloured("1", text)) }
-    func done(_ text: String) { line("  " + coloured("32", "✔") + " " + text) }
-    func note(_ text: String) { line("    " + coloured("2", text)) }
-    func typed(_ text: String) { line("    " + coloured("36", "# " + text)) }
-    func failed(_ text: String) { line("  " + coloured("31", "✘") + " " + text) }
+    func title(_ text: String) { line("\n" + colored("1", text)) }
+    func done(_ text: String) { line("  " + colored("32", "✔") + " " + text) }
+    func note(_ text: String) { line("    " + colored("2", text)) }
+    func typed(_ text: String) { line("    " + colored("36", "# " + text)) }
+    func failed(_ text: String) { line("  " + colored("31", "✘") + " " + text) }
 
     func line(_ text: String) {
         print(text)
@@ -23,7 +23,7 @@ struct DemoOutput: Sendable {
         return "\(hundredths / 100).\(fraction < 10 ? "0" : "")\(fraction) s"
     }
 
-    private func coloured(_ code: String, _ text: String) -> String {
+    private func colored(_ code: String, _ text: String) -> String {
         isTerminal ? "\u{1B}[\(code)m\(text)\u{1B}[0m" : text
     }
 }

@@ -20,8 +20,8 @@ let agentQueries = [
 func answerAgentQuery(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
-    // Load the catalogue only if needed, because scanning for agents is slower than any other query.
-    var catalogue: AgentCatalog { session.agents.catalogue }
+    // Load the catalog only if needed, because scanning for agents is slower than any other query.
+    var catalog: AgentCatalog { session.agents.catalog }
     func list(_ names: [String], _ list: XMLElement, _ item: String) {
         output.begin(nil, list)
         for name in names { output.item(name, XMLElement(item, text: name)) }
@@ -34,16 +34,16 @@ func answerAgentQuery(
         let names = ["ocf", "lsb", "service", "systemd", "stonith"]
         list(names, XMLElement("list", ["name": "standards", "count": String(names.count)]), "item")
     } else if arguments.has("list-ocf-providers") {
-        list(catalogue.providers, XMLElement("providers", ["standard": "ocf"]), "provider")
+        list(catalog.providers, XMLElement("providers", ["standard": "ocf"]), "provider")
     } else if let type = arguments.value("list-ocf-alternatives") {
-        let names = catalogue.alternatives(ofType: type).compactMap(\.provider)
+        let names = catalog.alternatives(ofType: type).compactMap(\.provider)
         guard !names.isEmpty else { throw .noSuchObject("No OCF providers found for \(type)") }
         list(names, XMLElement("providers", ["for": type]), "provider")
     } else if let text = arguments.value("list-agents") {
         let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
         let provider = parts.count > 1 ? parts[1] : nil
         let standard = AgentStandard(rawValue: parts.first ?? "")
-        let types = standard.map { catalogue.types(of: $0, provider: provider) } ?? []
+        let types = standard.map { catalog.types(of: $0, provider: provider) } ?? []
         // Several providers may have an agent with the same name.
         let names = standard == .ocf ? types : types.uniqued
         guard !names.isEmpty else { throw CommandFailure(.failure, "No agents found for standard '\(text)'") }
@@ -92,7 +92,7 @@ func metadata(ofAgent name: String, _ session: Session) throws(CommandFailure) -
     let services: [AgentStandard] = standard == .service ? [.systemd, .lsb] : [standard]
     let isService = standard != .ocf && standard != .stonith
     guard isService,
-        services.contains(where: { session.agents.catalogue.types(of: $0).contains(agent.type) })
+        services.contains(where: { session.agents.catalog.types(of: $0).contains(agent.type) })
     else { throw .noSuchObject("Metadata query for \(name) failed: No such device or address") }
     return """
         <?xml version="1.0"?>

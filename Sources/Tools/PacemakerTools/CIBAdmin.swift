@@ -108,7 +108,7 @@ private func showAccess(_ session: Session, _ arguments: Arguments, verb: String
     }
     let word = arguments.value("show-access") ?? ""
     let isAutomatic = word.isEmpty || word == "auto"
-    let usual = session.console.usesColour ? AnnotatedCIB.Form.colour : .text
+    let usual = session.console.usesColor ? AnnotatedCIB.Form.color : .text
     guard let form = isAutomatic ? usual : AnnotatedCIB.Form(rawValue: word) else {
         throw CommandFailure.usage("Unrecognized value for --show-access: \"\(word)\"")
     }

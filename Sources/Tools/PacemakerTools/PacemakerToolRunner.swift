@@ -16,7 +16,7 @@ package let pacemakerTools: [Command] =
 
 /// Runs one of the tools and returns its exit status.
 ///
-/// Error messages are prefixed with the tool's name and have no colour, because scripts compare them.
+/// Error messages are prefixed with the tool's name and have no color, because scripts compare them.
 package func runPacemakerTool(_ program: Command, _ words: [String], _ session: Session) -> Int32 {
     var arguments = Arguments(words: [])
     do {

@@ -172,7 +172,7 @@ private func listDevices(
         return true
     }
     if arguments.has("list-installed") {
-        let agents = session.agents.catalogue.types(of: .stonith)
+        let agents = session.agents.catalog.types(of: .stonith)
         list(agents, "installed fence devices", "device", "fence device")
         return true
     }

@@ -202,7 +202,7 @@ package final class ProcessSupervisor {
         switch outcome.ending {
         case .exited(0): return nil
         case .exited(let status): return "exit status \(status)\(detail)"
-        case .signalled(let signal): return "killed by signal \(signal)\(detail)"
+        case .signaled(let signal): return "killed by signal \(signal)\(detail)"
         case .timedOut: return "timed out after \(settings.interval.timeText)\(detail)"
         case .terminated: return "terminated before it finished"
         case .notStarted(.missing(let path)): return "\(path) is missing"

@@ -88,7 +88,7 @@ final class SupervisedInstance {
         let end: InstanceEnd =
             switch (try? Subprocess.wait(for: process)) ?? .exited(0) {
             case .exited(let code): .exited(code)
-            case .signalled(let signal): .killed(signal: signal)
+            case .signaled(let signal): .killed(signal: signal)
             }
         state = .sweeping(end, until: .now() + Self.vanishGrace)
         commandEnded()

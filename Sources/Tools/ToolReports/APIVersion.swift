@@ -26,7 +26,7 @@ package struct APIVersion: Sendable, Equatable, CustomStringConvertible {
     /// Whether `crm_resource --set-parameter` reports what it has set.
     package var hasResourceSettings: Bool { minor >= 37 }
 
-    /// Whether options such as `stonith-enabled` are deprecated in favour of new names, as since Pacemaker 3.0.2.
+    /// Whether options such as `stonith-enabled` are deprecated in favor of new names, as since Pacemaker 3.0.2.
     package var deprecatesLegacyOptions: Bool { minor >= 42 }
 
     /// Removes the attributes that later versions added, from an element and its descendants.

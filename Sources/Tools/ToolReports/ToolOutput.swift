@@ -5,7 +5,7 @@ package import XMLTree
 /// The tool adds each item once, with both its text line and its XML element, and the format determines which is kept.
 /// This type does no I/O: `chunks` holds the output in order.
 ///
-/// - Source: behaviour of the tools of Pacemaker 2.1 with `--output-as` (`text`, `xml`, `none`) and `--text-fancy`.
+/// - Source: behavior of the tools of Pacemaker 2.1 with `--output-as` (`text`, `xml`, `none`) and `--text-fancy`.
 package struct ToolOutput: Sendable {
     package enum Form: Sendable, Equatable {
         /// Plain text; with `isFancy`, bulleted lists with titles.

@@ -58,7 +58,7 @@ enum WebEndpoint: String {
             return .object([
                 "templates": .array(
                     ServiceScript.all.map { .object(["name": .string($0.name), "summary": .string($0.summary)]) }),
-                "agents": .strings(session.agents.catalogue.agents.map(\.description)),
+                "agents": .strings(session.agents.catalog.agents.map(\.description)),
             ])
         case .form:
             try cluster.require(.write)

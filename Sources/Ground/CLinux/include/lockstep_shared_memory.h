@@ -23,7 +23,7 @@ int lockstep_guard_range(void *_Nonnull start, size_t length);
 /// range.
 void lockstep_unguard_range(int ticket);
 
-/// A semaphore in shared memory (sem_overview(7)): initialise it to 0, increment it, or decrement it if it is positive.
+/// A semaphore in shared memory (sem_overview(7)): initialize it to 0, increment it, or decrement it if it is positive.
 int lockstep_semaphore_init(void *_Nonnull semaphore);
 void lockstep_semaphore_post(void *_Nonnull semaphore);
 void lockstep_semaphore_take(void *_Nonnull semaphore);

@@ -36,7 +36,7 @@ package struct ByteReader: Sendable {
 
     /// Reads an integer in the given byte order. Returns `nil`, consuming nothing, if too few bytes remain.
     ///
-    /// Inlinable so that it is specialised in other modules, which read thousands of numbers.
+    /// Inlinable so that it is specialized in other modules, which read thousands of numbers.
     @inlinable package mutating func integer<Number: FixedWidthInteger & BitwiseCopyable>(isBigEndian: Bool) -> Number?
     {
         guard remainingCount >= MemoryLayout<Number>.size else { return nil }

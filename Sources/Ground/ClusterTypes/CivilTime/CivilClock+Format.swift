@@ -4,7 +4,7 @@ extension CivilClock {
     /// `%N` is the fraction of the second, with as many digits as its width specifies (`%3N`, `%06N`); the default and
     /// maximum is 6. Unknown conversions are copied unchanged.
     ///
-    /// - Source: strftime(3), date(1); behaviour of Pacemaker 2.1.5's alerts, where `%N` without a width prints
+    /// - Source: strftime(3), date(1); behavior of Pacemaker 2.1.5's alerts, where `%N` without a width prints
     ///   nothing.
     package func text(format: String) -> String {
         var text = ""

@@ -10,7 +10,7 @@ package struct ConfigurationOption: Sendable {
         /// duration.
         case timeout
         case number
-        /// An integer, `INFINITY`, `-INFINITY`, or a node health colour.
+        /// An integer, `INFINITY`, `-INFINITY`, or a node health color.
         case score
         /// One of a fixed list of values, compared ignoring case.
         case choice([String])

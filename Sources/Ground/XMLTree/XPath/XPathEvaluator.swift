@@ -255,7 +255,7 @@ struct XPathEvaluator {
 }
 
 extension XPathEvaluator {
-    /// Returns whether two strings have the same code points, as XPath requires. `==` would normalise them, at a cost
+    /// Returns whether two strings have the same code points, as XPath requires. `==` would normalize them, at a cost
     /// that the budget does not count.
     fileprivate static func areSame(_ one: String, _ other: String) -> Bool {
         one.utf8.count == other.utf8.count && one.utf8.elementsEqual(other.utf8)

@@ -1,7 +1,7 @@
 package import XMLTree
 
 /// Shrinks a CIB to a small test case. It removes one element at a time, largest first, and keeps each removal if the
-/// CIB still shows the behaviour of interest (as tested by a predicate).
+/// CIB still shows the behavior of interest (as tested by a predicate).
 package struct Reducer {
     private static let frame: Set<String> = [
         "configuration", "status", "crm_config", "nodes", "resources", "constraints",

@@ -46,6 +46,6 @@ struct FuzzProcess {
     /// Waits for the process to exit. Returns the signal that killed it, if any.
     func finish() -> Int32? {
         close(output)
-        return if case .signalled(let signal)? = try? Subprocess.wait(for: child) { signal } else { nil }
+        return if case .signaled(let signal)? = try? Subprocess.wait(for: child) { signal } else { nil }
     }
 }

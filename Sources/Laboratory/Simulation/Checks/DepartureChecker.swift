@@ -31,8 +31,8 @@ struct DepartureChecker {
     }
 
     /// Checks that the clients on `node` have been notified of all departures up to and including `ring`. Call this
-    /// when the node has finished synchronising for that ring, even if a newer ring has already formed.
-    mutating func synchronised(_ ring: RingID, on node: NodeID, at time: Instant) {
+    /// when the node has finished synchronizing for that ring, even if a newer ring has already formed.
+    mutating func synchronized(_ ring: RingID, on node: NodeID, at time: Instant) {
         for (member, client) in clients.sorted(by: { $0.key < $1.key }) where member.node == node {
             let missed = client.unnoticed.filter { $0.value <= ring.sequence }.keys.sorted()
             guard !missed.isEmpty else { continue }

@@ -52,14 +52,14 @@ struct RingChecker {
         /// ring. The flag keeps that violation from being reported more than once per ring.
         var hasDiverged = false
         /// The last message that this node has delivered from each sender, as an index into the sender's `sent` array.
-        /// Synchronisation messages and ordinary messages are tracked separately, and so is each run of the sender's
+        /// Synchronization messages and ordinary messages are tracked separately, and so is each run of the sender's
         /// daemon.
         var lastOfSender: [SenderLane: Int] = [:]
     }
 
     struct SenderLane: Hashable {
         var incarnation: Int
-        var isSynchronisation: Bool
+        var isSynchronization: Bool
     }
 
     /// A ring as seen by the nodes that installed it.
@@ -179,12 +179,12 @@ struct RingChecker {
     /// Decides which send a delivered message corresponds to, when a node has sent the same bytes several times.
     /// Returns the candidates in the order in which to try them.
     ///
-    /// Messages sent while synchronising after a ring change come first, because ordinary messages are held back until
-    /// the synchronisation has finished.
+    /// Messages sent while synchronizing after a ring change come first, because ordinary messages are held back until
+    /// the synchronization has finished.
     private func inOrder(_ candidates: [Int], of sender: Int, in ring: RingID) -> [Int] {
         let overtaking = candidates.filter { index in
             let sent = incarnations[sender].sent[index]
-            return sent.lane == .synchronisation && (sent.ring?.sequence ?? 0) <= ring.sequence
+            return sent.lane == .synchronization && (sent.ring?.sequence ?? 0) <= ring.sequence
         }
         return overtaking.count < candidates.count ? overtaking + candidates : candidates
     }
@@ -204,7 +204,7 @@ struct RingChecker {
         let candidates = incarnations[sender].sentByDigest[message.digest] ?? []
         for index in candidates.count > 1 ? inOrder(candidates, of: sender, in: ring) : candidates {
             let key = SenderLane(
-                incarnation: sender, isSynchronisation: incarnations[sender].sent[index].lane == .synchronisation)
+                incarnation: sender, isSynchronization: incarnations[sender].sent[index].lane == .synchronization)
             if incarnations[incarnation].lastOfSender[key] ?? -1 < index {
                 incarnations[incarnation].lastOfSender[key] = index
                 return (sender, index)

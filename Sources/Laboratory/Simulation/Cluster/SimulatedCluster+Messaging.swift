@@ -76,8 +76,8 @@ extension SimulatedCluster {
                 .ringSequenceStored(node: node, incarnation: nodes[node].incarnation, sequence),
                 after: nodes[node].diskIsFreeAt - now)
         case .deliver(let event, let processID): deliver(event, to: processID, on: node)
-        case .synchronised(let membership):
-            departureChecker.synchronised(membership.ring, on: nodes[node].id, at: now)
+        case .synchronized(let membership):
+            departureChecker.synchronized(membership.ring, on: nodes[node].id, at: now)
         // These effects are only for IPC clients.
         case .deliverMessages, .deliverFragment, .quorumChanged, .flowControlChanged: break
         case .votingBegan(let ring, _): votingBegan(ring, on: node)

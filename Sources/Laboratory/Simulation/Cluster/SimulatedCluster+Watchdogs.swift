@@ -17,7 +17,7 @@ extension WatchdogTimeouts {
     static func simulated(token: Duration, device: QuorumDevice.Rules?) -> WatchdogTimeouts {
         WatchdogTimeouts(
             timeout: SelfMonitoringSettings.watchdogTimeouts.lowerBound, token: token, consensus: token * 12 / 10,
-            device: device.map { ($0.timeout, $0.synchronisationTimeout) })
+            device: device.map { ($0.timeout, $0.synchronizationTimeout) })
     }
 }
 

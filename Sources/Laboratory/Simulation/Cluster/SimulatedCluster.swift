@@ -99,7 +99,7 @@ final class SimulatedCluster {
         let device =
             options.hasQuorumDevice
             ? QuorumDevice.Rules(
-                votes: 1, timeout: token * 8, synchronisationTimeout: token * (options.hasWatchdogs ? 24 : 16)) : nil
+                votes: 1, timeout: token * 8, synchronizationTimeout: token * (options.hasWatchdogs ? 24 : 16)) : nil
         watchdogFencingTimeouts = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
         let drawnFaultTime =
             Duration.milliseconds(4000 + generator.below(6000)) + faultProfile.time

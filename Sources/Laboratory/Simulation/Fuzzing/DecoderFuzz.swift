@@ -134,7 +134,7 @@ struct DecoderFuzz {
         case .storeRingSequence(let sequence):
             pending.append(.event(.messaging(.ringSequenceStored(sequence)), at: index))
         case .deliver: outcome.deliveredCount += 1
-        case .deliverMessages, .deliverFragment, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
+        case .deliverMessages, .deliverFragment, .synchronized, .votingBegan, .quorumChanged, .flowControlChanged,
             .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .probe, .report:
             break
         }

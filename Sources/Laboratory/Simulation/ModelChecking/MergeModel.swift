@@ -90,7 +90,7 @@ struct MergeModel: Sendable {
         if nodeCount > 2 { steps = steps.flatMap { limitToOneLaggingDisk($0, after: state) } }
         for index in steps.indices {
             simplify(&steps[index].state)
-            steps[index].state.normalise()
+            steps[index].state.normalize()
         }
         return steps
     }

@@ -129,7 +129,7 @@ struct MergeState: Equatable, Sendable {
 
     /// Renumbers the lineage numbers (CIB generation numbers) as 2, 4, 6 and so on, keeping their order. The gaps leave
     /// room for a new number between any two.
-    mutating func normalise() {
+    mutating func normalize() {
         var known: UInt64 = 0
         for node in 0..<3 {
             for copy in [self[node].memory, self[node].disk] {

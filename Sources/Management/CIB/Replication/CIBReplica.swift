@@ -67,14 +67,14 @@ package struct CIBReplica: Sendable {
         case adopted(CIBVersion)
         /// All members now have the same CIB, and changes are being applied again. This is emitted after every
         /// membership change.
-        case synchronised
+        case synchronized
         /// A local request has been applied on every member. Its `acknowledge` is waiting for their disk writes.
         case awaitingDisks(CIBRequestID, CIBChangeSummary)
         case acknowledge(CIBRequestID, CIBOutcome)
         case report(CIBReport)
     }
 
-    /// The current CIB. Between a membership change and `synchronised`, it may be replaced by a better copy.
+    /// The current CIB. Between a membership change and `synchronized`, it may be replaced by a better copy.
     package private(set) var document: CIBDocument
 
     private let member: GroupMember
@@ -115,7 +115,7 @@ package struct CIBReplica: Sendable {
     }
 
     /// Whether all current members are known to have this CIB.
-    package var isSynchronised: Bool { transfer.phase == .synchronised }
+    package var isSynchronized: Bool { transfer.phase == .synchronized }
 
     private var members: [GroupMember] { transfer.view?.members ?? [] }
 
@@ -185,7 +185,7 @@ extension CIBReplica {
 extension CIBReplica {
     private mutating func change(to view: GroupView?, _ effects: inout [Effect]) {
         let common =
-            isSynchronised && !hasMissedMessage ? transfer.view.map { ReplicaVersion.viewPrefix + "\($0.id)" } : nil
+            isSynchronized && !hasMissedMessage ? transfer.view.map { ReplicaVersion.viewPrefix + "\($0.id)" } : nil
         hasMissedMessage = false
         previouslySynced = []
         let unapplied = transfer.begin(in: view).filter { $0.sender == member }.map { ReplicaMessage.change($0.update) }
@@ -213,7 +213,7 @@ extension CIBReplica {
         intactDiskCount = reported.count { isNew || $0.1.lineage.isRemembered }
         if holders.count == reported.count {
             diskWrites.setLineage(commonLineage(best.1))
-            synchronise(&effects)
+            synchronize(&effects)
             return
         }
         if reported.contains(where: { $0.1.namesMembership }) {
@@ -251,12 +251,12 @@ extension CIBReplica {
             isRemembered: diskWrites.lineage.isRemembered)
     }
 
-    private mutating func synchronise(_ effects: inout [Effect]) {
+    private mutating func synchronize(_ effects: inout [Effect]) {
         let held = transfer.finish()
-        diskWrites.synchronised(members: members)
+        diskWrites.synchronized(members: members)
         nextLineage = diskWrites.lineage.reserved < .max ? diskWrites.lineage.reserved + 1 : .max
         advanceLineage()
-        effects.append(.synchronised)
+        effects.append(.synchronized)
         for (sender, requested) in held { apply(requested.change, requested.request, from: sender, &effects) }
         advance(&effects)
     }
@@ -264,7 +264,7 @@ extension CIBReplica {
     /// The inputs that decide whether the current membership is primary, or `nil` until the CIB is synchronized and the
     /// quorum state is known.
     private var primaryMembership: PrimaryMembership? {
-        guard isSynchronised, let quorum else { return nil }
+        guard isSynchronized, let quorum else { return nil }
         let nodes = members.map(\.node)
         return PrimaryMembership(
             nodes: nodes, intactDiskCount: intactDiskCount, isNew: isNew, view: quorum, othersAreDown: othersAreDown)
@@ -287,7 +287,7 @@ extension CIBReplica {
     ///
     /// Changes are applied in the meantime, so a hung disk delays only the guarantee that they are durable.
     private mutating func advanceLineage() {
-        guard isSynchronised, nextLineage != nil || diskWrites.hasReservedLineage, isPrimary || diskWrites.isBehind
+        guard isSynchronized, nextLineage != nil || diskWrites.hasReservedLineage, isPrimary || diskWrites.isBehind
         else {
             return
         }
@@ -304,7 +304,7 @@ extension CIBReplica {
         advanceLineage()
         reportDiskProgress(&effects)
         // In a primary membership, the acknowledgment waits for the lineage so that it can guarantee durability.
-        guard isSynchronised, diskWrites.hasWaitingRequests else { return }
+        guard isSynchronized, diskWrites.hasWaitingRequests else { return }
         let disksWork = diskFailures.isEmpty
         guard !isPrimary || isDurable || !disksWork else { return }
         for (request, summary) in diskWrites.takeStored() {
@@ -323,22 +323,22 @@ extension CIBReplica {
         case (.receiving(let holder), .document(let root)) where holder == sender:
             do {
                 adopt(try CIBDocument(root), from: sender, &effects)
-                synchronise(&effects)
+                synchronize(&effects)
             } catch {
                 effects.append(.reject(sender, DecodingFailure(message: "its CIB is not valid: \(error)", offset: 0)))
             }
         case (.comparing, .change(let requested)), (.receiving, .change(let requested)):
             transfer.hold(requested, from: sender)
-        case (.synchronised, .change(let requested)):
+        case (.synchronized, .change(let requested)):
             apply(requested.change, requested.request, from: sender, &effects)
             advance(&effects)
-        case (.synchronised, .onDisk(let index, let lineage)):
+        case (.synchronized, .onDisk(let index, let lineage)):
             diskWrites.memberStored(sender, index, lineage)
             advance(&effects)
-        case (.synchronised, .notStored(let index, let reason)):
+        case (.synchronized, .notStored(let index, let reason)):
             diskWrites.memberFailed(sender, index, reason: reason)
             advance(&effects)
-        case (.outside, _), (.comparing, _), (.receiving, _), (.synchronised, _):
+        case (.outside, _), (.comparing, _), (.receiving, _), (.synchronized, _):
             break  // A synchronized member sends no other message in this phase.
         }
     }
@@ -368,7 +368,7 @@ extension CIBReplica {
 
     /// Starts any pending disk write, and reports this node's write progress to the members.
     private mutating func reportDiskProgress(_ effects: inout [Effect]) {
-        guard isSynchronised else { return }
+        guard isSynchronized else { return }
         if let (store, needsDocument) = diskWrites.nextStore() {
             effects.append(.store(store, needsDocument ? document.withoutStatus : nil, diskWrites.lineage))
         }

@@ -97,7 +97,7 @@ extension DiskWriteTracker {
 
     /// Records that `members` now all have the same CIB. Requests that are still waiting for disk writes now wait until
     /// these members have written that CIB.
-    mutating func synchronised(members: [GroupMember]) {
+    mutating func synchronized(members: [GroupMember]) {
         base = present.generation
         // Retry a failed write, because another member may be waiting for it.
         failed = nil

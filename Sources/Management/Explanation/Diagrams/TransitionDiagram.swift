@@ -34,7 +34,7 @@ package struct TransitionDiagram {
         }
 
         /// The fill and border colors. They are tints of the colorblind-safe Okabe-Ito palette.
-        var colours: (String, String) {
+        var colors: (String, String) {
             switch self {
             case .start: ("#cdebdf", "#007a58")
             case .stop: ("#fbd9c3", "#c24d00")
@@ -219,14 +219,14 @@ package struct TransitionDiagram {
         for (index, list) in inputs.enumerated() { for input in list { outputs[input].append(index) } }
         updateHeights(columns, &height)
         for round in 0..<6 {
-            let neighbours = round % 2 == 0 ? inputs : outputs
+            let neighbors = round % 2 == 0 ? inputs : outputs
             for position in round % 2 == 0 ? Array(columns.indices) : columns.indices.reversed() {
                 for lane in lanes.indices {
                     let keyed = columns[position][lane].map { index -> (Int, Double) in
-                        let near = neighbours[index]
-                        let centre =
+                        let near = neighbors[index]
+                        let center =
                             near.isEmpty ? height[index] : near.map { height[$0] }.reduce(0, +) / Double(near.count)
-                        return (index, centre)
+                        return (index, center)
                     }
                     columns[position][lane] = keyed.sorted { $0.1 != $1.1 ? $0.1 < $1.1 : $0.0 < $1.0 }.map(\.0)
                 }
@@ -316,7 +316,7 @@ package struct TransitionDiagram {
     }
 
     private func draw(_ box: Box, _ text: inout SVGText) {
-        let (fill, border) = box.kind.colours
+        let (fill, border) = box.kind.colors
         var attributes: KeyValuePairs<String, String> {
             [
                 "x": number(box.x), "y": number(box.y), "width": number(box.width), "height": number(Self.boxHeight),
@@ -325,18 +325,18 @@ package struct TransitionDiagram {
             ]
         }
         text.add("rect", attributes, tip: box.tip)
-        let centre = number(box.x + box.width / 2)
+        let center = number(box.x + box.width / 2)
         text.add(
             "text",
             [
-                "x": centre, "y": number(box.y + 14), "font-size": "11",
+                "x": center, "y": number(box.y + 14), "font-size": "11",
                 "font-weight": box.isPseudo ? "normal" : "bold",
                 "text-anchor": "middle", "fill": box.isPseudo ? "#697586" : box.kind.text,
             ], content: SVGText.fitted(box.label, size: 11, width: box.width - 8))
         text.add(
             "text",
             [
-                "x": centre, "y": number(box.y + 27), "font-size": "10", "text-anchor": "middle",
+                "x": center, "y": number(box.y + 27), "font-size": "10", "text-anchor": "middle",
                 "fill": box.isPseudo ? "#697586" : box.kind.text,
             ], content: SVGText.fitted(box.detail, size: 10, width: box.width - 8))
     }
@@ -345,7 +345,7 @@ package struct TransitionDiagram {
         var x = 18.0
         let y = height - 34
         for kind in Kind.allCases where boxes.contains(where: { $0.kind == kind }) {
-            let (fill, border) = kind.colours
+            let (fill, border) = kind.colors
             text.add(
                 "rect",
                 [

@@ -88,16 +88,16 @@ package struct PlacementDiagram {
     }
 
     private func drawHeader(_ node: PlacementTable.Node, _ x: Double, _ width: Double, _ text: inout SVGText) {
-        let centre = "\(Int(x + width / 2))"
+        let center = "\(Int(x + width / 2))"
         text.add(
             "text",
             [
-                "x": centre, "y": "76", "font-size": "12", "font-weight": "bold", "text-anchor": "middle",
+                "x": center, "y": "76", "font-size": "12", "font-weight": "bold", "text-anchor": "middle",
                 "fill": node.state == nil ? "#1d2530" : "#9aa4b2",
             ], content: SVGText.fitted(node.name, size: 12, width: width - 8))
         if let state = node.state {
             text.add(
-                "text", ["x": centre, "y": "90", "font-size": "10", "text-anchor": "middle", "fill": "#c24d00"],
+                "text", ["x": center, "y": "90", "font-size": "10", "text-anchor": "middle", "fill": "#c24d00"],
                 content: state)
         }
     }

@@ -65,7 +65,7 @@ struct ConstraintIndex {
     }
 
     /// Returns these resources and all others that share a constraint with one of them.
-    func neighbours(of names: Set<String>) -> Set<String> {
+    func neighbors(of names: Set<String>) -> Set<String> {
         namesOfConstraint.filter { !$0.isDisjoint(with: names) }.reduce(into: names) { $0.formUnion($1) }
     }
 

@@ -31,7 +31,7 @@ extension Reasoning {
         case "node availability":
             return "\(action.resource.map { $0 == index ? "It" : cluster.name($0) } ?? "It") cannot run on any node."
         case let reason?:
-            return reason.hasPrefix("required ") || reason.hasPrefix("unrunnable ") ? nil : capitalised(reason) + "."
+            return reason.hasPrefix("required ") || reason.hasPrefix("unrunnable ") ? nil : capitalized(reason) + "."
         case nil:
             guard let owner = action.resource, owner != index else { return nil }
             let parts = cluster.ledger.resources[owner].kind == .primitive ? [owner] : cluster.leaves(of: owner)

@@ -137,7 +137,7 @@ package struct ExplanationText {
         let heading = explanation.whyNotNode.map { "What would make it run on \($0)" } ?? "What would change this"
         for alteration in explanation.alterations {
             title(heading)
-            var text = "• \(capitalised(alteration.text)), \(alteration.result)."
+            var text = "• \(capitalized(alteration.text)), \(alteration.result)."
             if let threshold = alteration.threshold {
                 text += " Changing its score to \(threshold) would have the same effect."
             }

@@ -30,4 +30,4 @@ private func visibleCount(_ text: some StringProtocol) -> Int {
     return count
 }
 
-func capitalised(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }
+func capitalized(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }

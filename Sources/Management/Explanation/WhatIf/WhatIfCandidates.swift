@@ -23,7 +23,7 @@ struct WhatIfCandidates {
         }
         var reach = own
         for _ in 0..<3 {
-            reach = cluster.configuration.neighbours(of: reach)
+            reach = cluster.configuration.neighbors(of: reach)
             reach.formUnion(Self.relatives(reach, cluster))
         }
         names = reach

@@ -19,7 +19,7 @@ struct AlertSubscription: Sendable, Equatable {
     /// Pacemaker calls them.
     ///
     /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
-    /// - Source: Pacemaker Explained, "Alerts"; behaviour of Pacemaker 2.1.5, and of 2.1.6 for `enabled`.
+    /// - Source: Pacemaker Explained, "Alerts"; behavior of Pacemaker 2.1.5, and of 2.1.6 for `enabled`.
     static func all(in configuration: XMLElement, isInEffect: (XMLElement) -> Bool) -> [AlertSubscription] {
         var subscriptions: [AlertSubscription] = []
         for alert in configuration.child("alerts")?.children("alert") ?? [] {

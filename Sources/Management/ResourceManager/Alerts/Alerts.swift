@@ -143,7 +143,7 @@ extension AgentOutcome {
         switch ending {
         case .exited(0), .terminated: return nil
         case .exited(let status): return "exited with status \(status)\(said)"
-        case .signalled(let signal): return "was killed by signal \(signal)\(said)"
+        case .signaled(let signal): return "was killed by signal \(signal)\(said)"
         case .timedOut: return "was killed after its timeout of \(timeout.timeText)\(said)"
         case .notStarted(.missing): return "does not exist"
         case .notStarted(.notExecutable): return "is not executable by the user that alerts run as"

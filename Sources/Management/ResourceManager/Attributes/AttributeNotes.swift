@@ -10,7 +10,7 @@ import ClusterTypes
 /// Every member has the same entries. Changes are delivered to all members in the same order, and a joining node
 /// receives the existing entries in the other members' `Hello` messages.
 ///
-/// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
+/// - Source: behavior of Pacemaker 2.1.5's attribute daemon.
 struct AttributeNotes: Sendable, Equatable {
     struct Note: Sendable, Equatable {
         /// The node's ID in the CIB, or its name if it is not in the CIB.

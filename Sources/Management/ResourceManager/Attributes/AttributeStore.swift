@@ -10,7 +10,7 @@ import ClusterTypes
 /// joining node therefore learns all values, and the values of a lost node disappear. Every member also sends the values
 /// of all remote nodes, so these survive the loss of any member.
 ///
-/// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
+/// - Source: behavior of Pacemaker 2.1.5's attribute daemon.
 struct AttributeStore: Sendable {
     /// The settings of an attribute that apply on all nodes: its dampening delay, whether it is private, and its
     /// attribute set.

@@ -18,16 +18,16 @@ struct ClientAccess {
     /// While this node is joining, the user is attached even if the local CIB has no ACLs, because the cluster's CIB
     /// may have some.
     private let subject: ACLSubject?
-    /// Whether a dry run on the local CIB is reliable. That is the case if this node is synchronised with the cluster
+    /// Whether a dry run on the local CIB is reliable. That is the case if this node is synchronized with the cluster
     /// and has no CIB changes of its own pending.
     private let isCIBCurrent: Bool
 
-    init(client: ClientIdentity, cluster: ClusterView, isSynchronised: Bool, hasPendingChanges: Bool) {
+    init(client: ClientIdentity, cluster: ClusterView, isSynchronized: Bool, hasPendingChanges: Bool) {
         self.client = client
         self.cluster = cluster
         rules = client.subject.flatMap { ACLPermissions(in: cluster.document, for: $0) }
-        subject = client.subject.flatMap { cluster.document.restrictsAccess || !isSynchronised ? $0 : nil }
-        isCIBCurrent = isSynchronised && !hasPendingChanges
+        subject = client.subject.flatMap { cluster.document.restrictsAccess || !isSynchronized ? $0 : nil }
+        isCIBCurrent = isSynchronized && !hasPendingChanges
     }
 
     /// Throws if the client's ACLs do not permit the request.

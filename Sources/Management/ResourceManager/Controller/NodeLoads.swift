@@ -1,6 +1,6 @@
 /// A node's load relative to the cluster option `load-threshold`. The higher the load, the fewer actions run at once.
 ///
-/// - Source: Pacemaker Explained, "Cluster Options"; behaviour of Pacemaker 2.1.5.
+/// - Source: Pacemaker Explained, "Cluster Options"; behavior of Pacemaker 2.1.5.
 enum LoadLevel: UInt8, Sendable {
     case negligible, noticeable, moderate, high
 

@@ -10,7 +10,7 @@ struct AgentOutput {
 
     let result: OperationResult
 
-    /// The log lines, each labelled with the resource and the operation.
+    /// The log lines, each labeled with the resource and the operation.
     var lines: [String] {
         var words = Self.lines(result.errorOutput)
         if result.judgement.isUnexpected { words = Self.lines(result.output) + words }

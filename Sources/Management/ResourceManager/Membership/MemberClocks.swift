@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// Tracks the differences between the members' wall clocks. Membership and recovery do not depend on synchronised
+/// Tracks the differences between the members' wall clocks. Membership and recovery do not depend on synchronized
 /// clocks, but log timestamps, the event timeline and time-based rules do.
 ///
 /// Each member reports its time once after a membership change, and again whenever its clock is set.

@@ -11,7 +11,7 @@ struct WitnessHints: Sendable {
     private static let pausePerResource = Duration.milliseconds(2)
 
     private var nextExamination = Instant.origin
-    private var synchronisedRing: RingID?
+    private var synchronizedRing: RingID?
     private var isPreferred: Bool?
     /// The CIB version and the standing for which the resources were last examined.
     private var examined: (version: CIBVersion, standing: WitnessStanding)?
@@ -26,9 +26,9 @@ struct WitnessHints: Sendable {
             return []
         }
         var hints: [WitnessHint] = []
-        if standing == .paired, isDurable, synchronisedRing != view.ring {
-            synchronisedRing = view.ring
-            hints.append(.synchronised(view.ring))
+        if standing == .paired, isDurable, synchronizedRing != view.ring {
+            synchronizedRing = view.ring
+            hints.append(.synchronized(view.ring))
         }
         // The preference must not wait for an idle DC, because one slow action can keep it busy for minutes.
         guard standing == .paired ? cluster.now >= nextExamination : standing == .lost && isIdle,

@@ -25,6 +25,6 @@ struct ConstraintReader: OrderingPhase {
 
     /// Marks a node unclean and requests its fencing.
     mutating func fence(_ node: NodeIndex, because reason: String) {
-        if markUnclean(node) { constraints.requiredActions.append(.fence(node, because: reason, isPrioritised: false)) }
+        if markUnclean(node) { constraints.requiredActions.append(.fence(node, because: reason, isPrioritized: false)) }
     }
 }

@@ -19,21 +19,21 @@ extension PlanReader {
             if let launcher = state.guestLauncher(of: node) { name += " (resource: \(state.resources[launcher].id))" }
             summary.addNode(what, name, action.reason)
         }
-        for resource in placement.topLevel { summarise(resource, &summary) }
+        for resource in placement.topLevel { summarize(resource, &summary) }
         return TransitionSummary(lines: summary.lines, elements: summary.elements)
     }
 
-    private mutating func summarise(_ index: ResourceIndex, _ summary: inout SummaryBuilder) {
+    private mutating func summarize(_ index: ResourceIndex, _ summary: inout SummaryBuilder) {
         if !children(of: index).isEmpty {
-            for child in summaryChildren(index) { summarise(child, &summary) }
+            for child in summaryChildren(index) { summarize(child, &summary) }
             return
         }
         let current = state.resources[index].activeNodes.isEmpty ? nil : currentNode(of: index)
         if current == nil, state.resources[index].flags.contains(.removed) { return }
-        summarise(index, current, placement[index].assignedNode, &summary)
+        summarize(index, current, placement[index].assignedNode, &summary)
     }
 
-    private mutating func summarise(
+    private mutating func summarize(
         _ index: ResourceIndex, _ current: NodeIndex?, _ next: NodeIndex?, _ summary: inout SummaryBuilder
     ) {
         let resource = state.resources[index]

@@ -7,7 +7,7 @@ enum RequiredAction: Sendable {
     case demote(ResourceIndex, on: NodeIndex)
     /// A recurring operation is already active and need not be scheduled again.
     case keepRecurring(ResourceIndex, Task, interval: UInt32, on: NodeIndex)
-    case fence(NodeIndex, because: String, isPrioritised: Bool)
+    case fence(NodeIndex, because: String, isPrioritized: Bool)
     /// Clears a resource's fail count on a node. If `afterFencing` is set, that remote node must be fenced first.
     case clearFailCount(ResourceIndex, on: NodeIndex, because: RequiredActionReason, afterFencing: NodeIndex?)
     case clearHistory(ResourceIndex, on: NodeIndex)

@@ -170,7 +170,7 @@ extension Planner {
     /// - Parameter operation: `on` to unfence, or `nil` for the configured fencing action.
     mutating func fencingAction(
         on node: NodeIndex, _ operation: String? = nil, optional: Bool, because reason: String?,
-        prioritised: Bool = false
+        prioritized: Bool = false
     ) -> ActionIndex {
         let operation = operation ?? state.options.fencingAction
         let name = RequiredAction.fencingName(of: state.nodes[node].name, operation)
@@ -186,7 +186,7 @@ extension Planner {
             if state.options.needsUnfencing, addUnfencingDigests(index, node) { isOptional = false }
         }
         if state.options.priorityFencingDelay > 0,
-            prioritised || plan.actions[index].metaValue("priority-fencing-delay") != nil
+            prioritized || plan.actions[index].metaValue("priority-fencing-delay") != nil
         {
             plan.actions[index].setMeta("priority-fencing-delay", String(priorityDelay(of: node)))
         }

@@ -10,8 +10,8 @@ extension Planner {
             _ = action(resource, ActionKey(.demote), .demote, on: node, optional: false)
         case .keepRecurring(let resource, let task, let interval, let node):
             _ = action(resource, ActionKey(task, interval: interval), task, on: node, optional: true)
-        case .fence(let node, let reason, let isPrioritised):
-            _ = fencingAction(on: node, optional: true, because: reason, prioritised: isPrioritised)
+        case .fence(let node, let reason, let isPrioritized):
+            _ = fencingAction(on: node, optional: true, because: reason, prioritized: isPrioritized)
         case .clearFailCount(let resource, let node, let reason, let remote):
             let clear = clearFailCount(of: resource, on: node, because: reason)
             if let remote {

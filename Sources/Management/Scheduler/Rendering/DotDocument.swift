@@ -7,19 +7,19 @@ extension DrawableGraph {
         for action in actions {
             let font: String
             let style: String
-            let colour: String
+            let color: String
             if action.isInGraph {
-                (style, colour, font) = ("bold", "green", action.isPseudo ? "orange" : "black")
+                (style, color, font) = ("bold", "green", action.isPseudo ? "orange" : "black")
             } else if !action.isManaged {
                 if !allActions { continue }
-                (style, colour, font) = ("dashed", "red", "purple")
+                (style, color, font) = ("dashed", "red", "purple")
             } else {
                 if action.isOptional, !allActions { continue }
-                (style, colour, font) = (
+                (style, color, font) = (
                     "dashed", action.isOptional ? "blue" : "red", action.isPseudo ? "orange" : "black"
                 )
             }
-            text += "\"\(action.name)\" [ style=\(style) color=\"\(colour)\" fontcolor=\"\(font)\"]\n"
+            text += "\"\(action.name)\" [ style=\(style) color=\"\(color)\" fontcolor=\"\(font)\"]\n"
         }
         for edge in edges where edge.isDrawn || allActions {
             let style = edge.isGraphed ? "bold" : "dashed"

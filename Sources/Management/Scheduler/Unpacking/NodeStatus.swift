@@ -143,7 +143,7 @@ extension ClusterReader {
                 placement[node].flags.formUnion([.standby, .pending])
             }
         } else if member <= 0 {
-            fence(node, because: "peer is no longer part of the cluster", prioritised: true)
+            fence(node, because: "peer is no longer part of the cluster", prioritized: true)
         } else if online <= 0 {
             fence(node, because: "peer process is no longer available")
         } else if join == "pending" || join == "down" {
@@ -257,7 +257,7 @@ extension ClusterReader {
     }
 
     /// Schedules the fencing of a node. For a guest node, marks its container as failed instead.
-    mutating func fence(_ node: NodeIndex, because reason: String, prioritised: Bool = false) {
-        if markUnclean(node) { state.requiredActions.append(.fence(node, because: reason, isPrioritised: prioritised)) }
+    mutating func fence(_ node: NodeIndex, because reason: String, prioritized: Bool = false) {
+        if markUnclean(node) { state.requiredActions.append(.fence(node, because: reason, isPrioritized: prioritized)) }
     }
 }

@@ -8,7 +8,7 @@ extension SettingsReader {
         let model = reader.text("model")
         settings.votes = reader.integer("votes", in: 0...100_000)
         settings.timeout = reader.milliseconds("timeout") ?? settings.timeout
-        settings.synchronisationTimeout = reader.milliseconds("sync_timeout") ?? settings.synchronisationTimeout
+        settings.synchronizationTimeout = reader.milliseconds("sync_timeout") ?? settings.synchronizationTimeout
         // corosync-qdevice sets this at runtime, regardless of the file.
         reader.accept(["master_wins"])
         if let model, model != "net" {

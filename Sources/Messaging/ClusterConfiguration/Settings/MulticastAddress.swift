@@ -17,7 +17,7 @@ package struct MulticastAddress: Sendable, Equatable {
 
     /// Returns the multicast address that Corosync derives from the cluster name if the file has none.
     ///
-    /// - Source: behaviour of corosync 3.1.7: `totem.interface.0.mcastaddr` of its configuration map.
+    /// - Source: behavior of corosync 3.1.7: `totem.interface.0.mcastaddr` of its configuration map.
     static func derived(from clusterName: String) -> String {
         let number = clusterName.utf8.reduce(0 as UInt32) { ($0 << 1) &+ UInt32($1) } & 0xFFFF
         return "239.192.\(number >> 8).\(number % 255)"

@@ -10,7 +10,7 @@ package struct QuorumDeviceSettings: Sendable, Equatable {
     /// The device is considered lost if corosync-qdevice has not polled for this long. Default 10 s.
     package var timeout: Duration = .seconds(10)
     /// `sync_timeout`: how long to wait for the device's vote after a membership change. Default 30 s.
-    package var synchronisationTimeout: Duration = .seconds(30)
+    package var synchronizationTimeout: Duration = .seconds(30)
     /// `net.algorithm`: how the arbitrator chooses a partition.
     package var algorithm: Algorithm?
     /// `net.tie_breaker`: chooses between two partitions of equal size. Defaults to the one with the lowest node ID.

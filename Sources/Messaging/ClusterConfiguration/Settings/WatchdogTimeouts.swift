@@ -50,6 +50,6 @@ extension ClusterSettings {
         return WatchdogTimeouts(
             timeout: resources.timeout, token: effectiveToken,
             consensus: totem.effectiveConsensus(nodeCount: nodes.count),
-            device: quorum.device.map { ($0.timeout, $0.synchronisationTimeout) })
+            device: quorum.device.map { ($0.timeout, $0.synchronizationTimeout) })
     }
 }

@@ -97,7 +97,7 @@ package struct CfgService: LocalService {
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect]
     ) {
         switch notice {
-        case .synchronised(let membership):
+        case .synchronized(let membership):
             members = membership.members
             advanceKeys(into: &effects)
         case .administration(let message, let sender): react(message, from: sender, into: &effects)

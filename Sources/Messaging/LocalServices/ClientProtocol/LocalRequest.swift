@@ -63,7 +63,7 @@ package enum ServiceError: UInt32, Sendable, Error {
     case ok = 1
     case library = 2
     case version = 3
-    case initialisation = 4
+    case initialization = 4
     case timeout = 5
     case tryAgain = 6
     case invalidParameter = 7

@@ -36,10 +36,10 @@ package protocol LocalService: Sendable {
 package enum ServiceNotice: Sendable {
     /// A new ring has formed and its members have exchanged their services' state. The value lists the members, and the
     /// nodes that joined or left.
-    case synchronised(NodeMembership)
+    case synchronized(NodeMembership)
     /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
     case votingBegan(RingID, members: [NodeID])
-    /// The quorum decision, sent after every synchronisation and whenever votes change.
+    /// The quorum decision, sent after every synchronization and whenever votes change.
     case quorumChanged(QuorumView)
     /// The send queue became full or has room again.
     case flowControlChanged(isBlocked: Bool)

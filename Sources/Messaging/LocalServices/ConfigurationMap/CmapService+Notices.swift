@@ -8,7 +8,7 @@ extension CmapService {
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect]
     ) {
         switch notice {
-        case .synchronised(let membership):
+        case .synchronized(let membership):
             follow(membership, into: &effects)
             follow(node.quorumStatus, into: &effects)
         case .quorumChanged: follow(node.quorumStatus, into: &effects)

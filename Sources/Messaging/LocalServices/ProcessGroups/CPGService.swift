@@ -223,7 +223,7 @@ package struct CPGService: LocalService {
         case .groupFragment(let piece, let processID):
             guard let client = handle(of: processID, in: piece.group) else { return }
             effects.append(.sendEvents(CPGResponse.piece(piece), to: [client]))
-        case .synchronised(let membership):
+        case .synchronized(let membership):
             let event = CPGResponse.ring(membership)
             for client in order { effects.append(.sendEvent(event, to: client)) }
         case .flowControlChanged(let isBlocked): effects.append(.holdRequests(.processGroups, isBlocked))

@@ -120,7 +120,7 @@ package struct QuorumService: LocalService {
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect]
     ) {
         switch notice {
-        case .synchronised(let membership):
+        case .synchronized(let membership):
             for client in trackers where models[client] == .withNodeList {
                 effects.append(.sendEvent(Self.nodeList(membership), to: client))
             }

@@ -144,7 +144,7 @@ package struct VoteQuorumService: LocalService {
                     effects.append(.sendEvent(event, to: tracker.client))
                 }
             }
-        case .synchronised, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
+        case .synchronized, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
             .administration,
             .configurationVersion,
             .statisticsGathered, .timerFired:

@@ -7,7 +7,7 @@ internal import WitnessProtocol
 /// Runs a `WitnessArbiter` with one set of witness settings: it derives the arbiter's situation from the clock and the
 /// ring, and carries out its decisions.
 struct WitnessSession: Sendable {
-    /// How often the version of an open record is raised. A backup of the witness is recognised by its version if it is
+    /// How often the version of an open record is raised. A backup of the witness is recognized by its version if it is
     /// at least this much older than the last moment at which both nodes were running.
     private static let refreshInterval: Duration = .seconds(60)
 
@@ -22,7 +22,7 @@ struct WitnessSession: Sendable {
     private var watchdog: LeasedWatchdog
     private var leaseStart: Instant?
     private var refreshAt: Instant
-    private var synchronisedRing: UInt64?
+    private var synchronizedRing: UInt64?
     private var isPreferred = false
     /// Whether both nodes are in one ring and have announced the same settings; `nil` if this node is alone.
     private var agrees: Bool?
@@ -91,7 +91,7 @@ struct WitnessSession: Sendable {
         let situation = situation(pairing, at: now)
         exchange.send(
             arbiter.nextRequest(situation), to: configuration.settings,
-            expectsChange: situation.isAlone ? standing == .won : situation.isSynchronised && !arbiter.isOpen, at: now,
+            expectsChange: situation.isAlone ? standing == .won : situation.isSynchronized && !arbiter.isOpen, at: now,
             into: &effects)
     }
 
@@ -106,7 +106,7 @@ struct WitnessSession: Sendable {
         }
         agrees = node.peerWitnessDigest.map { $0 != 0 && $0 == announcedDigest }
         if agrees == false { arbiter.disagreed() }
-        if isSynchronised(pairing) { arbiter.synchronised() }
+        if isSynchronized(pairing) { arbiter.synchronized() }
     }
 
     private func standing(_ pairing: RingPairing, _ node: borrowing MessagingNode, at now: Instant) -> WitnessStanding {
@@ -116,8 +116,8 @@ struct WitnessSession: Sendable {
         return node.witnessVote.hasPeerHandedOver(in: arbiter.sharedRing) ? .peerDown : .peerAssumedDown
     }
 
-    private func isSynchronised(_ pairing: RingPairing) -> Bool {
-        agrees == true && pairing.confirmedAt != nil && synchronisedRing == arbiter.sharedRing
+    private func isSynchronized(_ pairing: RingPairing) -> Bool {
+        agrees == true && pairing.confirmedAt != nil && synchronizedRing == arbiter.sharedRing
     }
 
     private func situation(_ pairing: RingPairing, at now: Instant) -> WitnessArbiter.Situation {
@@ -127,7 +127,7 @@ struct WitnessSession: Sendable {
         // A ring that splits well before the token timeout does so because the peer is known to be down.
         let isUrgent = isAlone && leaseStart != nil && (isPreferred || age < configuration.token * 3 / 4)
         return WitnessArbiter.Situation(
-            isAlone: isAlone, isSynchronised: isSynchronised(pairing) && age < timeouts.lease,
+            isAlone: isAlone, isSynchronized: isSynchronized(pairing) && age < timeouts.lease,
             leaseCoversPings: leaseStart.map { $0 >= watchdog.lastPingWithoutLease } ?? false,
             isClaimDue: isLate || isUrgent, isRefreshDue: isRefresher && now >= refreshAt)
     }
@@ -162,7 +162,7 @@ struct WitnessSession: Sendable {
 
     mutating func received(_ hint: WitnessHint, _ pairing: RingPairing) {
         switch hint {
-        case .synchronised(let ring): synchronisedRing = ring.sequence
+        case .synchronized(let ring): synchronizedRing = ring.sequence
         case .preferred(let isPreferred): self.isPreferred = isPreferred
         case .resourcesStopped(let ring): if ring == pairing.aloneIn { arbiter.resourcesStopped() }
         case .peerConfirmedDown(let ring):
@@ -177,7 +177,7 @@ struct WitnessSession: Sendable {
 
     /// Gives up this node's claim if the peer can take over. Returns the ring to announce, or `nil` if it cannot.
     mutating func handOver(_ pairing: RingPairing) -> UInt64? {
-        guard isSynchronised(pairing), arbiter.mayHandOver else { return nil }
+        guard isSynchronized(pairing), arbiter.mayHandOver else { return nil }
         arbiter.handOver()
         return arbiter.sharedRing
     }

@@ -1,12 +1,12 @@
 /// A message of Corosync's cmap service, which carries some of the sender's keys and values.
 ///
-/// Nodes exchange `totem.config_version` when a ring synchronises and when the version changes.
+/// Nodes exchange `totem.config_version` when a ring synchronizes and when the version changes.
 ///
 /// - Source: `struct req_exec_cmap_mcast` of cmap.c.
 struct CmapMessage: Equatable, Sendable {
     /// The reason why the message was sent.
     enum Reason {
-        static let synchronisation: UInt8 = 0
+        static let synchronization: UInt8 = 0
         static let newVersion: UInt8 = 1
     }
 

@@ -15,7 +15,7 @@ struct ConfigurationVersions: Sendable {
 
     init(own: UInt64) { self.own = own }
 
-    mutating func synchronisationBegan(members: [NodeID]) {
+    mutating func synchronizationBegan(members: [NodeID]) {
         highest = own
         isAlone = members.count < 2
     }

@@ -38,7 +38,7 @@ struct ProcessGroups: Sendable {
     /// One entry for each local process and each group that it has joined or is joining, oldest first.
     private var clients: [ClientGroup] = []
     private var lists: [(sender: NodeID, entries: [CPGMessage.Entry])] = []
-    private var synchronisedMembers: [NodeID] = []
+    private var synchronizedMembers: [NodeID] = []
     private var members: [NodeID] = []
     private var leftNodes: [NodeID] = []
 
@@ -185,12 +185,12 @@ extension ProcessGroups {
     }
 }
 
-// The synchronisation of a new ring.
+// The synchronization of a new ring.
 extension ProcessGroups {
-    mutating func synchronisationBegan(ring: RingID, members: [NodeID], together: [NodeID]) {
+    mutating func synchronizationBegan(ring: RingID, members: [NodeID], together: [NodeID]) {
         self.ring = ring
         self.members = members
-        leftNodes = synchronisedMembers.filter { !together.contains($0) }
+        leftNodes = synchronizedMembers.filter { !together.contains($0) }
         lists = []
     }
 
@@ -201,15 +201,15 @@ extension ProcessGroups {
         }
         let ordered = own.sorted { ($0.processID, $0.group.description) < ($1.processID, $1.group.description) }
         return [
-            .multicast(.downList(oldMemberCount: UInt32(clamping: synchronisedMembers.count), left: leftNodes)),
+            .multicast(.downList(oldMemberCount: UInt32(clamping: synchronizedMembers.count), left: leftNodes)),
             .multicast(.joinList(ordered)),
         ]
     }
 
-    mutating func synchronisationAborted() { lists = [] }
+    mutating func synchronizationAborted() { lists = [] }
 
     mutating func activate() -> [Effect] {
-        synchronisedMembers = members
+        synchronizedMembers = members
         var listed: [GroupName: Set<GroupMember>] = [:]
         for (sender, entries) in lists where sender != localNode {
             for entry in entries {

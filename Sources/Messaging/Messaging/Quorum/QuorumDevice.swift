@@ -11,14 +11,14 @@ package struct QuorumDevice: Sendable, Equatable {
         /// The device is considered lost if its client has not polled for this long.
         package var timeout: Duration
         /// `sync_timeout`: how long to wait for the device's vote after a membership change.
-        package var synchronisationTimeout: Duration
+        package var synchronizationTimeout: Duration
 
         package init(
-            votes: UInt32, timeout: Duration = .seconds(10), synchronisationTimeout: Duration = .seconds(30)
+            votes: UInt32, timeout: Duration = .seconds(10), synchronizationTimeout: Duration = .seconds(30)
         ) {
             self.votes = votes
             self.timeout = timeout
-            self.synchronisationTimeout = synchronisationTimeout
+            self.synchronizationTimeout = synchronizationTimeout
         }
     }
 

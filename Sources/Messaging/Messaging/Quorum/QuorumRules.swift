@@ -61,7 +61,7 @@ extension QuorumRules {
         device = quorum.device.map {
             QuorumDevice.Rules(
                 votes: UInt32(clamping: settings.deviceVotes), timeout: $0.timeout,
-                synchronisationTimeout: $0.synchronisationTimeout)
+                synchronizationTimeout: $0.synchronizationTimeout)
         }
     }
 

@@ -192,7 +192,7 @@ extension VoteQuorum {
         if voters.count(where: { $0.state == .member }) == 1 { expectAll(expected) }
         var info = localInfo
         info.votes = new.votes
-        var told: [Effect] = isSynchronising || view == before ? [] : [.changed(view)]
+        var told: [Effect] = isSynchronizing || view == before ? [] : [.changed(view)]
         told.append(.multicast(.nodeInfo(info)))
         if hadDevice || new.device != nil { told.append(.multicast(deviceInfo)) }
         if new.votes != own?.votes { told += request(.votes(localNode, new.votes)) }

@@ -95,7 +95,7 @@ extension VoteQuorum {
     mutating func awaitDevice() -> [Effect] {
         device.isAwaited = device.statusFlags.isSuperset(of: [.isRegistered, .isAlive])
         guard device.isAwaited else { return [] }
-        return [.armDeviceTimeout(after: deviceRules.synchronisationTimeout)]
+        return [.armDeviceTimeout(after: deviceRules.synchronizationTimeout)]
     }
 
     /// Stops counting the quorum device's votes at once if the device now denies them to this partition.
@@ -104,7 +104,7 @@ extension VoteQuorum {
     /// for a denial: the announcement is delivered only while all members are alive, and the device may already be
     /// voting for another partition.
     private mutating func applyDeviceDenial() -> [Effect] {
-        guard !isSynchronising, device.statusFlags.denies,
+        guard !isSynchronizing, device.statusFlags.denies,
             let own = voters.firstIndex(where: { $0.node == localNode })
         else { return [] }
         let before = view
@@ -121,7 +121,7 @@ extension VoteQuorum {
     /// multicast again. If the device currently denies its votes, the result is the current status. Otherwise, it
     /// contains only the flags that are set in both the delivered and the current status.
     mutating func deviceStatusToRecord(own statusFlags: QuorumDevice.StatusFlags) -> QuorumDevice.StatusFlags {
-        if statusFlags != device.statusFlags, !isSynchronising { effects.append(announceDeviceStatus()) }
+        if statusFlags != device.statusFlags, !isSynchronizing { effects.append(announceDeviceStatus()) }
         return device.statusFlags.denies ? device.statusFlags : statusFlags.intersection(device.statusFlags)
     }
 

@@ -8,7 +8,7 @@ package import ClusterTypes
 ///
 /// - Source: votequorum(5) for the rules, corosync's votequorum.c for messages and flags.
 /// - Deviation: unlike Corosync, this type
-///   - never decides quorum from incomplete votes during a synchronisation;
+///   - never decides quorum from incomplete votes during a synchronization;
 ///   - breaks a tie using only the nodes that came from the quorate partition (see `TieBreaker`);
 ///   - counts votes rather than nodes when the expected votes shrink;
 ///   - never lowers the expected votes below the configured value when a node leaves.
@@ -64,7 +64,7 @@ package struct VoteQuorum: Sendable {
     var witness = WitnessVote()
     private var isFirst = true
     private var isLeaving = false
-    private(set) var isSynchronising = false
+    private(set) var isSynchronizing = false
     /// Whether the number of votes needed for quorum may go down when quorum is decided for the new ring. Normally it
     /// can only go up. One exception is when this node has adopted the expected votes of a quorate partition.
     private var mayDecrease = false
@@ -86,12 +86,12 @@ package struct VoteQuorum: Sendable {
         effects = []
     }
 
-    package mutating func synchronisationBegan(ring: RingID, members: [NodeID], together: [NodeID]) -> [Effect] {
+    package mutating func synchronizationBegan(ring: RingID, members: [NodeID], together: [NodeID]) -> [Effect] {
         self.ring = ring
-        // An interrupted synchronisation decides nothing, so the nodes still come from the partition before it.
+        // An interrupted synchronization decides nothing, so the nodes still come from the partition before it.
         quorateSurvivors = isQuorate ? together : []
-        isSynchronising = true
-        witness.synchronisationBegan()
+        isSynchronizing = true
+        witness.synchronizationBegan()
         mayDecrease = false
         if members.count > 1 { isFirst = false }
         let hasLost = self.members.contains { !members.contains($0) }
@@ -115,10 +115,10 @@ package struct VoteQuorum: Sendable {
     }
 
     /// Decides quorum once all members have announced their votes. The caller reports the decision (`view`) once every
-    /// service has finished synchronising.
+    /// service has finished synchronizing.
     package mutating func activate() -> [Effect] {
         decide(allowsDecrease: mayDecrease)
-        isSynchronising = false
+        isSynchronizing = false
         if isShrinkDue { shrink() }
         return takeEffects()
     }
@@ -151,14 +151,14 @@ package struct VoteQuorum: Sendable {
         case .deviceRegistration(let isOn, let name): deviceRegistrationReceived(isOn: isOn, name: name, by: sender)
         case .deviceRenaming(let name, let next): if device.name == name { device.name = next }
         }
-        if !isSynchronising, view != before { effects.append(.changed(view)) }
+        if !isSynchronizing, view != before { effects.append(.changed(view)) }
         return takeEffects()
     }
 
     /// Handles the end of a `last_man_standing_window` in which no node was lost.
     package mutating func lastManStandingTimerFired() -> [Effect] {
         let before = view
-        if isSynchronising { isShrinkDue = true } else { shrink() }
+        if isSynchronizing { isShrinkDue = true } else { shrink() }
         if view != before { effects.append(.changed(view)) }
         return takeEffects()
     }
@@ -217,7 +217,7 @@ extension VoteQuorum {
     /// Recalculates quorum. If the members of a new ring are still exchanging their votes, the calculation is postponed
     /// until they have finished.
     private mutating func decideWhenComplete(allowsDecrease: Bool = false, shrinks: Bool = false) {
-        if isSynchronising {
+        if isSynchronizing {
             if allowsDecrease { mayDecrease = true }
         } else {
             decide(allowsDecrease: allowsDecrease, shrinks: shrinks)

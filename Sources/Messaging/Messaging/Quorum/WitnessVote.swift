@@ -39,7 +39,7 @@ package struct WitnessVote: Sendable {
         view.isWaitingForAll = false
     }
 
-    mutating func synchronisationBegan() { peerDigest = 0 }
+    mutating func synchronizationBegan() { peerDigest = 0 }
 
     /// Returns the message that this node sends in every new ring, if any.
     func state(of node: NodeID) -> VoteQuorumMessage? { standing.map { _ in Self.message(.digest, node, digest) } }
@@ -84,7 +84,7 @@ extension VoteQuorum {
     mutating func witnessUpdated(_ update: WitnessUpdate) -> [Effect] {
         let before = view
         let message = witness.apply(update, on: localNode)
-        return (message.map { [.multicast($0)] } ?? []) + (isSynchronising || view == before ? [] : [.changed(view)])
+        return (message.map { [.multicast($0)] } ?? []) + (isSynchronizing || view == before ? [] : [.changed(view)])
     }
 }
 
@@ -97,6 +97,6 @@ extension MessagingNode {
     /// The digest of the peer's witness settings, which is 0 if it has none. It is `nil` unless the two nodes are in one
     /// ring and have exchanged their votes.
     package var peerWitnessDigest: UInt32? {
-        quorum.members.count > 1 && !quorum.isSynchronising ? quorum.witness.peerDigest : nil
+        quorum.members.count > 1 && !quorum.isSynchronizing ? quorum.witness.peerDigest : nil
     }
 }

@@ -2,26 +2,26 @@
 /// can share one ring. Corosync calls a stream a Totem group.
 ///
 /// The prefix consists of the number of names, the length of each name, and the names. Corosync uses the name `a` for
-/// service messages and `sync` for synchronisation messages.
+/// service messages and `sync` for synchronization messages.
 /// - Source: `totempg_groups_mcast_joined` of totempg.c.
 enum GroupEnvelope {
     enum Stream: Equatable {
         case services
-        case synchronisation
+        case synchronization
         /// A stream that this node does not use.
         case other
 
         fileprivate var name: [UInt8] {
             switch self {
             case .services: servicesName
-            case .synchronisation: synchronisationName
+            case .synchronization: synchronizationName
             case .other: []
             }
         }
     }
 
     private static let servicesName = Array("a".utf8)
-    private static let synchronisationName = Array("sync".utf8)
+    private static let synchronizationName = Array("sync".utf8)
     /// The encoded prefix of a service message: a name count of 1, a name length of 1, and the name `a`. Almost every
     /// message on the ring starts with these bytes.
     private static let servicesPrefix: [UInt8] = [1, 0, 1, 0, UInt8(ascii: "a")]
@@ -67,7 +67,7 @@ enum GroupEnvelope {
         for length in lengths {
             let name = try reader.take(length)
             if name.elementsEqual(Stream.services.name) { stream = .services }
-            if name.elementsEqual(Stream.synchronisation.name) { stream = .synchronisation }
+            if name.elementsEqual(Stream.synchronization.name) { stream = .synchronization }
         }
         return Opened(stream: stream, isSwapped: isSwapped, payload: reader.rest)
     }

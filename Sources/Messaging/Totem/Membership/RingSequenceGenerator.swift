@@ -6,7 +6,7 @@
 /// runs, but each run also begins `startCount * ringsAhead` higher than the stored number.
 ///
 /// While the daemon runs, the number on disk is updated in the background to stay ahead of the numbers in use. After a
-/// restart, the node thus advertises a higher number, from which the other nodes recognise the restart immediately.
+/// restart, the node thus advertises a higher number, from which the other nodes recognize the restart immediately.
 struct RingSequenceGenerator: Sendable, Equatable {
     static let startCount: UInt64 = 1 << 12
     static let ringsAhead: UInt64 = 16

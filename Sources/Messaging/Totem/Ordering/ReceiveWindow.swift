@@ -3,7 +3,7 @@
 /// The window covers the `capacity` numbers after `base`. All members have the packets up to `base`, so those have been
 /// discarded.
 ///
-/// - Complexity: Amortised O(1), except that `release` is linear in the number of released packets.
+/// - Complexity: Amortized O(1), except that `release` is linear in the number of released packets.
 struct ReceiveWindow: Sendable, Equatable {
     static let capacity = WireLimits.windowSize
 

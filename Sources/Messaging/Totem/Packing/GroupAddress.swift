@@ -1,5 +1,5 @@
 /// Encodes and decodes the name of the Totem group that a message is addressed to, which precedes the message's
-/// payload. These groups are not CPG process groups: Corosync has one for its services and one for its synchronisation
+/// payload. These groups are not CPG process groups: Corosync has one for its services and one for its synchronization
 /// protocol.
 ///
 /// - Source: `totempg_groups_mcast_joined` in Corosync 3. The format is a 16-bit count of groups, a 16-bit length for
@@ -7,8 +7,8 @@
 package enum GroupAddress {
     /// The group that Corosync's services use.
     package static let services: [UInt8] = Array("a".utf8)
-    /// The group that Corosync's synchronisation protocol uses.
-    package static let synchronisation: [UInt8] = Array("sync".utf8)
+    /// The group that Corosync's synchronization protocol uses.
+    package static let synchronization: [UInt8] = Array("sync".utf8)
 
     /// Returns the prefix that addresses a payload to one group. The name must have 1 to 65535 bytes.
     package static func prefix(for group: [UInt8]) -> [UInt8] {

@@ -3,7 +3,7 @@ internal import ClusterTypes
 /// Reassembles fragmented messages from the frames of each sender.
 ///
 /// A sender can have two incomplete messages at once. After a membership change, it suspends its current application
-/// message and sends synchronisation messages, which may be fragmented too. So when a new message begins while an
+/// message and sends synchronization messages, which may be fragmented too. So when a new message begins while an
 /// earlier one is incomplete, there are two cases:
 ///
 /// - If the membership changed in between, the earlier message is kept, because it will be continued later.

@@ -2,7 +2,7 @@ internal import ClusterTypes
 
 /// Packs outgoing messages into frames. Small messages share a frame, and large ones are fragmented.
 ///
-/// Application messages and synchronisation messages each have their own packer, so that a frame never contains both
+/// Application messages and synchronization messages each have their own packer, so that a frame never contains both
 /// kinds (see `PackedRing.Lane`).
 ///
 /// - Source: The comment at the top of Corosync's totempg.c describes the format. Corosync has one packer for both

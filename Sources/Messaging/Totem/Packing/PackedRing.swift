@@ -30,9 +30,9 @@ package struct PackedRing: Sendable {
         case failureProved(Suspicion, FailureEvidence)
         /// The sequence number of a `storeRingSequence` effect has been written to disk.
         case ringSequenceStored(UInt64)
-        /// The services above Totem have finished synchronising their state in the given ring, so application messages
+        /// The services above Totem have finished synchronizing their state in the given ring, so application messages
         /// may be sent again.
-        case synchronisationCompleted(RingID)
+        case synchronizationCompleted(RingID)
         /// Updates the peers, timeouts and limits. Settings that cannot change at run time are ignored.
         case settingsChanged(RingSettings)
         /// Forms a new ring even though the membership has not changed.
@@ -64,14 +64,14 @@ package struct PackedRing: Sendable {
 
     /// The queue that a message waits in.
     package enum Lane: Sendable, Equatable {
-        /// Ordinary messages. After a configuration change, they are not sent until `synchronisationCompleted`.
+        /// Ordinary messages. After a configuration change, they are not sent until `synchronizationCompleted`.
         case application
-        /// Messages with which the services synchronise their state after a membership change. Until
-        /// `synchronisationCompleted`, only these messages are sent.
+        /// Messages with which the services synchronize their state after a membership change. Until
+        /// `synchronizationCompleted`, only these messages are sent.
         ///
         /// As in Corosync, any that are still queued at the next membership change are sent in the new ring. Receivers
-        /// recognise them as stale by their ring ID.
-        case synchronisation
+        /// recognize them as stale by their ring ID.
+        case synchronization
     }
 
     /// The maximum message size in bytes: 1 MiB, like Corosync's `MESSAGE_SIZE_MAX`.
@@ -87,7 +87,7 @@ package struct PackedRing: Sendable {
 
     private var ring: RingProtocol
     private var applicationPacker: MessagePacker
-    private var synchronisationPacker: MessagePacker
+    private var synchronizationPacker: MessagePacker
     private var assembler = MessageAssembler()
     private var isBlocked = false
     /// A buffer that is reused between events to avoid allocations.
@@ -100,7 +100,7 @@ package struct PackedRing: Sendable {
     package init(settings: RingSettings) {
         ring = RingProtocol(settings: settings)
         applicationPacker = MessagePacker(payloadLimit: ring.framePayloadLimit)
-        synchronisationPacker = applicationPacker
+        synchronizationPacker = applicationPacker
     }
 
     /// Returns whether a packet is the Totem token. Callers use this to queue pending messages first, because messages
@@ -153,8 +153,8 @@ package struct PackedRing: Sendable {
             pass(.failureProved(suspicion, evidence), at: now, into: &effects)
         case .ringSequenceStored(let sequence):
             pass(.ringSequenceStored(sequence), at: now, into: &effects)
-        case .synchronisationCompleted(let ring):
-            pass(.synchronisationCompleted(ring), at: now, into: &effects)
+        case .synchronizationCompleted(let ring):
+            pass(.synchronizationCompleted(ring), at: now, into: &effects)
         case .settingsChanged(let settings):
             pass(.settingsChanged(settings), at: now, into: &effects)
         case .newRingRequested:
@@ -203,24 +203,24 @@ package struct PackedRing: Sendable {
     private mutating func multicast(
         _ run: MessageBatch, _ guarantee: Guarantee, _ lane: Lane, at now: Instant, into effects: inout [Effect]
     ) {
-        // Outside synchronisation, only one lane may be used, or receivers could not reassemble fragmented messages.
-        let lane = ring.queues.isSynchronising ? lane : .application
+        // Outside synchronization, only one lane may be used, or receivers could not reassemble fragmented messages.
+        let lane = ring.queues.isSynchronizing ? lane : .application
         var frames: [MessagePacker.Frame] = []
         switch lane {
         case .application: applicationPacker.add(run, guarantee) { frames.append($0) }
-        case .synchronisation: synchronisationPacker.add(run, guarantee) { frames.append($0) }
+        case .synchronization: synchronizationPacker.add(run, guarantee) { frames.append($0) }
         }
         for frame in frames { queue(frame, lane, at: now, into: &effects) }
     }
 
-    private var hasPartialFrame: Bool { applicationPacker.hasPartial || synchronisationPacker.hasPartial }
+    private var hasPartialFrame: Bool { applicationPacker.hasPartial || synchronizationPacker.hasPartial }
 
     /// Queues the partly filled frame for sending. If `max_messages` frames are already queued, it could not be sent
     /// with the next token anyway, so it stays open for more messages.
     private mutating func queuePartialFrame(at now: Instant, into effects: inout [Effect]) {
         guard ring.wantsFrames else { return }
-        if ring.queues.isSynchronising {
-            if let frame = synchronisationPacker.flush() { queue(frame, .synchronisation, at: now, into: &effects) }
+        if ring.queues.isSynchronizing {
+            if let frame = synchronizationPacker.flush() { queue(frame, .synchronization, at: now, into: &effects) }
         } else if let frame = applicationPacker.flush() {
             queue(frame, .application, at: now, into: &effects)
         }

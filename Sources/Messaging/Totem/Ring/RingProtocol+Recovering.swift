@@ -128,7 +128,7 @@ extension RingProtocol {
         gathering = Gathering(processors: ringMembers)
         failureDetector = FailureDetector(members: ringMembers, at: now)
         timers.clear(.silence)
-        queues.isSynchronising = true
+        queues.isSynchronizing = true
         enter(.operational(since: now))
     }
 

@@ -16,7 +16,7 @@ extension RingProtocol {
         var visiting = arrived
         tokenReturned(into: &effects)
         if state == .operational { token.noteLateness(settings.timeouts, at: now) }
-        let isQuiet = state == .operational && !queues.isSynchronising
+        let isQuiet = state == .operational && !queues.isSynchronizing
         token.noteIdleness(of: visiting, isQuiet: isQuiet, isRepresentative: isRepresentative, settings)
         if !token.isHeld { timers.clear(.tokenHold) }
         token.arrived(at: now)
@@ -211,9 +211,9 @@ extension RingProtocol {
         if state != .left { queues.append(frame, to: lane) }
     }
 
-    mutating func synchronisationCompleted(_ ring: RingID, into effects: inout [Effect]) {
-        guard ring == installed.ring, queues.isSynchronising else { return }
-        queues.isSynchronising = false
+    mutating func synchronizationCompleted(_ ring: RingID, into effects: inout [Effect]) {
+        guard ring == installed.ring, queues.isSynchronizing else { return }
+        queues.isSynchronizing = false
         wakeToken(into: &effects)
     }
 

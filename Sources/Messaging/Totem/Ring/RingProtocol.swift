@@ -35,7 +35,7 @@ package struct RingProtocol: Sendable {
         /// There is evidence that a suspected node is down.
         case failureProved(Suspicion, FailureEvidence)
         case ringSequenceStored(UInt64)
-        case synchronisationCompleted(RingID)
+        case synchronizationCompleted(RingID)
         case settingsChanged(RingSettings)
         case newRingRequested
         case leaveRequested
@@ -141,15 +141,15 @@ package struct RingProtocol: Sendable {
             enterGather(.requested, into: &effects)
         case (.gathering, .newRingRequested), (.committing, .newRingRequested), (.recovering, .newRingRequested):
             return  // A ring is already forming.
-        case (.idle, .packetReceived), (.idle, .timerFired), (.idle, .synchronisationCompleted),
+        case (.idle, .packetReceived), (.idle, .timerFired), (.idle, .synchronizationCompleted),
             (.idle, .newRingRequested):
             return  // The node has not started yet.
         case (_, .packetReceived(let packet, let source)):
             process(packet, from: source, isLoopback: false, into: &effects)
         case (_, .timerFired(let timer)):
             fire(timer, into: &effects)
-        case (_, .synchronisationCompleted(let ring)):
-            synchronisationCompleted(ring, into: &effects)
+        case (_, .synchronizationCompleted(let ring)):
+            synchronizationCompleted(ring, into: &effects)
         }
         drainLoopback(into: &effects)
     }

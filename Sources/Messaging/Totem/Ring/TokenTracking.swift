@@ -58,7 +58,7 @@ struct TokenTracking: Sendable, Equatable {
 
     /// Updates `idleVisitCount` and `isHeld`.
     ///
-    /// - Parameter isQuiet: Whether the ring is operational and has finished synchronising.
+    /// - Parameter isQuiet: Whether the ring is operational and has finished synchronizing.
     mutating func noteIdleness(of visiting: Token, isQuiet: Bool, isRepresentative: Bool, _ settings: RingSettings) {
         let isIdle =
             visiting.sequence == lastSequence && !(settings.cancelsHoldOnRetransmit && !visiting.requests.isEmpty)

@@ -63,7 +63,7 @@ final class AgentDriver {
     private let secretsDisk: WorkQueue
     private let loop: EventLoop
     private let log: Log
-    private let outlets: Callbacks
+    private let callbacks: Callbacks
     private lazy var runner = AgentRunner<AgentRun>(loop: loop, startsInBackground: true) { [unowned self] in
         finish($0, $1)
     }
@@ -72,12 +72,12 @@ final class AgentDriver {
     /// the secret's `description`.
     private var unwritten: [String: Secret] = [:]
 
-    init(secrets: SecretDirectory, loop: EventLoop, log: Log, outlets: Callbacks) throws(SystemCallFailure) {
+    init(secrets: SecretDirectory, loop: EventLoop, log: Log, callbacks: Callbacks) throws(SystemCallFailure) {
         self.secrets = SecretCache(secrets)
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.loop = loop
         self.log = log
-        self.outlets = outlets
+        self.callbacks = callbacks
     }
 
     func receive(_ message: Message) {
@@ -88,9 +88,9 @@ final class AgentDriver {
             secrets.stage(secret, isCopy: isCopy)
             write(secret, for: request)
         case .readSecrets:
-            secretsDisk.submit { [secrets, outlets] in
+            secretsDisk.submit { [secrets, callbacks] in
                 let known = secrets.all()
-                if !known.isEmpty { outlets.secretsRead(known) }
+                if !known.isEmpty { callbacks.secretsRead(known) }
             }
         case .livenessCheck(let answer): answer()
         case .killAll: runner.killAll()
@@ -121,19 +121,19 @@ final class AgentDriver {
             let isDevice = if case .fencer = run { true } else { false }
             outcome.conceal(values.all.withLock { $0 }, keepsOutput: isDevice && outcome.ending == .exited(0))
         }
-        outlets.finished(run, outcome)
+        callbacks.finished(run, outcome)
     }
 
     private func write(_ secret: Secret, for request: RequestID?, isRetry: Bool = false) {
         let failed = loop.makeMailbox { [weak self] (secret: Secret) in self?.retryLater(secret) }
-        secretsDisk.submit { [secrets, outlets, log] in
+        secretsDisk.submit { [secrets, callbacks, log] in
             do throws(SystemCallFailure) {
                 try secrets.flush(secret.parameter, ofResource: secret.resource)
-                if let request { outlets.respond(request, .done) }
+                if let request { callbacks.respond(request, .done) }
             } catch {
                 let text = "\(secret) is in effect, but could not be written to disk (will retry): \(error)"
                 if !isRetry { log.error(text) }
-                if let request { outlets.respond(request, .refused(ClientFailure(.failed, text))) }
+                if let request { callbacks.respond(request, .refused(ClientFailure(.failed, text))) }
                 failed.post(secret)
             }
         }

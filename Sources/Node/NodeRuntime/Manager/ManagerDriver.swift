@@ -81,7 +81,7 @@ final class ManagerDriver {
     private let nodeName: String
     private let loop: EventLoop
     private let log: Log
-    private let outlets: Callbacks
+    private let callbacks: Callbacks
     private var manager: ResourceManagerNode
     private let worker: SchedulerWorker.Settings
     private lazy var scheduler = SchedulerWorker(worker, loop: loop, log: log) { [unowned self] id, outcome in
@@ -108,11 +108,11 @@ final class ManagerDriver {
     /// offset is looked up again in each new period. `nil` before the first lookup.
     private var utcOffsetPeriod: Int64?
 
-    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Callbacks) {
+    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, callbacks: Callbacks) {
         nodeName = settings.nodeName
         self.loop = loop
         self.log = log
-        self.outlets = outlets
+        self.callbacks = callbacks
         self.worker = worker
         manager = ResourceManagerNode(settings: settings)
     }
@@ -139,7 +139,7 @@ final class ManagerDriver {
         case .configured(let nodes, let watchdog):
             process(.nodesConfigured(nodes))
             process(.watchdogConfigured(watchdog))
-        case .livenessCheck(let answer): outlets.agents.post(.livenessCheck(answer))
+        case .livenessCheck(let answer): callbacks.agents.post(.livenessCheck(answer))
         case .probed(let answer): answer()
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
         case .followFencing(let report):
@@ -165,7 +165,7 @@ final class ManagerDriver {
         guard unprivileged.add(event, of: user) else {
             let text =
                 "user \"\(user)\" has reached the limit of \(type(of: unprivileged).limit) waiting requests; try again later"
-            return outlets.respond(id, .refused(ClientFailure(.unavailable, text)))
+            return callbacks.respond(id, .refused(ClientFailure(.unavailable, text)))
         }
         if wasIdle { serveUnprivileged() }
     }
@@ -188,7 +188,7 @@ final class ManagerDriver {
     private func process(_ event: ResourceManagerNode.Event) {
         if hasEnded {
             if case .clientRequested(let id, _, _) = event {
-                outlets.respond(id, .refused(ClientFailure(.unavailable, "this node has left the cluster")))
+                callbacks.respond(id, .refused(ClientFailure(.unavailable, "this node has left the cluster")))
             }
             exitAfterAlerts()
             return
@@ -222,26 +222,26 @@ final class ManagerDriver {
         case .messaging(let request): send(request)
         case .arm(let timer, let delay): arm(timer, after: delay)
         case .cancel(let timer): timers.removeValue(forKey: timer).map(loop.cancel)
-        case .store(let id, let document, let lineage): outlets.store(id, document, lineage)
+        case .store(let id, let document, let lineage): callbacks.store(id, document, lineage)
         case .runAgent(let run, let invocation):
             if case .alert = run { alerts.insert(run) }
-            outlets.agents.post(.run(run, invocation))
-        case .terminateAgent(let run): outlets.agents.post(.terminate(run))
-        case .watchResource(let watch): outlets.watcher.post(.watch(watch))
-        case .unwatchResource(let resource): outlets.watcher.post(.unwatch(resource))
-        case .remoteLine(let request): outlets.remoteLine(request)
+            callbacks.agents.post(.run(run, invocation))
+        case .terminateAgent(let run): callbacks.agents.post(.terminate(run))
+        case .watchResource(let watch): callbacks.watcher.post(.watch(watch))
+        case .unwatchResource(let resource): callbacks.watcher.post(.unwatch(resource))
+        case .remoteLine(let request): callbacks.remoteLine(request)
         case .remoteClientMessage(let message, let remote):
-            outlets.forwardToIPCServer(.remoteClientSent(message, of: remote))
-        case .remoteClientsDisconnected(let remote): outlets.forwardToIPCServer(.remoteLeft(remote))
+            callbacks.forwardToIPCServer(.remoteClientSent(message, of: remote))
+        case .remoteClientsDisconnected(let remote): callbacks.forwardToIPCServer(.remoteLeft(remote))
         case .computeSchedule(let id, let snapshot, let now): scheduler.compute(id, document: snapshot, now: now)
         case .storeSecret(let secret, let isCopy, let request):
-            outlets.agents.post(.storeSecret(secret, isCopy: isCopy, request))
-        case .readSecrets: outlets.agents.post(.readSecrets)
+            callbacks.agents.post(.storeSecret(secret, isCopy: isCopy, request))
+        case .readSecrets: callbacks.agents.post(.readSecrets)
         case .respond(let id, let response):
             // A client must see the events for a request before it sees the response.
             publishPendingEvents()
-            outlets.respond(id, response)
-        case .changeFiles(let order): outlets.changeFiles(order)
+            callbacks.respond(id, response)
+        case .changeFiles(let order): callbacks.changeFiles(order)
         case .publish(let event):
             log.info("event \(event.rendered)")
             publish(event)
@@ -263,7 +263,7 @@ final class ManagerDriver {
 
     private func sendAll() {
         if unsent.isEmpty { return }
-        outlets.send(unsent)
+        callbacks.send(unsent)
         unsent = []
         batching.sent(at: .now())
     }
@@ -276,7 +276,7 @@ final class ManagerDriver {
     private func publishPendingEvents() {
         if unpublishedEvents.isEmpty { return }
         log.keep(unpublishedEvents)
-        for event in unpublishedEvents { outlets.publish(event) }
+        for event in unpublishedEvents { callbacks.publish(event) }
         unpublishedEvents = []
     }
 
@@ -288,7 +288,7 @@ final class ManagerDriver {
         pendingExit = nil
         sendAll()
         publishPendingEvents()
-        outlets.exit(reason)
+        callbacks.exit(reason)
     }
 
     private func arm(_ timer: ResourceManagerNode.Timer, after delay: Duration) {

@@ -21,7 +21,7 @@ struct PacemakerThread {
             .init(
                 executor: agents.executor, fencer: agents.fencer, group: settings.cluster.lockstep.group,
                 hasSockets: settings.socketLocations.contains(.machine)), loop: loopWorker.loop,
-            outlets: .init(
+            callbacks: .init(
                 submit: { manager.post(.client($0, $1, by: $2)) },
                 sendToRemote: { manager.post(.remoteClientReply($0, of: $1)) }, work: { workshop.perform($0) }),
             report: { log.warning($0) })

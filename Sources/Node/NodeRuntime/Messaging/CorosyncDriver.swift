@@ -35,31 +35,31 @@ final class CorosyncDriver {
     private let access: AccessList
     private let reloads: CorosyncReloadMonitor
     private let loop: EventLoop
-    private let outlets: Callbacks
+    private let callbacks: Callbacks
 
-    init(_ settings: NodeSettings, loop: EventLoop, log: Log, outlets: Callbacks) {
+    init(_ settings: NodeSettings, loop: EventLoop, log: Log, callbacks: Callbacks) {
         let cluster = settings.cluster
         let votes = Dictionary(cluster.nodes.map { ($0.id, $0.votes) }) { first, _ in first }
         let table = VoteTable(votes: votes, expected: cluster.expectedVotes, isTwoNode: cluster.quorum.isTwoNode)
         self.loop = loop
-        self.outlets = outlets
-        reloads = CorosyncReloadMonitor(loop: loop, log: log, reloaded: outlets.reloaded)
+        self.callbacks = callbacks
+        reloads = CorosyncReloadMonitor(loop: loop, log: log, reloaded: callbacks.reloaded)
         messaging = CorosyncMessaging(
             .init(localNode: settings.local.id, group: .resourceManager, votes: table), loop: loop,
-            outlets: .init(
+            callbacks: .init(
                 deliver: { event in
                     if case .quorumChanged(let view) = event {
                         let state = view.isQuorate ? "has quorum" : "has no quorum"
                         log.notice("corosync: ring \(view.ring), members \(view.members); this partition \(state)")
                     }
-                    outlets.deliver(event)
+                    callbacks.deliver(event)
                 },
-                failed: { outlets.failed("messaging by corosync: \($0)") },
+                failed: { callbacks.failed("messaging by corosync: \($0)") },
                 connected: { log.notice("using corosync for messaging; the local node ID is \($0)") }))
         aisMessaging = CorosyncMessaging(
             .init(localNode: settings.local.id, group: .ais, votes: table), loop: loop,
-            outlets: .init(
-                deliver: outlets.deliverAIS, failed: { outlets.failed("messaging by corosync: \($0)") },
+            callbacks: .init(
+                deliver: callbacks.deliverAIS, failed: { callbacks.failed("messaging by corosync: \($0)") },
                 connected: { _ in }))
         access = AccessList(users: cluster.lockstep.allowedUsers, groups: cluster.lockstep.allowedGroups)
     }
@@ -78,7 +78,7 @@ final class CorosyncDriver {
             messaging.stop()
             aisMessaging.stop()
             reloads.stop()
-            outlets.stopped()
+            callbacks.stopped()
             loop.stop()
         }
     }

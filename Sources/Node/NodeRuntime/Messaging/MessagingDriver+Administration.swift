@@ -12,27 +12,27 @@ extension MessagingDriver {
         switch request {
         case .observeTransport: process(.transportObserved(observe()))
         case .resetStatistics: transport?.resetCounters()
-        case .reload(let requester): outlets.nodeRequest(.reload(requester: requester))
-        case .tune(let changes): outlets.nodeRequest(.tune(changes))
+        case .reload(let requester): callbacks.nodeRequest(.reload(requester: requester))
+        case .tune(let changes): callbacks.nodeRequest(.tune(changes))
         case .changeKeys(let phase): changeKeys(phase: phase)
-        case .reopenLogs: outlets.nodeRequest(.reopenLogs)
-        case .leave: outlets.nodeRequest(.leave)
-        case .end(let reason): outlets.nodeRequest(.end(reason: reason))
+        case .reopenLogs: callbacks.nodeRequest(.reopenLogs)
+        case .leave: callbacks.nodeRequest(.leave)
+        case .end(let reason): callbacks.nodeRequest(.end(reason: reason))
         case .readSystem(let resource): process(.systemRead(resource, SystemLoad.now(resource)))
         case .watchdog(let request):
-            if let watchdog = outlets.watchdog { watchdog(request) } else { runningWitnessThreads()?.send(request) }
+            if let watchdog = callbacks.watchdog { watchdog(request) } else { runningWitnessThreads()?.send(request) }
         case .witness(.exchange(let number, let request, let witness)):
             runningWitnessThreads()?.exchange(number, request, with: witness)
-        case .witness(.store(let number, let memory)): outlets.storeWitnessMemory(number, memory)
-        case .witness(.problemChanged(let problem)): outlets.deliver(.failureDetection(.witnessProblem(problem)))
+        case .witness(.store(let number, let memory)): callbacks.storeWitnessMemory(number, memory)
+        case .witness(.problemChanged(let problem)): callbacks.deliver(.failureDetection(.witnessProblem(problem)))
         // Leaving cannot begin while the effects of another event are being performed.
         case .witness(.leave): loop.schedule(at: .origin) { [unowned self] in finishHandover() }
         }
     }
 
     private func runningWitnessThreads() -> WitnessThreads? {
-        do { if witnessThreads == nil { witnessThreads = try outlets.startWitnessThreads() } } catch {
-            outlets.nodeRequest(.end(reason: "cannot start the threads for the witness: \(error)"))
+        do { if witnessThreads == nil { witnessThreads = try callbacks.startWitnessThreads() } } catch {
+            callbacks.nodeRequest(.end(reason: "cannot start the threads for the witness: \(error)"))
         }
         return witnessThreads
     }
@@ -41,10 +41,10 @@ extension MessagingDriver {
     /// than configured. With watchdog fencing, the other nodes rely on the watchdog to reset this node in time.
     func requireWatchdog(_ outcome: WatchdogOutcome) {
         switch outcome {
-        case .failed(let reason): outlets.nodeRequest(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
+        case .failed(let reason): callbacks.nodeRequest(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
         case .armed(let timeout) where timeout > watchdogTimeout:
-            outlets.watchdog?(.disarm)
-            outlets.nodeRequest(
+            callbacks.watchdog?(.disarm)
+            callbacks.nodeRequest(
                 .end(
                     reason:
                         "watchdog_fencing requires a watchdog timeout of at most \(watchdogTimeout.timeText), "

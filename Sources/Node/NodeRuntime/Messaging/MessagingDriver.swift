@@ -17,7 +17,7 @@ internal import Totem
 final class MessagingDriver {
     let loop: EventLoop
     let log: Log
-    let outlets: Callbacks
+    let callbacks: Callbacks
     var settings: ClusterSettings
     let localNode: NodeID
     /// This node's progress in replacing the cluster key; `.settled` if no key change is in progress.
@@ -67,11 +67,11 @@ final class MessagingDriver {
     init(
         _ settings: ClusterSettings, map: ConfigurationMap, localNode: NodeID, stored: RingStateStore.Stored,
         roles: Roles,
-        loop: EventLoop, log: Log, outlets: Callbacks
+        loop: EventLoop, log: Log, callbacks: Callbacks
     ) {
         self.loop = loop
         self.log = log
-        self.outlets = outlets
+        self.callbacks = callbacks
         self.roles = roles
         addressWatch = LinkAddressMonitor(loop: loop, log: log)
         self.settings = settings
@@ -135,7 +135,7 @@ final class MessagingDriver {
                 )
             }
             process(.started)
-        } catch { outlets.failed(error) }
+        } catch { callbacks.failed(error) }
     }
 
     /// Opens the transport: plain UDP if that is configured, and otherwise the built-in kronosnet. libknet is used if
@@ -169,7 +169,7 @@ final class MessagingDriver {
         case .linkChanged: process(.linkChanged)
         case .daemonMissing(let node): process(.daemonMissing(node))
         case .probeAnswered(let node): process(.probeAnswered(node))
-        case .packetsUnreadable(let node): outlets.deliver(.packetsUnreadable(from: node))
+        case .packetsUnreadable(let node): callbacks.deliver(.packetsUnreadable(from: node))
         case .mtuChanged(let bytes): log.debug("packets of up to \(bytes) bytes are sent without fragmentation")
         case .reported(let level, let text): log.write(level, text)
         }
@@ -262,18 +262,18 @@ final class MessagingDriver {
             }
         case .cancel(let timer):
             if let running = timers.removeValue(forKey: timer) { loop.cancel(running) }
-        case .deliver(let event, _): outlets.deliver(event)
-        case .storeRingSequence(let sequence): outlets.storeRingSequence(sequence)
-        case .storeExpectedVotes(let votes): outlets.storeExpectedVotes(votes)
+        case .deliver(let event, _): callbacks.deliver(event)
+        case .storeRingSequence(let sequence): callbacks.storeRingSequence(sequence)
+        case .storeExpectedVotes(let votes): callbacks.storeExpectedVotes(votes)
         case .configurationOutdated(let own, let newest):
-            outlets.failed(
+            callbacks.failed(
                 TransportFailure(
                     "this node has config_version \(own), but another node has \(newest). "
                         + "Copy the newest corosync.conf to this node"))
         case .report(let report):
             log.write(report.level, report.text)
-            if let interruption = report.interruption { outlets.ringFormed(report.text, interruption) }
-        case .deliverMessages, .deliverFragment, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
+            if let interruption = report.interruption { callbacks.ringFormed(report.text, interruption) }
+        case .deliverMessages, .deliverFragment, .synchronized, .votingBegan, .quorumChanged, .flowControlChanged,
             .administration, .configurationVersion:
             break  // The local services handle these.
         }
@@ -333,7 +333,7 @@ final class MessagingDriver {
         for timer in serviceTimers.values { loop.cancel(timer) }
         (timers, serviceTimers) = ([:], [:])
         clientServer?.close()
-        guard !keepsWatchdog, outlets.watchdog != nil || witnessThreads != nil else { return closeLinks() }
+        guard !keepsWatchdog, callbacks.watchdog != nil || witnessThreads != nil else { return closeLinks() }
         shutdown = .disarming
         perform(.watchdog(.disarm))
     }
@@ -342,7 +342,7 @@ final class MessagingDriver {
         shutdown = .leaving
         loop.schedule(after: Self.flushTime) { [unowned self] in
             transport?.abandon()
-            outlets.stopped()
+            callbacks.stopped()
             loop.stop()
         }
     }

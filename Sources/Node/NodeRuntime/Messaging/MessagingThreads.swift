@@ -84,7 +84,7 @@ final class MessagingThreads {
         let mailbox = loopWorker.mailbox
         let driver = CorosyncDriver(
             settings, loop: loopWorker.loop, log: log,
-            outlets: .init(
+            callbacks: .init(
                 deliver: { event in
                     manager.post(.messaging(event))
                     if case .quorumChanged(let view) = event { own.post(.ringFormed("corosync's ring \(view.ring)")) }
@@ -101,7 +101,7 @@ final class MessagingThreads {
 
     private func startMessaging(
         _ loopWorker: sending LoopWorker<MessagingDriver.Message>, stored: RingStateStore.Stored,
-        _ outlets: MessagingDriver.Callbacks
+        _ callbacks: MessagingDriver.Callbacks
     ) throws {
         let log = log
         let system = settings.cluster.system
@@ -109,7 +109,7 @@ final class MessagingThreads {
             settings.cluster, map: Node.map(settings, isInitial: true), localNode: settings.local.id, stored: stored,
             roles: MessagingDriver.Roles(
                 processID: UInt32(getpid()),
-                socketLocations: settings.socketLocations), loop: loopWorker.loop, log: log, outlets: outlets)
+                socketLocations: settings.socketLocations), loop: loopWorker.loop, log: log, callbacks: callbacks)
         loopWorker.setReceiver { driver.receive($0) }
         let thread = try LoopWorker.start(loopWorker, name: "messaging") {
             switch Scheduling.raiseCallingThread(system) {

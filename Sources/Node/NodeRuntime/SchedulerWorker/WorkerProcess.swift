@@ -103,7 +103,7 @@ final class WorkerProcess {
         isReaped = true
         switch Subprocess.Termination(waitStatus: status) {
         case .exited(let code): end("exit status \(code)")
-        case .signalled(let signal): end("signal \(signal)")
+        case .signaled(let signal): end("signal \(signal)")
         }
     }
 

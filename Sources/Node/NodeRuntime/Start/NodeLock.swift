@@ -8,7 +8,7 @@ package final class NodeLock {
     ///
     /// - Throws: if another daemon holds the lock; the message includes its process ID.
     package init(path: String) throws(DaemonFailure) {
-        // The property is assigned last, because `deinit` also runs when a fully initialised object throws, and would
+        // The property is assigned last, because `deinit` also runs when a fully initialized object throws, and would
         // close the descriptor twice.
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
         if descriptor < 0 { throw DaemonFailure(.system, "\(path): \(String(cString: strerror(errno)))") }

@@ -12,9 +12,9 @@ package let agentLevel = CommandLevel(
     "ra", ["resource-agents"], "List and describe resource agents",
     [
         Command("classes", "List agent classes and OCF providers") { session, _ in
-            let catalogue = session.agents.catalogue
+            let catalog = session.agents.catalog
             session.console.print("lsb")
-            session.console.print("ocf / " + catalogue.providers.joined(separator: " "))
+            session.console.print("ocf / " + catalog.providers.joined(separator: " "))
             for name in ["service", "stonith", "systemd"] { session.console.print(name) }
         },
         Command(
@@ -30,13 +30,13 @@ package let agentLevel = CommandLevel(
                     "ra list: unknown agent class \"\(word)\", expected \(list(names, last: "or"))",
                     advice: suggestion(for: word, among: names))
             }
-            let types = session.agents.catalogue.types(of: standard, provider: arguments.word(1))
+            let types = session.agents.catalog.types(of: standard, provider: arguments.word(1))
             printColumns(Array(Set(types)).sorted(), session.console)
         },
         Command("providers", "List the providers of an OCF agent", usage: ["TYPE [CLASS]"], words: [.agent]) {
             session, arguments in
             guard let type = arguments.word(0) else { throw CommandFailure.usage("ra providers: no agent specified") }
-            let found = session.agents.catalogue.alternatives(ofType: type).compactMap(\.provider)
+            let found = session.agents.catalog.alternatives(ofType: type).compactMap(\.provider)
             guard !found.isEmpty else {
                 throw CommandFailure.noSuchObject("no OCF provider has an agent named \"\(type)\"")
             }
@@ -84,7 +84,7 @@ private func showAgent(_ session: Session, _ arguments: Arguments) throws {
     guard var metadata = session.agents.metadata(of: agent) else {
         throw CommandFailure(
             .notInstalled, "agent \(agent) is not installed on this node, or returned no metadata",
-            advice: suggestion(for: agent.type, among: session.agents.catalogue.types(of: agent.standard)))
+            advice: suggestion(for: agent.type, among: session.agents.catalog.types(of: agent.standard)))
     }
     if agent.standard == .stonith {
         metadata.parameters += daemonMetadata(CompatibleTool.pacemakerFenced.rawValue)?.parameters ?? []

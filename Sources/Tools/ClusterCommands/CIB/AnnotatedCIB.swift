@@ -10,8 +10,8 @@ package struct AnnotatedCIB {
         case namespace
         /// Prints a marker line before each element where the access level changes.
         case text
-        /// Colours every element by its access level.
-        case colour = "color"
+        /// Colors every element by its access level.
+        case color = "color"
     }
 
     private let form: Form
@@ -35,7 +35,7 @@ package struct AnnotatedCIB {
         _ element: XMLElement, _ access: AccessTree, around: AccessLevel?, indentation: String
     ) {
         let isChange = access.level != around
-        let (colour, plain) = form == .colour ? ("\u{1b}[\(access.level.colour)m", "\u{1b}[0m") : ("", "")
+        let (color, plain) = form == .color ? ("\u{1b}[\(access.level.color)m", "\u{1b}[0m") : ("", "")
         if isChange, form == .text {
             if around != nil { text += indentation + "\n" }
             text += "\(indentation)vvv---[ \(access.level.title) ]---vvv\n"
@@ -45,7 +45,7 @@ package struct AnnotatedCIB {
         if isChange, form == .namespace { tag.name = access.level.prefix + ":" + element.name }
         if let namespaces { tag.attributes += namespaces.attributes }
         namespaces = nil
-        text += indentation + colour
+        text += indentation + color
         guard !element.children.isEmpty else {
             text += tag.compact() + plain + "\n"
             return
@@ -55,7 +55,7 @@ package struct AnnotatedCIB {
         for (child, inner) in zip(element.children, access.children) {
             draw(child, inner, around: access.level, indentation: indentation + "  ")
         }
-        text += "\(indentation)\(colour)</\(tag.name)>\(plain)\n"
+        text += "\(indentation)\(color)</\(tag.name)>\(plain)\n"
     }
 }
 
@@ -82,7 +82,7 @@ extension AccessLevel {
 
     fileprivate var title: String { self == .none ? "~DENIED~" : word.uppercased() }
 
-    fileprivate var colour: Int {
+    fileprivate var color: Int {
         switch self {
         case .none: 31
         case .read: 34

@@ -22,7 +22,7 @@ func showConfiguration(_ session: Session, _ arguments: Arguments) throws {
         return session.console.write("<?xml version=\"1.0\" ?>\n" + document.formatted())
     }
     let text = session.configurationText(
-        of: draft.configuration, style: session.console.usesColour ? .coloured : .plain)
+        of: draft.configuration, style: session.console.usesColor ? .colored : .plain)
     let console = session.console
     for object in objects {
         let lines = text.render(object)

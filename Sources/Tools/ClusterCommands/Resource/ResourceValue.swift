@@ -5,7 +5,7 @@ package import XMLTree
 
 /// A parameter, meta attribute or utilization value that `crm_resource` shows, sets or deletes.
 ///
-/// - Source: the behaviour of `crm_resource --get-parameter`, `--set-parameter` and `--delete-parameter` in Pacemaker
+/// - Source: the behavior of `crm_resource --get-parameter`, `--set-parameter` and `--delete-parameter` in Pacemaker
 ///   2.1.5.
 package struct ResourceValue {
     package var name: String

@@ -6,7 +6,7 @@ extension ConfigurationDraft {
     /// Resolves the targets of start, stop, manage and similar commands. A tag expands to its members. A cloned
     /// resource resolves to its clone, so that their meta attributes never conflict. A group member resolves to itself.
     ///
-    /// - Source: the behaviour of `crm resource start`, `manage` and `maintenance` in crmsh 4.4.1.
+    /// - Source: the behavior of `crm resource start`, `manage` and `maintenance` in crmsh 4.4.1.
     func resolveTargets(_ ids: [String]) -> [String] {
         ids.flatMap(expandTag).map { clone(around: $0)?.id ?? $0 }.uniqued
     }

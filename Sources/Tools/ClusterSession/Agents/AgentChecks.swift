@@ -13,7 +13,7 @@ extension Session {
     ) -> ConfigurationText {
         let agents = agents
         return ConfigurationText(of: configuration, style: style, breaksLines: breaksLines) { type in
-            agents.catalogue.alternatives(ofType: type).contains { $0.provider == "heartbeat" }
+            agents.catalog.alternatives(ofType: type).contains { $0.provider == "heartbeat" }
         }
     }
 
@@ -24,8 +24,8 @@ extension Session {
     package func resolveAgent(_ statement: inout ConfigurationStatement) throws(CommandFailure) {
         guard let typed = statement.unresolvedAgent else { return }
         let type = typed.hasPrefix("ocf:") ? String(typed.dropFirst(4)) : typed
-        let catalogue = agents.catalogue
-        let found = catalogue.alternatives(ofType: type)
+        let catalog = agents.catalog
+        let found = catalog.alternatives(ofType: type)
         let preferred = ["heartbeat", "pacemaker", "lockstep"].lazy.compactMap { provider in
             found.first { $0.provider == provider }
         }
@@ -35,7 +35,7 @@ extension Session {
         else {
             throw .noSuchObject(
                 "agent \"\(typed)\" is not installed on this node (searched all ocf providers)",
-                advice: suggestion(for: type, among: catalogue.types(of: .ocf))
+                advice: suggestion(for: type, among: catalog.types(of: .ocf))
                     ?? "To list the agents, run: \(programName) ra list ocf. To use an agent that is not installed here, "
                     + "specify it as CLASS:PROVIDER:TYPE."
             )
@@ -54,7 +54,7 @@ extension Session {
             let agent = AgentReference(of: element),
             agent.standard == .ocf || agent.standard == .stonith, agents.metadataText(of: agent) == nil
         else { return }
-        let known = agents.catalogue.agents.filter { $0.standard == agent.standard && $0.provider == agent.provider }
+        let known = agents.catalog.agents.filter { $0.standard == agent.standard && $0.provider == agent.provider }
         throw CommandFailure(
             .notInstalled, "\(element.id ?? ""): agent \(agent) is not installed on this node",
             advice: [

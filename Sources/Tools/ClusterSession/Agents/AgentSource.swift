@@ -3,7 +3,7 @@ package import Agents
 /// Looks up and runs agents: the installed ones, or a fixed list in tests.
 package protocol AgentSource: AnyObject {
     /// The available agents.
-    var catalogue: AgentCatalog { get }
+    var catalog: AgentCatalog { get }
     /// Returns the agent's parsed metadata, or `nil` if it is not installed or does not respond.
     func metadata(of agent: AgentReference) -> AgentMetadata?
     /// Returns the agent's metadata as raw XML.

@@ -9,7 +9,7 @@ package final class InstalledAgents: AgentSource {
     private let directories: AgentDirectories
     private var known: [AgentReference: AgentMetadata?] = [:]
     /// The list of installed agents. It is loaded lazily, because most commands do not need it.
-    package private(set) lazy var catalogue = readCatalogue()
+    package private(set) lazy var catalog = readCatalog()
 
     package init(directories: AgentDirectories) { self.directories = directories }
 
@@ -47,7 +47,7 @@ package final class InstalledAgents: AgentSource {
         return metadata
     }
 
-    private func readCatalogue() -> AgentCatalog {
+    private func readCatalog() -> AgentCatalog {
         let providers = directories.ocfDirectories.flatMap { directory in
             directoryEntries(directory).filter { $0 != "fence" && $0 != ".ocf-shellfuncs" }.map { provider in
                 AgentCatalog.Listing(directory: provider, names: programs(in: directory + "/" + provider))

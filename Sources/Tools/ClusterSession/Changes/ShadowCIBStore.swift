@@ -95,7 +95,7 @@ extension Session {
     }
 
     /// Where new shadow CIBs are copied from. This is the live cluster, except that the Pacemaker-compatible tools
-    /// honour `CIB_file`.
+    /// honor `CIB_file`.
     private var shadowOriginSource: CIBSource {
         guard !commandLine.isEmpty, let path = environment["CIB_file"], !path.isEmpty else { return .cluster }
         return .file(path)

@@ -12,8 +12,8 @@ package let globalOptions: [CommandOption] = [
     CommandOption("confirm-within", value: "TIME", "Roll the change back unless it is confirmed in time"),
     CommandOption("force", "F", "Proceed despite warnings"),
     CommandOption(
-        "colour", value: "WHEN", choices: ["auto", "always", "never"],
-        "Use colour: always, never or auto (on a terminal)"),
+        "color", value: "WHEN", choices: ["auto", "always", "never"],
+        "Use color: always, never or auto (on a terminal)"),
     CommandOption("help", "h", "Show help for the command"),
 ]
 

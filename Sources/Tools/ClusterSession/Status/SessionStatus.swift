@@ -54,10 +54,10 @@ extension Session {
 }
 
 extension StatusView {
-    /// Creates status display settings that use colours if the console supports them.
+    /// Creates status display settings that use colors if the console supports them.
     package init(_ console: Console) {
         self.init()
-        guard console.usesColour else { return }
+        guard console.usesColor else { return }
         emphasis = { text, emphasis in
             let style: TextStyle =
                 switch emphasis {

@@ -176,7 +176,7 @@ private struct FencingSetup {
 
     mutating func chooseAgent() throws(CommandFailure) {
         let traits = session.facilities.fencingHardware()
-        let installed = session.agents.catalogue.types(of: .stonith)
+        let installed = session.agents.catalog.types(of: .stonith)
         if answers.agent == nil {
             for way in traits.ways { console.note("\(way.finding): \(way.agent)") }
             let first = traits.ways.first

@@ -17,10 +17,10 @@ extension ConfigurationDraft {
         }
         var index = holder.children.endIndex
         if let place {
-            guard let neighbour = holder.children.firstIndex(where: { $0.id == place.member }) else {
+            guard let neighbor = holder.children.firstIndex(where: { $0.id == place.member }) else {
                 throw .noSuchObject("group \(group) has no member \"\(place.member)\"")
             }
-            index = place.isAfter ? neighbour + 1 : neighbour
+            index = place.isAfter ? neighbor + 1 : neighbor
         }
         let position = index
         configuration.withChild("resources") { resources in

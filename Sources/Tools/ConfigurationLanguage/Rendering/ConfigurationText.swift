@@ -9,16 +9,16 @@ package struct ConfigurationStyle: Sendable {
     package var value: @Sendable (String) -> String
     package var score: @Sendable (String) -> String
 
-    /// No colours.
+    /// No colors.
     package static let plain = ConfigurationStyle(
         keyword: { $0 }, identifier: { $0 }, attribute: { $0 }, value: { $0 }, score: { $0 })
 
-    /// Colours for a terminal.
-    package static let coloured = ConfigurationStyle(
-        keyword: { coloured($0, 36) }, identifier: { coloured($0, 1) }, attribute: { coloured($0, 34) },
-        value: { coloured($0, 32) }, score: { coloured($0, 33) })
+    /// Colors for a terminal.
+    package static let colored = ConfigurationStyle(
+        keyword: { colored($0, 36) }, identifier: { colored($0, 1) }, attribute: { colored($0, 34) },
+        value: { colored($0, 32) }, score: { colored($0, 33) })
 
-    private static func coloured(_ text: String, _ code: Int) -> String {
+    private static func colored(_ text: String, _ code: Int) -> String {
         text.isEmpty ? text : "\u{1b}[\(code)m\(text)\u{1b}[0m"
     }
 }

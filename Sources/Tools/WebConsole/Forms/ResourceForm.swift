@@ -51,8 +51,8 @@ struct ResourceForm: ConfigurationForm {
 
     /// Creates the form of a new primitive, with the operations that its agent advises.
     init(agent name: String, _ session: Session) throws {
-        // Reading metadata runs the agent, so only names from the catalogue are accepted.
-        guard let agent = session.agents.catalogue.agents.first(where: { $0.description == name }) else {
+        // Reading metadata runs the agent, so only names from the catalog are accepted.
+        guard let agent = session.agents.catalog.agents.first(where: { $0.description == name }) else {
             throw CommandFailure.noSuchObject("agent \"\(name)\" is not installed on this node")
         }
         let metadata = session.agents.metadata(of: agent)

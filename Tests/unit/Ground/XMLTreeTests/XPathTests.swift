@@ -40,7 +40,7 @@ import XMLTree
     }
 }
 
-@Suite struct XMLSerialisingTests {
+@Suite struct XMLSerializingTests {
     @Test func whatXMLCannotHoldIsReplaced() throws {
         let text = "a\u{0}b\u{1B}c\u{FFFE}d\u{FFFF}e\u{FFFD}\u{10FFFF}\t\n\r"
         let read = try XMLElement(parsing: XMLElement("x", ["y": text]).formatted())

@@ -142,7 +142,7 @@ private func ends(_ process: Int32) -> Bool {
     }
 
     @Test func aProgramKilledExternallyIsReported() throws {
-        #expect(try outcome(of: shell("kill -s KILL $$")).ending == .signalled(9))
+        #expect(try outcome(of: shell("kill -s KILL $$")).ending == .signaled(9))
     }
 
     @Test func theFirstExecutableThatExistsRuns() throws {

@@ -58,8 +58,8 @@ import XMLTree
     }
 }
 
-@Suite struct AgentCatalogueTests {
-    private let catalogue = AgentCatalog(
+@Suite struct AgentCatalogTests {
+    private let catalog = AgentCatalog(
         providers: [
             .init(directory: "/usr/lib/ocf/resource.d/heartbeat", names: ["IPaddr2", "Dummy", ".ocf-shellfuncs"]),
             .init(directory: "/usr/lib/ocf/resource.d/pacemaker/", names: ["Dummy"]),
@@ -69,16 +69,16 @@ import XMLTree
         initScripts: ["cron", "README", ".depend"], units: ["nginx.service", "nginx.service", "x.mount"])
 
     @Test func agentsAreListedByStandardAndProvider() {
-        #expect(catalogue.providers == ["heartbeat", "lockstep", "pacemaker"])
-        #expect(catalogue.types(of: .ocf, provider: "heartbeat") == ["Dummy", "IPaddr2"])
-        #expect(catalogue.types(of: .stonith) == ["fence_apc", "fence_ipmilan"])
-        #expect(catalogue.types(of: .lsb) == ["cron"])
-        #expect(catalogue.types(of: .systemd) == ["nginx", "x.mount"])
+        #expect(catalog.providers == ["heartbeat", "lockstep", "pacemaker"])
+        #expect(catalog.types(of: .ocf, provider: "heartbeat") == ["Dummy", "IPaddr2"])
+        #expect(catalog.types(of: .stonith) == ["fence_apc", "fence_ipmilan"])
+        #expect(catalog.types(of: .lsb) == ["cron"])
+        #expect(catalog.types(of: .systemd) == ["nginx", "x.mount"])
     }
 
     @Test func aTypeAloneMayMeanSeveralAgents() {
-        #expect(catalogue.alternatives(ofType: "Dummy").map(\.provider) == ["heartbeat", "lockstep", "pacemaker"])
-        #expect(catalogue.alternatives(ofType: "None").isEmpty)
+        #expect(catalog.alternatives(ofType: "Dummy").map(\.provider) == ["heartbeat", "lockstep", "pacemaker"])
+        #expect(catalog.alternatives(ofType: "None").isEmpty)
     }
 }
 

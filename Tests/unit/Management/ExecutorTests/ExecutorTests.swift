@@ -188,7 +188,7 @@ func request(
     @Test(arguments: [
         (AgentOutcome.Ending.exited(0), ExecutionStatus.done, ResultCode.ok),
         (.exited(7), .done, .notRunning),
-        (.signalled(11), .error, .genericError),
+        (.signaled(11), .error, .genericError),
         (.timedOut, .timedOut, .genericError),
         (.notStarted(.missing("/x")), .notInstalled, .notInstalled),
         (.notStarted(.notExecutable("/x")), .error, .insufficientPrivileges),

@@ -28,8 +28,8 @@ import XMLTree
     /// A connection that was started as run 1, with the name `c` from the daemon.
     private func connected() throws -> RemoteConnection {
         var connection = RemoteConnection(node: "r1")
-        let dialled = connection.receive(.operationRequested(AgentRunID(1), request("start")))
-        #expect(dialled.contains(.socket(.open(socket(1), RemoteAddress(host: "10.0.0.9")))))
+        let dialed = connection.receive(.operationRequested(AgentRunID(1), request("start")))
+        #expect(dialed.contains(.socket(.open(socket(1), RemoteAddress(host: "10.0.0.9")))))
         let greeting = try #require(sent(connection.receive(.socketChanged(.opened(socket(1))))).first)
         #expect(greeting["lrmd_op"] == "register" && greeting["lrmd_is_ipc_provider"] == "true")
         let reply = XMLElement(

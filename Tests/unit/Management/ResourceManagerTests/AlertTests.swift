@@ -33,7 +33,7 @@ import Testing
 
     @Test func aNodeTellsOfItsOwnOperations() throws {
         let cluster = try pair(plain)
-        cluster.behaviour = { _, _, operation in operation == "promote" ? (1, .milliseconds(10)) : nil }
+        cluster.behavior = { _, _, operation in operation == "promote" ? (1, .milliseconds(10)) : nil }
         try cluster.addWeb()
         cluster.run(.seconds(3))
         // Probes found what was expected.
@@ -75,7 +75,7 @@ import Testing
 
     @Test func allTellOfFencing() throws {
         let cluster = try pair(plain)
-        cluster.fenceBehaviour = { _ in (1, .milliseconds(10)) }
+        cluster.fenceBehavior = { _ in (1, .milliseconds(10)) }
         let request = cluster.request(1, .fence(node: "n2", action: .reboot))
         cluster.run(.seconds(2))
         #expect(cluster.response(1, request) != nil)
@@ -139,7 +139,7 @@ import Testing
 
     @Test func aHungProgramDelaysNothingAndIsReported() throws {
         let cluster = try pair(plain, "<alert id='h' path='/hangs'/>")
-        cluster.alertBehaviour = { $0 == "/hangs" ? (.timedOut, .seconds(30)) : (.exited(0), .zero) }
+        cluster.alertBehavior = { $0 == "/hangs" ? (.timedOut, .seconds(30)) : (.exited(0), .zero) }
         try cluster.addWeb()
         cluster.run(.seconds(3))
         #expect(cluster.alerts.count == 4)
@@ -149,7 +149,7 @@ import Testing
 
     @Test func ofAProgramThatHangsNoMoreThanAHundredRun() throws {
         let cluster = try pair("<alert id='h' path='/hangs'><select><select_attributes/></select></alert>")
-        cluster.alertBehaviour = { _ in (.timedOut, .seconds(30)) }
+        cluster.alertBehavior = { _ in (.timedOut, .seconds(30)) }
         for number in 1...130 {
             let change = NodeAttributeChange(node: "n1", name: "a", value: String(number), lifetime: .reboot)
             cluster.request(1, .setAttribute(change))

@@ -44,7 +44,7 @@ import XMLTree
 
     @Test func anAgentThatOnlySaysItReloadsCostsARestartInPlaceAndNoFailure() throws {
         let cluster = try pair()
-        cluster.behaviour = { _, _, operation in operation == "reload" ? (3, .milliseconds(10)) : nil }
+        cluster.behavior = { _, _, operation in operation == "reload" ? (3, .milliseconds(10)) : nil }
         let before = cluster.operations.count
         try change(cluster, to: "blue")
         #expect(
@@ -106,7 +106,7 @@ import XMLTree
     @Test func aDegradedMonitorCausesNothing() throws {
         let cluster = try pair()
         let before = cluster.operations.count
-        cluster.behaviour = { _, _, operation in operation == "monitor" ? (190, .milliseconds(10)) : nil }
+        cluster.behavior = { _, _, operation in operation == "monitor" ? (190, .milliseconds(10)) : nil }
         cluster.run(.seconds(25))
         #expect(cluster.operations[before...].allSatisfy { $0 == "n1 web monitor" })
         #expect(!cluster[1].document.status.compact().contains("fail-count"))
@@ -124,7 +124,7 @@ import XMLTree
         cluster.start(1)
         cluster.start(2)
         cluster.run(.milliseconds(100))
-        cluster.behaviour = { node, _, operation in
+        cluster.behavior = { node, _, operation in
             operation == "monitor" && cluster.nodes[0].active.contains("web") ? (0, .seconds(15)) : nil
         }
         try cluster.addWeb()

@@ -28,7 +28,7 @@ import XMLTree
     @Test func aBusyMachineHasLessToDo() throws {
         func starts(threshold: String) throws -> Int {
             let cluster = TestCluster(1)
-            cluster.behaviour = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
+            cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
             cluster.start(1, document: try document("load-threshold", threshold))
             cluster.run(.seconds(1))
             cluster.give(1, .loadMeasured(3))
@@ -47,7 +47,7 @@ import XMLTree
     func aLargeMachineHasMoreToDo(limit: String, processors: Int, expected: Int) throws {
         let cluster = TestCluster(2)
         cluster.processors[2] = processors
-        cluster.behaviour = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
+        cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
         for node in 1...2 { cluster.start(node, document: try document("node-action-limit", limit)) }
         cluster.run(.seconds(15))
         let services = try (1...60).map { number in
@@ -64,7 +64,7 @@ import XMLTree
     @Test func fencingThatFailsIsTriedLessOften() throws {
         func attempts(most: String) throws -> Int {
             let cluster = TestCluster(3)
-            cluster.fenceBehaviour = { _ in (1, .milliseconds(20)) }
+            cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
             let document = try document("fencing-max-attempts", most)
             for node in 1...3 { cluster.start(node, document: document) }
             cluster.run(.seconds(5))

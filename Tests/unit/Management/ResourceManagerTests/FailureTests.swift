@@ -8,7 +8,7 @@ import XMLTree
 @Suite struct FailureTests {
     @Test func aStartThatFailsBansTheNodeAndMovesOn() throws {
         let cluster = TestCluster(2)
-        cluster.behaviour = { node, _, operation in
+        cluster.behavior = { node, _, operation in
             node == "n1" && operation == "start" ? (1, .milliseconds(10)) : nil
         }
         cluster.start(1)
@@ -77,7 +77,7 @@ import XMLTree
     @Test func cleanupForgetsFailuresAndProbesAgain() throws {
         let cluster = TestCluster(2)
         var isBroken = true
-        cluster.behaviour = { node, _, operation in
+        cluster.behavior = { node, _, operation in
             isBroken && operation == "start" ? (1, .milliseconds(10)) : nil
         }
         cluster.start(1)
@@ -177,7 +177,7 @@ import XMLTree
 
     @Test func anUnrelatedFailureIsRecoveredWhileASlowStartGoesOn() throws {
         let cluster = try pairWithWeb()
-        cluster.behaviour = { _, resource, operation in
+        cluster.behavior = { _, resource, operation in
             resource == "slow" && operation == "start" ? (0, .seconds(60)) : nil
         }
         try cluster.configure(
@@ -198,7 +198,7 @@ import XMLTree
 
     @Test func anActionWithoutAResultTimesOut() throws {
         let cluster = try pairWithWeb()
-        cluster.behaviour = { _, resource, operation in
+        cluster.behavior = { _, resource, operation in
             resource == "lost" && operation == "start" ? (0, .seconds(10_000)) : nil
         }
         try cluster.configure(

@@ -68,7 +68,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 
     @Test func aNodeThatIsLostWhileItShutsDownIsFenced() throws {
         let cluster = try fencedCluster(2)
-        cluster.behaviour = { _, _, operation in operation == "stop" ? (0, .seconds(5)) : nil }
+        cluster.behavior = { _, _, operation in operation == "stop" ? (0, .seconds(5)) : nil }
         cluster.shutDown(1)
         cluster.run(.milliseconds(200))
         #expect(cluster.operations.last == "n1 web stop")
@@ -110,7 +110,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     @Test func nothingIsRecoveredWhileFencingFailsAndItIsTriedAgain() throws {
         let cluster = try fencedCluster(2)
         var attempts = 0
-        cluster.fenceBehaviour = { _ in
+        cluster.fenceBehavior = { _ in
             attempts += 1
             return attempts <= 4 ? (1, .milliseconds(20)) : (0, .milliseconds(20))
         }
@@ -128,7 +128,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         let cluster = try fencedCluster(2)
         var attempts: [Instant] = []
         var isBroken = true
-        cluster.fenceBehaviour = { _ in
+        cluster.fenceBehavior = { _ in
             attempts.append(cluster.now)
             return (isBroken ? 1 : 0, .milliseconds(20))
         }
@@ -152,7 +152,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 
     @Test func anOperatorsWordEndsTheWait() throws {
         let cluster = try fencedCluster(2)
-        cluster.fenceBehaviour = { _ in (1, .milliseconds(20)) }
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         cluster.crash(1)
         cluster.run(.seconds(200))
         let confirmation = cluster.request(2, .confirmFenced(node: "n1"))
@@ -177,10 +177,10 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     @Test("a device that is slower than the news of the node's end is waited for, not called again", arguments: [2, 3])
     func aFencingThatOutlivesTheController(count: Int) throws {
         let cluster = try fencedCluster(count)
-        cluster.behaviour = { node, resource, operation in
+        cluster.behavior = { node, resource, operation in
             node == "n1" && resource == "web" && operation == "stop" ? (1, .milliseconds(10)) : nil
         }
-        cluster.fenceBehaviour = { _ in (0, .seconds(3)) }
+        cluster.fenceBehavior = { _ in (0, .seconds(3)) }
         cluster.request(1, .setAttribute(.init(node: "n1", name: "standby", value: "on", lifetime: .forever)))
         cluster.run(.seconds(2))
         #expect(cluster.nodes[0].manager == nil)
@@ -193,7 +193,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 
     @Test func aNodeThatReturnsQuicklyDoesNotTakeTheNewsOfItsOldFencingForNew() throws {
         let cluster = try fencedCluster(2)
-        cluster.fenceBehaviour = { _ in (0, .seconds(3)) }
+        cluster.fenceBehavior = { _ in (0, .seconds(3)) }
         cluster.crash(2)
         cluster.run(.seconds(1))
         #expect(cluster.operations.last == "n1 fences n2")
@@ -231,7 +231,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 
     @Test func aNodeThatRejoinsBeforeItsDeviceAnswersCountsAsTested() throws {
         let cluster = try fencedCluster(2)
-        cluster.fenceBehaviour = { _ in (0, .seconds(3)) }
+        cluster.fenceBehavior = { _ in (0, .seconds(3)) }
         cluster.request(1, .fence(node: "n2", action: .reboot, isFencingTest: true))
         cluster.run(.seconds(1))
         cluster.crash(2)
@@ -287,7 +287,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 
     @Test func aStopThatFailsIsAnsweredByFencing() throws {
         let cluster = try fencedCluster(2)
-        cluster.behaviour = { node, resource, operation in
+        cluster.behavior = { node, resource, operation in
             node == "n1" && resource == "web" && operation == "stop" ? (1, .milliseconds(10)) : nil
         }
         cluster.request(1, .setAttribute(.init(node: "n1", name: "standby", value: "on", lifetime: .forever)))

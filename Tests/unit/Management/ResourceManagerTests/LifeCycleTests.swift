@@ -46,7 +46,7 @@ import XMLTree
     func progress() throws {
         let cluster = try pairWithWeb()
         var steps: Set<Int> = []
-        cluster.behaviour = { _, _, _ in (0, .milliseconds(100)) }
+        cluster.behavior = { _, _, _ in (0, .milliseconds(100)) }
         cluster.observer = { _ in
             if case .transition(_, let completed, _) = cluster[2].status.activity { steps.insert(completed) }
         }
@@ -85,7 +85,7 @@ import XMLTree
 
     @Test func noNodeIsLetGoWhileAnOperationOfAnEarlierTransitionRunsThere() throws {
         let cluster = try pairWithWeb()
-        cluster.behaviour = { _, _, operation in operation == "stop" ? (0, .seconds(1)) : nil }
+        cluster.behavior = { _, _, operation in operation == "stop" ? (0, .seconds(1)) : nil }
         cluster.shutDown(1)
         cluster.run(.milliseconds(200))
         #expect(cluster.operations.last == "n1 web stop")
@@ -196,7 +196,7 @@ import XMLTree
         for node in 1...2 { cluster.start(node) }
         cluster.run(.milliseconds(100))
         try cluster.disableFencing()
-        cluster.behaviour = { node, _, _ in (0, .milliseconds(node == "n1" ? 10 : 200)) }
+        cluster.behavior = { node, _, _ in (0, .milliseconds(node == "n1" ? 10 : 200)) }
         let meta = #"<meta_attributes id="m"><nvpair id="m-b" name="multiple-active" value="block"/></meta_attributes>"#
         try cluster.configure(1, web.replacing("<operations>", with: meta + "<operations>"), in: .resources)
         cluster.run()
@@ -207,7 +207,7 @@ import XMLTree
         let cluster = TestCluster(3)
         for node in 1...3 { cluster.start(node) }
         cluster.run(.milliseconds(50))
-        cluster.behaviour = { _, _, operation in operation == "start" ? (0, .seconds(5)) : nil }
+        cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(5)) : nil }
         try cluster.disableFencing()
         try cluster.configure(
             2, "<primitive id=\"b\" class=\"ocf\" provider=\"lockstep\" type=\"Dummy\"/>", in: .resources)

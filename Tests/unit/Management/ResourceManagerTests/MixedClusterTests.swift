@@ -58,7 +58,7 @@ import XMLTree
 
     @Test func aMemberThatWakesUpAfterItsExclusionExits() throws {
         let cluster = try fencedCluster(2)
-        cluster.fenceBehaviour = { _ in (1, .milliseconds(20)) }
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         cluster.hang(1)
         cluster.run(.seconds(40))
         #expect(cluster.nodes[1].active.isEmpty, "nothing is recovered before fencing succeeds")
@@ -69,7 +69,7 @@ import XMLTree
     @Test func aRollingUpgradeRestartsNothing() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.versions = 1...1 } }
         cluster.replication = { $1.versions = 1...2 }
-        cluster.fenceBehaviour = { _ in (1, .milliseconds(20)) }
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         for (node, version) in [(2, 1), (1, 2)] {
             cluster.killDaemon(node)
             cluster.start(node)

@@ -28,7 +28,7 @@ import XMLTree
     /// Agents of databases set their promotion score while they start; that asks for another schedule.
     @Test func aStartIsAnnouncedAlthoughTheScheduleChangedMeanwhile() throws {
         let cluster = try pair(clone("clone", notify))
-        cluster.behaviour = { _, _, operation in operation == "start" ? (0, .milliseconds(300)) : nil }
+        cluster.behavior = { _, _, operation in operation == "start" ? (0, .milliseconds(300)) : nil }
         cluster.run(.milliseconds(200))
         #expect(cluster.operations.filter { $0.hasSuffix("start") }.count == 2)
         for node in ["n1", "n2"] {
@@ -59,7 +59,7 @@ import XMLTree
                 "<op id=\"m\" name=\"monitor\" interval=\"10s\" role=\"Promoted\" on-fail=\"demote\"/>"))
         var isHealthy = true
         var promoted = false
-        cluster.behaviour = { node, _, operation in
+        cluster.behavior = { node, _, operation in
             guard node == "n1" else { return nil }
             switch operation {
             case "promote": promoted = true

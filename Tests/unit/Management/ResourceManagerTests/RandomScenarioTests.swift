@@ -30,11 +30,11 @@ import XMLTree
         cluster.isTracing = isTracing
         var isCalm = false
         var agents = SeededGenerator(seed: UInt64(seed) &+ 1000)
-        cluster.behaviour = { _, _, operation in
+        cluster.behavior = { _, _, operation in
             guard !isCalm, operation != "monitor", agents.chance(0.2) else { return nil }
             return (operation == "start" && agents.chance(0.5) ? 1 : 0, agents.duration(in: .zero ... .seconds(3)))
         }
-        cluster.fenceBehaviour = { _ in (!isCalm && agents.chance(0.3) ? 1 : 0, .milliseconds(30)) }
+        cluster.fenceBehavior = { _ in (!isCalm && agents.chance(0.3) ? 1 : 0, .milliseconds(30)) }
         for node in 1...count { cluster.start(node) }
         cluster.run(.milliseconds(100))
         try cluster.configure(1, fenceDevice, in: .resources)

@@ -107,7 +107,7 @@ import XMLTree
     @Test(arguments: [1, 5, 20, 3000], [0, 4, 15])
     func aDaemonThatExitsAtOnceIsFencedOnce(fencing: Int, scheduling: Int) throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
-        cluster.fenceBehaviour = { _ in (0, .milliseconds(fencing)) }
+        cluster.fenceBehavior = { _ in (0, .milliseconds(fencing)) }
         cluster.scheduleDuration = .milliseconds(scheduling)
         stopDaemon(cluster)
         cluster.run(.milliseconds(fencing + 500))
@@ -138,7 +138,7 @@ import XMLTree
         ] { try cluster.configure(1, constraint, in: .constraints) }
         cluster.run(.seconds(2))
         #expect(active(cluster) == ["mail", "web"])
-        cluster.behaviour = { $1 == "web" && $2 == "start" ? (0, .seconds(3)) : nil }
+        cluster.behavior = { $1 == "web" && $2 == "start" ? (0, .seconds(3)) : nil }
         if daemonWaits {
             cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address)
             cluster.remotes[address]?.isUp = false
@@ -159,7 +159,7 @@ import XMLTree
     @Test func aShutdownRequestDoesNotOutliveTheHostOfTheConnection() throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         let host = try host(cluster)
-        cluster.behaviour = { $0 == "r1" && $2 == "stop" ? (0, .seconds(3)) : nil }
+        cluster.behavior = { $0 == "r1" && $2 == "stop" ? (0, .seconds(3)) : nil }
         cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address)
         cluster.run(.seconds(1))
         cluster.remotes[address] = TestRemote()

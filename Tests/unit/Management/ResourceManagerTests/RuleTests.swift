@@ -27,7 +27,7 @@ import XMLTree
             1,
             "<meta_attributes id=\"d\"><nvpair id=\"d-t\" name=\"migration-threshold\" value=\"2\"/></meta_attributes>",
             in: .resourceDefaults)
-        cluster.behaviour = { _, _, operation in operation == "start" ? (1, .milliseconds(10)) : nil }
+        cluster.behavior = { _, _, operation in operation == "start" ? (1, .milliseconds(10)) : nil }
         try cluster.addWeb()
         cluster.run(.seconds(5))
         #expect(cluster.operations.filter { $0 == "n1 web start" }.count == attempts)

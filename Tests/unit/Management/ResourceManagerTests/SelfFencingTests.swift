@@ -27,7 +27,7 @@ import Testing
         let cluster = try cluster(3, option: "no-quorum-policy", policy)
         // The others do not get through to the device.
         var callers: [String] = []
-        cluster.fenceBehaviour = { _ in
+        cluster.fenceBehavior = { _ in
             callers.append(cluster.operations.last ?? "")
             return (callers.last == "n1 fences n1" ? 0 : 1, .milliseconds(20))
         }

@@ -61,7 +61,7 @@ import XMLTree
     @Test(arguments: ["0", "8s"])
     func whatStartsIsNotForgotten(_ limit: String) throws {
         let cluster = try clusterWithoutFirstNode(limit: limit)
-        cluster.behaviour = { _, _, operation in operation == "start" ? (0, .seconds(6)) : nil }
+        cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(6)) : nil }
         let before = cluster.operations.count
         cluster.start(1)
         cluster.run(.seconds(2))

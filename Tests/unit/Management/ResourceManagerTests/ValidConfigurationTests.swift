@@ -64,7 +64,7 @@ import XMLTree
     @Test func aNodeThatRejoinsWhileItsFenceAgentRunsGetsNoWork() throws {
         let cluster = try pair(device: ["pcmk_host_list": "n1 n2"])
         cluster.fencingCutsOff = true
-        cluster.fenceBehaviour = { _ in (1, .seconds(10)) }
+        cluster.fenceBehavior = { _ in (1, .seconds(10)) }
         cluster.killDaemon(2)
         cluster.run(.seconds(1))
         #expect(cluster.operations.last == "n1 fences n2")

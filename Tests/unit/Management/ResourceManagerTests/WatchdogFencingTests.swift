@@ -54,7 +54,7 @@ import XMLTree
 
     @Test func whoCannotStopAServiceIsToldToResetItself() throws {
         let cluster = try cluster(3)
-        cluster.behaviour = { node, resource, operation in
+        cluster.behavior = { node, resource, operation in
             node == "n1" && resource == "web" && operation == "stop" ? (1, .milliseconds(10)) : nil
         }
         cluster.request(2, .setAttribute(.init(node: "n1", name: "standby", value: "on", lifetime: .forever)))

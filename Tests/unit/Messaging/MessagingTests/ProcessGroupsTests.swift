@@ -16,7 +16,7 @@ import Testing
 
     /// Process 10 of node 1 and process 20 of node 2 are in the group.
     private mutating func form() {
-        groups.synchronisationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1)])
+        groups.synchronizationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1)])
         _ = groups.activate()
         _ = groups.join(group, processID: 10)
         _ = groups.delivered(.join(group, processID: 10, reason: 1), sender: NodeID(1))
@@ -66,7 +66,7 @@ import Testing
     @Test mutating func aLostNodesProcessesAreDownAndANewOnesAreUp() {
         form()
         let members = [NodeID(1), NodeID(3)]
-        groups.synchronisationBegan(ring: ring, members: members, together: [NodeID(1)])
+        groups.synchronizationBegan(ring: ring, members: members, together: [NodeID(1)])
         #expect(
             groups.sendState() == [
                 .multicast(.downList(oldMemberCount: 2, left: [NodeID(2)])),
@@ -84,7 +84,7 @@ import Testing
     /// The node rejoined before its departure was reported. Its processes are not the previous ones.
     @Test mutating func aNodeThatDidNotComeAlongIsDownAndThenUp() {
         form()
-        groups.synchronisationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1)])
+        groups.synchronizationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1)])
         _ = groups.delivered(.joinList([.init(group: group, processID: 20)]), sender: NodeID(2))
         #expect(
             groups.activate() == [
@@ -93,12 +93,12 @@ import Testing
             ])
     }
 
-    @Test mutating func listsOfAnAbortedSynchronisationAreForgotten() {
+    @Test mutating func listsOfAnAbortedSynchronizationAreForgotten() {
         form()
-        groups.synchronisationBegan(ring: ring, members: nodes, together: [NodeID(1), NodeID(2)])
+        groups.synchronizationBegan(ring: ring, members: nodes, together: [NodeID(1), NodeID(2)])
         _ = groups.delivered(.joinList([.init(group: group, processID: 30)]), sender: NodeID(3))
-        groups.synchronisationAborted()
-        groups.synchronisationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1), NodeID(2)])
+        groups.synchronizationAborted()
+        groups.synchronizationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1), NodeID(2)])
         _ = groups.delivered(.joinList([.init(group: group, processID: 20)]), sender: NodeID(2))
         #expect(groups.activate() == [])
         #expect(groups.members(of: group) == [member(1, 10), member(2, 20)])

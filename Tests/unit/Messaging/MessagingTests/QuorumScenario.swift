@@ -64,7 +64,7 @@ struct QuorumScenario {
                 members.contains(other) && partitions[other] == partitions[node]
             }
             run(node) {
-                $0.synchronisationBegan(ring: ring, members: ids, together: together.map { NodeID($0) })
+                $0.synchronizationBegan(ring: ring, members: ids, together: together.map { NodeID($0) })
             }
         }
         var sent: [(UInt32, VoteQuorumMessage)] = []

@@ -5,8 +5,8 @@ import Testing
 
 @Suite struct WireFormatTests {
     private static let samples: [[UInt8]] = [
-        SynchronisationMessage.barrier(ring).encoded(),
-        SynchronisationMessage.serviceBuild(ring, services: [2, 5]).encoded(),
+        SynchronizationMessage.barrier(ring).encoded(),
+        SynchronizationMessage.serviceBuild(ring, services: [2, 5]).encoded(),
         CPGMessage.join(group, processID: 7, reason: 1).encoded(source: NodeID(1)),
         CPGMessage.leave(group, processID: 7, reason: 5).encoded(source: NodeID(1)),
         CPGMessage.joinList([.init(group: group, processID: 7), .init(group: group, processID: 8)])
@@ -16,7 +16,7 @@ import Testing
         VoteQuorumMessage.nodeInfo(.init(node: 1, votes: 1, expectedVotes: 2, flags: [.quorate, .isFirst])).encoded(),
     ]
 
-    /// The lengths of corosync's structures, after the envelope (5 bytes for services, 8 for the synchronisation).
+    /// The lengths of corosync's structures, after the envelope (5 bytes for services, 8 for the synchronization).
     @Test func structuresHaveTheLengthsOfCorosyncs() {
         #expect(
             Self.samples.map(\.count) == [8 + 32, 8 + 552, 5 + 168, 5 + 168, 5 + 24 + 288, 5 + 187, 5 + 1568, 5 + 32])
@@ -27,7 +27,7 @@ import Testing
             [1, 0, 4, 0] + Array("sync".utf8)  // one name of four bytes
             + [0, 0, 0, 0, 0, 0, 0, 0, 32, 0, 0, 0, 0, 0, 0, 0]  // function 0, 32 bytes
             + [1, 0, 0, 0, 8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]  // ring 1.8, padding
-        #expect(SynchronisationMessage.barrier(ring).encoded() == expected)
+        #expect(SynchronizationMessage.barrier(ring).encoded() == expected)
     }
 
     @Test func aMulticastIsSpelledAsCorosyncDoes() {
@@ -53,8 +53,8 @@ import Testing
         }
         let info = VoteQuorumMessage.nodeInfo(.init(node: 1, votes: 1, expectedVotes: 2, flags: [.quorate]))
         #expect(try ServiceMessage(info.encoded()[...]) == .voteQuorum(info))
-        let build = SynchronisationMessage.serviceBuild(ring, services: [0, 2, 3, 5])
-        #expect(try ServiceMessage(build.encoded()[...]) == .synchronisation(build))
+        let build = SynchronizationMessage.serviceBuild(ring, services: [0, 2, 3, 5])
+        #expect(try ServiceMessage(build.encoded()[...]) == .synchronization(build))
     }
 
     @Test func aQuorumDevicesExtraInfoIsIgnored() throws {
@@ -66,16 +66,16 @@ import Testing
     }
 
     @Test func aSliceThatDoesNotStartAtZeroIsReadAlike() throws {
-        let message = SynchronisationMessage.barrier(ring)
+        let message = SynchronizationMessage.barrier(ring)
         let padded = [9, 9, 9] + message.encoded()
-        #expect(try ServiceMessage(padded[3...]) == .synchronisation(message))
+        #expect(try ServiceMessage(padded[3...]) == .synchronization(message))
     }
 
     @Test func theOtherByteOrderIsUnderstood() throws {
         let big: [UInt8] =
             [0, 1, 0, 4] + Array("sync".utf8) + [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 32, 0, 0, 0, 0]
             + [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 8, 0, 0, 0, 0]
-        #expect(try ServiceMessage(big[...]) == .synchronisation(.barrier(ring)))
+        #expect(try ServiceMessage(big[...]) == .synchronization(.barrier(ring)))
     }
 
     @Test func cutAndAlteredMessagesNeverTrap() {

@@ -19,7 +19,7 @@ struct LateDeliveryTests {
                 switch effect {
                 case .storeRingSequence(let sequence): events.append(.ringSequenceStored(sequence))
                 case .configurationChanged(let change) where change.kind == .regular:
-                    events.append(.synchronisationCompleted(change.ring))
+                    events.append(.synchronizationCompleted(change.ring))
                 case .arm(let timer, _) where ring.configuration == nil: events.append(.timerFired(timer))
                 case .arm, .send, .broadcast, .cancel, .deliver, .configurationChanged, .flowControlChanged, .probe,
                     .detected, .report:

@@ -229,14 +229,14 @@ struct MembershipScenarioTests {
         network.expectConverged()
     }
 
-    /// Found by chaos: its one neighbour believed it, and both left a healthy majority without quorum.
+    /// Found by chaos: its one neighbor believed it, and both left a healthy majority without quorum.
     @Test("A member that receives from only one node causes no other node to be excluded", arguments: 0..<5, 1..<5)
     func memberThatHearsBadly(place: Int, distance: Int) {
         var network = converged(5, seed: UInt64(place * 5 + distance))
-        let (member, neighbour) = (network.ids[place], network.ids[(place + distance) % 5])
+        let (member, neighbor) = (network.ids[place], network.ids[(place + distance) % 5])
         let healthy = network.ids.filter { $0 != member }
         let before = healthy.map { network.histories.last(of: $0)?.stretches.count ?? 0 }
-        for other in healthy where other != neighbour { network.cut(member, other) }
+        for other in healthy where other != neighbor { network.cut(member, other) }
         network.run(for: .seconds(5))
         for (node, count) in zip(healthy, before) {
             let rings = network.histories.last(of: node)?.stretches.dropFirst(count) ?? []

@@ -92,19 +92,19 @@ struct PackingTests {
         }
     }
 
-    @Test("An application message cut by a configuration change is completed after the synchronisation messages")
+    @Test("An application message cut by a configuration change is completed after the synchronization messages")
     func lanes() throws {
         var assembler = MessageAssembler()
         let long = message(500)
         let application = frames([long])
-        let synchronisation = frames([message(450, 7), message(9)])
+        let synchronization = frames([message(450, 7), message(9)])
         do {
             let assembled = try assemble(Array(application.prefix(2)), with: &assembler)
             #expect(assembled == [])
         }
         change(&assembler)
         do {
-            let assembled = try assemble(synchronisation, with: &assembler)
+            let assembled = try assemble(synchronization, with: &assembler)
             #expect(assembled == [message(450, 7), message(9)])
         }
         do {
@@ -200,7 +200,7 @@ struct PackingTests {
 
     @Test("A group address is written and split in both byte orders")
     func groups() {
-        let bytes = GroupAddress.prefix(for: GroupAddress.synchronisation) + [9, 8]
+        let bytes = GroupAddress.prefix(for: GroupAddress.synchronization) + [9, 8]
         #expect(bytes == [1, 0, 4, 0, 0x73, 0x79, 0x6e, 0x63, 9, 8])
         #expect(GroupAddress.split(bytes[...])?.payload == [9, 8])
         #expect(GroupAddress.split([0, 1, 0, 1, 0x61, 7])?.group == [0x61])

@@ -26,7 +26,7 @@ private final class Bench {
         log = try Log(Log.Settings(node: "alpha"))
         driver = try AgentDriver(
             secrets: SecretDirectory(path: directory.path + "/secrets"), loop: loop, log: log,
-            outlets: .init(
+            callbacks: .init(
                 finished: { [outcomes] _, outcome in outcomes.all.withLock { $0.append(outcome) } },
                 secretsRead: { _ in }, respond: { _, _ in }))
     }

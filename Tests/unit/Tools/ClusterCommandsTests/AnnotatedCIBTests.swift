@@ -59,9 +59,9 @@ import XMLTree
                 """)
     }
 
-    @Test func everythingHasAColour() throws {
+    @Test func everythingHasAColor() throws {
         #expect(
-            try picture(permissions, .colour).split(separator: "\n").map(String.init) == [
+            try picture(permissions, .color).split(separator: "\n").map(String.init) == [
                 "\u{1b}[34m<resources>", "  \u{1b}[32m<primitive id=\"a\">", "    \u{1b}[31m<x id=\"b\"/>\u{1b}[0m",
                 "  \u{1b}[32m</primitive>\u{1b}[0m", "  \u{1b}[34m<group id=\"g\"/>\u{1b}[0m",
                 "\u{1b}[34m</resources>\u{1b}[0m",

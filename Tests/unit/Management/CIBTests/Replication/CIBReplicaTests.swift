@@ -101,14 +101,14 @@ import XMLTree
         world.installGroup()
         // Each member sends a greeting, then a summary of its copy.
         for _ in 0..<2 + 2 { world.deliverNext() }
-        #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronised == true })
+        #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronized == true })
         world.settle()
         world.restart(NodeID(3))
         world.installGroup()
         for _ in 0..<3 + 3 { world.deliverNext() }
-        #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronised == false })
+        #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronized == false })
         for _ in 0..<3 { world.deliverNext() }
-        #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronised == true })
+        #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronized == true })
     }
 
     @Test func amongEqualVersionsTheMajorityWins() {

@@ -153,7 +153,7 @@ import XMLTree
             let effects = replica.receive(.messageDelivered(from: member, message))
             #expect(!effects.contains { if case .store(_, _, let lineage) = $0 { lineage != .none } else { false } })
         }
-        #expect(replica.isSynchronised)
+        #expect(replica.isSynchronized)
     }
 
     /// Node 1 was where the third one drew a number, and has forgotten it with its disk: with node 2 it makes no majority.

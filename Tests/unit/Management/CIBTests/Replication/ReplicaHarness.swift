@@ -180,7 +180,7 @@ struct ReplicaHarness {
                 outcomes[request] = outcome
             case .adopted: adoptions += 1
             case .report(let report): reports.append(report)
-            case .applied, .synchronised, .awaitingDisks: break
+            case .applied, .synchronized, .awaitingDisks: break
             }
         }
     }

@@ -13,7 +13,7 @@ extension TestCluster {
         }
         if case .alert = run {
             alerts.append((number, invocation))
-            let (ending, duration) = alertBehaviour(invocation.executables[0])
+            let (ending, duration) = alertBehavior(invocation.executables[0])
             schedule(duration, number, .agentFinished(run, AgentOutcome(ending)))
             return
         }
@@ -25,7 +25,7 @@ extension TestCluster {
             return
         }
         operations.append("\(name(number)) \(resource) \(operation)")
-        let (code, duration) = behaviour(name(number), resource, operation) ?? ordinary(number, resource, operation)
+        let (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
         if code == 0 {
             if operation == "start" {
                 nodes[number - 1].active.insert(resource)
@@ -63,7 +63,7 @@ extension TestCluster {
             return
         }
         operations.append("\(name(number)) fences \(target)")
-        let (code, duration) = fenceBehaviour(target)
+        let (code, duration) = fenceBehavior(target)
         if fencingCutsOff {
             schedule(duration, number, .agentFinished(run, AgentOutcome(.exited(code))))
             return

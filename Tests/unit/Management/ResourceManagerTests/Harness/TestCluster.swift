@@ -42,13 +42,13 @@ final class TestCluster {
     }
 
     /// What an agent does: exit code and duration, by node name, resource and operation; `nil`: the ordinary thing.
-    var behaviour: (String, String, String) -> (code: Int32, duration: Duration)? = { _, _, _ in nil }
+    var behavior: (String, String, String) -> (code: Int32, duration: Duration)? = { _, _, _ in nil }
     /// What agents print on standard error in each operation.
     var agentsPrint = ""
     /// What agents say about themselves; `nil`: nothing.
     var metadata: String?
     /// The same for a fence agent, by target.
-    var fenceBehaviour: (String) -> (code: Int32, duration: Duration) = { _ in (0, .milliseconds(20)) }
+    var fenceBehavior: (String) -> (code: Int32, duration: Duration) = { _ in (0, .milliseconds(20)) }
     /// How a fence agent answers questions, such as for its list.
     var fenceAnswer: Int32 = 0
     /// What nodes that are started want of their standby.
@@ -68,7 +68,7 @@ final class TestCluster {
     /// By member, what programs on remote nodes take for Pacemaker's daemons.
     var daemons: [Int: PacemakerDaemons] = [:]
     /// How the program of an alert ends, by its path.
-    var alertBehaviour: (String) -> (ending: AgentOutcome.Ending, duration: Duration) = { _ in
+    var alertBehavior: (String) -> (ending: AgentOutcome.Ending, duration: Duration) = { _ in
         (.exited(0), .milliseconds(10))
     }
     /// Why a member cannot change its node list; `nil`: it can.

@@ -143,7 +143,7 @@ extension TestCluster {
         operations.append("\(name) \(resource) \(operation)")
         let isActive = remotes[host]?.active.contains(resource) ?? false
         let ordinary: (Int32, Duration) = (operation == "monitor" && !isActive ? 7 : 0, .milliseconds(10))
-        let (code, duration) = behaviour(name, resource, operation) ?? ordinary
+        let (code, duration) = behavior(name, resource, operation) ?? ordinary
         if code == 0, operation == "start" { remotes[host]?.active.insert(resource) }
         if code == 0, operation == "stop" { remotes[host]?.active.remove(resource) }
         return (code, duration)

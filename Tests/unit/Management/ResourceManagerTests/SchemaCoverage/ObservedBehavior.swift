@@ -99,7 +99,7 @@ enum ObservedBehavior {
     static func deviceCalls(of cib: XMLElement) throws -> [ResourceManagerNode.Effect] {
         try tell(cib, 3) { cluster in
             var attempts = 0
-            cluster.fenceBehaviour = { _ in
+            cluster.fenceBehavior = { _ in
                 attempts += 1
                 return attempts.isMultiple(of: 2) ? (0, .seconds(2)) : (1, .milliseconds(20))
             }
@@ -118,10 +118,10 @@ enum ObservedBehavior {
     static func troubles(of cib: XMLElement) throws -> [ResourceManagerNode.Effect] {
         var isStubborn = false
         return try tell(cib, 3) { cluster in
-            cluster.behaviour = { _, _, operation in isStubborn && operation == "stop" ? (0, .seconds(40)) : nil }
+            cluster.behavior = { _, _, operation in isStubborn && operation == "stop" ? (0, .seconds(40)) : nil }
             // The first attempts to fence fail, so that all devices have their turn.
             var attempts = 0
-            cluster.fenceBehaviour = { _ in
+            cluster.fenceBehavior = { _ in
                 attempts += 1
                 return attempts < 4 ? (1, .milliseconds(20)) : (0, .seconds(2))
             }

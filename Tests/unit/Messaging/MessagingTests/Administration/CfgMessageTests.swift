@@ -61,10 +61,10 @@ import Testing
 
     @Test func onlyTheFirstMeetingDecidesAboutAnOldConfiguration() {
         var versions = ConfigurationVersions(own: 3)
-        versions.synchronisationBegan(members: [NodeID(1)])
+        versions.synchronizationBegan(members: [NodeID(1)])
         var stays = [versions.activate()]
         for other: UInt64 in [4, 5] {
-            versions.synchronisationBegan(members: [NodeID(1), NodeID(2)])
+            versions.synchronizationBegan(members: [NodeID(1), NodeID(2)])
             versions.delivered(other, isOwn: false)
             stays.append(versions.activate())
         }
@@ -74,7 +74,7 @@ import Testing
     @Test(arguments: [(3, 3, true), (3, 2, true), (0, 9, true), (3, 4, false)])
     func anOlderConfigurationLeaves(own: UInt64, other: UInt64, stays: Bool) {
         var versions = ConfigurationVersions(own: own)
-        versions.synchronisationBegan(members: [NodeID(1), NodeID(2)])
+        versions.synchronizationBegan(members: [NodeID(1), NodeID(2)])
         versions.delivered(own, isOwn: true)
         versions.delivered(other, isOwn: false)
         let result = versions.activate()
@@ -86,7 +86,7 @@ import Testing
         traffic.sent(1, like: CfgMessage.changeKeys(phase: 1).encoded(source: NodeID(1))[...])
         traffic.received(1, like: CmapMessage(version: 1, reason: 0).encoded()[...])
         traffic.received(1, like: [1, 2, 3])
-        traffic.received(1, like: SynchronisationMessage.barrier(ring).encoded()[...])
+        traffic.received(1, like: SynchronizationMessage.barrier(ring).encoded()[...])
         #expect(traffic[ServiceID.administration, 4] == .init(sent: 1, received: 0))
         #expect(traffic[ServiceID.configurationMap, 0] == .init(sent: 0, received: 1))
         #expect(traffic[ServiceID.configurationMap, 1] == .init())

@@ -280,7 +280,7 @@ struct RingNetwork {
             histories.withLast(of: id) { $0.entries.append(.configuration(change)) }
             if change.kind == .regular {
                 nodes[id]?.barriers = []
-                apply(.multicastRequested(MessageBatch(barrier(change.ring)), .agreed, .synchronisation), to: id)
+                apply(.multicastRequested(MessageBatch(barrier(change.ring)), .agreed, .synchronization), to: id)
             }
         case .storeRingSequence(let sequence):
             schedule(.event(.ringSequenceStored(sequence)), on: id, after: faults.slowDisks[id] ?? faults.store)
@@ -293,14 +293,14 @@ struct RingNetwork {
         }
     }
 
-    /// Synchronisation as the layers above do it: it ends when every member has said that it sees this ring.
+    /// Synchronization as the layers above do it: it ends when every member has said that it sees this ring.
     private mutating func deliver(_ bytes: ArraySlice<UInt8>, from sender: NodeID, to id: NodeID) {
         if let message = TestMessage(bytes) {
             histories.withLast(of: id) { $0.entries.append(.message(message, from: sender)) }
         } else if let configuration = ring(id), Array(bytes) == barrier(configuration.ring) {
             nodes[id]?.barriers.insert(sender)
             if nodes[id]?.barriers.count == configuration.members.count {
-                apply(.synchronisationCompleted(configuration.ring), to: id)
+                apply(.synchronizationCompleted(configuration.ring), to: id)
             }
         }
     }

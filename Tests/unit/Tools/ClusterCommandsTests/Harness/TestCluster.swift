@@ -138,7 +138,7 @@ extension NodeStatus {
 /// The agents available in tests: `ocf:heartbeat:IPaddr2`, which requires `ip`, `Dummy` from two providers, and a BMC
 /// fence agent.
 final class TestAgents: AgentSource {
-    let catalogue = AgentCatalog(
+    let catalog = AgentCatalog(
         providers: [
             .init(directory: "/r/heartbeat", names: ["IPaddr2", "Dummy", "apache"]),
             .init(directory: "/r/pacemaker", names: ["Dummy", "Stateful"]),
@@ -149,7 +149,7 @@ final class TestAgents: AgentSource {
     }
 
     func writesTraces(_ agent: AgentReference) -> Bool? {
-        catalogue.agents.contains(agent) ? agent.type != "Stateful" : nil
+        catalog.agents.contains(agent) ? agent.type != "Stateful" : nil
     }
 
     /// `state=bad` is the only value that the agents refuse; with `state=absent` they miss their program.
@@ -169,7 +169,7 @@ final class TestAgents: AgentSource {
     func operate(
         _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
     ) -> ProgramOutput? {
-        guard catalogue.agents.contains(agent) else { return nil }
+        guard catalog.agents.contains(agent) else { return nil }
         if variables.contains(where: { $0 == ("OCF_RESKEY_state", "absent") }) {
             return ProgramOutput(status: 5, text: Array("ocf-exit-reason:no such program\n".utf8))
         }
@@ -181,7 +181,7 @@ final class TestAgents: AgentSource {
     }
 
     func metadataText(of agent: AgentReference) -> String? {
-        guard catalogue.agents.contains(agent) else { return nil }
+        guard catalog.agents.contains(agent) else { return nil }
         if agent.standard == .stonith {
             return """
                 <resource-agent name="fence_test"><parameters>

@@ -1,7 +1,7 @@
 package import ClusterTypes
 
 /// The members of a new ring, and the nodes that joined or left since the previous ring. Only rings whose members
-/// finished exchanging their state (synchronisation) are reported.
+/// finished exchanging their state (synchronization) are reported.
 ///
 /// A node that left and returned between the two rings appears in both `left` and `joined`.
 package struct NodeMembership: Sendable, Equatable {

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// Synchronises the state of each service (cmap, cpg, votequorum) among the members of a new ring before normal
+/// Synchronizes the state of each service (cmap, cpg, votequorum) among the members of a new ring before normal
 /// operation resumes.
 ///
 /// Every member first announces which services it runs. The services are then processed in order of ID. For each
@@ -10,26 +10,26 @@ internal import ClusterTypes
 ///
 /// - Source: corosync's sync.c; its messages.
 /// - Deviation: another node counts as never having left only if it was in every ring since this node's last
-///   *completed* synchronisation. Corosync looks only at the last transitional configuration, so a node that completed
-///   a synchronisation elsewhere in between could appear never to have left.
-struct Synchronisation: Sendable {
+///   *completed* synchronization. Corosync looks only at the last transitional configuration, so a node that completed
+///   a synchronization elsewhere in between could appear never to have left.
+struct Synchronization: Sendable {
     enum Event: Equatable {
         /// Totem's transitional configuration: the members of the old ring that are also in the next ring.
         case transitional([NodeID])
         case regular(RingID, members: [NodeID])
-        case messageDelivered(SynchronisationMessage, sender: NodeID)
+        case messageDelivered(SynchronizationMessage, sender: NodeID)
     }
 
     enum Effect: Equatable {
-        /// The synchronisation of a new ring begins. `together` lists the members that have been in every ring with
-        /// this node since the last completed synchronisation.
+        /// The synchronization of a new ring begins. `together` lists the members that have been in every ring with
+        /// this node since the last completed synchronization.
         case begin(ring: RingID, members: [NodeID], together: [NodeID])
         /// The service with this ID must multicast its state now. The barrier message that marks the end of the state
         /// is sent for it.
         case sendState(service: UInt32)
-        case multicast(SynchronisationMessage)
+        case multicast(SynchronizationMessage)
         case activate(service: UInt32)
-        /// The synchronisation of this service is cancelled, because another ring formed before all members had sent
+        /// The synchronization of this service is cancelled, because another ring formed before all members had sent
         /// their state.
         case abort(service: UInt32)
         case complete
@@ -51,7 +51,7 @@ struct Synchronisation: Sendable {
     private var services: [UInt32] = []
     private let ownServices: [UInt32]
 
-    /// Creates an idle synchronisation for this node's services, whose IDs must be in ascending order.
+    /// Creates an idle synchronization for this node's services, whose IDs must be in ascending order.
     init(services: [UInt32]) { ownServices = services }
 
     var isRunning: Bool { state != .idle }

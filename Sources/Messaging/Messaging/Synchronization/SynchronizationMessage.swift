@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// The two messages of corosync's synchronisation service.
+/// The two messages of corosync's synchronization service.
 ///
 /// - Source: `struct req_exec_barrier_message` and `struct req_exec_service_build_message` of sync.c.
-enum SynchronisationMessage: Equatable, Sendable {
-    /// The sender has finished sending its state for the service that is currently being synchronised in this ring.
+enum SynchronizationMessage: Equatable, Sendable {
+    /// The sender has finished sending its state for the service that is currently being synchronized in this ring.
     case barrier(RingID)
     /// The sender announces the services that it runs in this ring.
     case serviceBuild(RingID, services: [UInt32])
@@ -36,14 +36,14 @@ enum SynchronisationMessage: Equatable, Sendable {
         switch self {
         case .barrier(let ring):
             let size = 32
-            var writer = GroupEnvelope.begin(.synchronisation, payloadCount: size)
+            var writer = GroupEnvelope.begin(.synchronization, payloadCount: size)
             ServiceHeader(service: 0, function: 0).write(size: size, to: &writer)
             writer.ring(ring)
             writer.zeros(4)
             return writer.bytes
         case .serviceBuild(let ring, let services):
             let size = 40 + 4 * Self.serviceLimit
-            var writer = GroupEnvelope.begin(.synchronisation, payloadCount: size)
+            var writer = GroupEnvelope.begin(.synchronization, payloadCount: size)
             ServiceHeader(service: 0, function: 1).write(size: size, to: &writer)
             writer.ring(ring)
             writer.zeros(4)
