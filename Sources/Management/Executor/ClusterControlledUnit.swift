@@ -25,12 +25,21 @@ enum ClusterControlledUnit {
             exec "$program" --no-pager stop "$0"
             """
 
-    /// A script fragment that locates systemctl. If it is missing, the script exits with status 5, which systemctl uses
-    /// for a unit that is not installed.
+    /// The exit status of systemctl and of these scripts for a unit that does not exist, and so cannot be active.
+    ///
+    /// A unit whose file is deleted while it runs still exists for systemd, and stops normally.
+    static let noSuchUnit: Int32 = 5
+
+    /// A script fragment that locates systemctl, and rules out the nonexistent units that systemctl would report as a
+    /// generic error.
+    ///
+    /// - Source: sd_booted(3), for the directory that shows that systemd is running.
     private static let find = """
         directory=/run/systemd/system/$0.d
+        [ -d /run/systemd/system ] || { echo "systemd is not running on this node" >&2; exit \(noSuchUnit); }
+        case ${0%.*} in *@) echo "$0 is a template; add an instance name after the @" >&2; exit \(noSuchUnit) ;; esac
         for program; do [ ! -x "$program" ] || break; done
-        [ -x "$program" ] || { echo "systemctl not found" >&2; exit 5; }
+        [ -x "$program" ] || { echo "systemctl not found" >&2; exit 1; }
 
         """
 }

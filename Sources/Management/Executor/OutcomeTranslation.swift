@@ -19,6 +19,9 @@ struct OutcomeTranslation {
     /// - Parameter standard: The agent's resource class, with `service` already resolved to `lsb` or `systemd`.
     init(_ outcome: AgentOutcome, of request: OperationRequest, standard: AgentStandard) {
         switch outcome.ending {
+        case .exited(ClusterControlledUnit.noSuchUnit) where standard == .systemd && request.operation == "stop":
+            // There is nothing to stop, and a failed stop would get the node fenced.
+            self.init(.done, .ok)
         case .exited(let status):
             self.init(
                 .done, Self.code(ofExit: status, output: outcome.output, request.operation, standard),
@@ -62,7 +65,7 @@ struct OutcomeTranslation {
             switch status {
             case 0: .ok
             case 4: .insufficientPrivileges
-            case 5: .notInstalled
+            case ClusterControlledUnit.noSuchUnit: .notInstalled
             default: .genericError
             }
         }

@@ -251,6 +251,15 @@ func request(
         #expect(bench.results.map(\.code) == [.unimplemented])
     }
 
+    @Test(arguments: [("start", 5, ResultCode.notInstalled), ("stop", 5, .ok), ("stop", 1, .genericError)])
+    func missingSystemdUnitFailsToStartButStopsSuccessfully(operation: String, exit: Int32, code: ResultCode) {
+        var bench = ExecutorHarness()
+        bench.send(.executionRequested(request(operation, agent: AgentReference(.systemd, "ngnix"))))
+        guard case .run(let id, _)? = bench.effects.last else { return #expect(Bool(false)) }
+        bench.send(.agentFinished(id, AgentOutcome(.exited(exit))))
+        #expect(bench.results.map(\.code) == [code])
+    }
+
     /// systemd must leave the unit alone while the machine shuts down, until the cluster has stopped it.
     @Test func unitsAreOrderedBeforeTheDaemonWhileTheyRun() throws {
         var bench = ExecutorHarness()
