@@ -3,7 +3,7 @@ import Testing
 /// C functions are called through their headers, so that the compiler checks every signature.
 @Suite struct ForeignFunctionRules {
     /// To load a library on demand, add a C target that uses `LATE_OPTIONAL`, such as `CPAM`.
-    @Test func noSignatureIsTypedByHand() {
+    @Test func sourcesCallCFunctionsOnlyThroughHeaders() {
         let forbidden = ["dlsym", "dlvsym", "lockstep_late_symbol", "unsafeBitCast", "@_silgen_name", "@_extern"]
         for file in SourceRules.sources {
             for (number, line) in file.lines.enumerated() {

@@ -33,13 +33,13 @@ import Testing
         return sizes
     }
 
-    @Test func extensionsCountTowardsTheirType() {
+    @Test func extensionsCountTowardTheSizeOfTheirType() {
         let declaration = "struct A {\n    var a = 1\n    private var b = 2\n    // c\n    var c: Int { 3 }\n}"
         let files = [declaration, "extension A {\n    func f() {}\n}"].map { $0.split(separator: "\n") }
         #expect(Self.typeSizes(in: files) == ["A": TypeSize(lines: 8, writableVariables: 1)])
     }
 
-    @Test func targetsStaySmall() {
+    @Test func targetsStayWithinTheLineLimit() {
         for (target, files) in Dictionary(grouping: SourceRules.sources, by: \.target) {
             let lines = files.map(\.lines.count).reduce(0, +)
             #expect(lines <= (files[0].layer == "Tools" ? 9_000 : 15_000), "split the target \(target) by purpose")
@@ -47,7 +47,7 @@ import Testing
     }
 
     /// The scheduler's phases are exempt because their input is immutable, and the simulator because it does not ship.
-    @Test func typesStaySmall() {
+    @Test func typesStayWithinTheLineAndMutablePropertyLimits() {
         let checked = SourceRules.sources.filter { $0.target != "Scheduler" && $0.layer != "Laboratory" }
         for (layer, files) in Dictionary(grouping: checked, by: \.layer) {
             for (name, size) in Self.typeSizes(in: files.map(\.lines)) {

@@ -6,13 +6,15 @@ import Testing
     /// The targets that contain only pure logic. They may not import I/O code or system libraries.
     static let cores: Set<String> = [
         "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
-        "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages",
+        "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "URLText",
         "JSONText", "WitnessProtocol",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
         "ResourceManager", "Scheduler", "Supervision", "Totem",
         "TransitionGraph",
     ]
-    static let allowedInCores: Set<String> = cores.union(["RegularExpressions", "XMLTree"])
+    static let allowedInCores: Set<String> = cores.union([
+        "CJansson", "DequeModule", "HeapModule", "RegularExpressions", "XMLTree",
+    ])
 
     /// The layers under `Sources/`, each with the lower layers that it may import.
     static let below: [String: Set<String>] = [
@@ -51,12 +53,12 @@ import Testing
         }
     }()
 
-    @Test func theSourcesAreFound() {
+    @Test func sourceScanFindsAllPureLogicTargets() {
         #expect(Self.sources.count > 100)
         #expect(Self.cores.isSubset(of: Set(Self.sources.map(\.target))))
     }
 
-    @Test func coresImportNoIOCode() {
+    @Test func pureLogicTargetsImportNoIOModules() {
         for file in Self.sources where Self.cores.contains(file.target) {
             for (line, module) in file.imports {
                 #expect(Self.allowedInCores.contains(module), "\(file.testDescription):\(line) imports \(module)")
@@ -77,7 +79,7 @@ import Testing
         }
     }
 
-    @Test func coresUseNoClockOrRandomness() {
+    @Test func pureLogicTargetsUseNoSystemClockOrRandomness() {
         let forbidden = [
             "ContinuousClock", "SuspendingClock", "SystemRandomNumberGenerator", ".shuffled()", ".randomElement()",
         ]
@@ -91,7 +93,7 @@ import Testing
         }
     }
 
-    @Test func sourcesContainNoForcedOperationsOrUnfinishedWork() {
+    @Test func sourcesContainNoForcedTryForcedCastFatalErrorOrToDoMarker() {
         let forbidden = ["try!", " as! ", "fatalError(", "TODO", "FIXME"]
         for file in Self.sources {
             for (number, line) in file.lines.enumerated() {
@@ -102,7 +104,7 @@ import Testing
         }
     }
 
-    @Test func uncheckedConcurrencyHasAComment() {
+    @Test func everyUncheckedSendableAndNonisolatedUnsafeHasComment() {
         for file in Self.sources {
             for (number, line) in file.lines.enumerated()
             where line.contains("@unchecked Sendable") || line.contains("nonisolated(unsafe)") {
@@ -112,7 +114,7 @@ import Testing
         }
     }
 
-    @Test func filesStaySmall() {
+    @Test func sourceFilesHaveAtMost400Lines() {
         for file in Self.sources {
             #expect(
                 file.lines.count <= 400,

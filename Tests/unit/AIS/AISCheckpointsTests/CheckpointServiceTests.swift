@@ -8,7 +8,7 @@ import Testing
 struct CheckpointServiceTests {
     let cluster = Harness()
 
-    @Test func retentionStartsAtTheLastCloseAndIsCanceledByAnOpen() {
+    @Test func retentionTimerStartsAtTheLastCloseAndIsCancelledByReopening() {
         var attributes = CheckpointAttributes.small
         attributes.retention = 5 * second
         #expect(cluster.open("c", attributes) == nil)
@@ -27,7 +27,7 @@ struct CheckpointServiceTests {
         #expect(cluster.service.memory == 0)
     }
 
-    @Test func anUnlinkedCheckpointIsSeparateFromItsSuccessor() {
+    @Test func unlinkedCheckpointIsSeparateFromNewOneWithTheSameName() {
         #expect(cluster.open() == nil)
         #expect(cluster.create("a", "old") == nil)
         #expect(cluster.call(.unlink, .text("c")) == nil)
@@ -38,7 +38,7 @@ struct CheckpointServiceTests {
         #expect(cluster.get("a") == "new")
     }
 
-    @Test func handlesBelongToTheirSession() {
+    @Test func handlesArePerSessionAndEnforceTheirAccessMode() {
         #expect(cluster.open() == nil)
         #expect(cluster.open("other") == .badHandle)
         #expect(cluster.call(.close, .u64(1), from: bob) == .badHandle)
@@ -60,7 +60,7 @@ struct CheckpointServiceTests {
         #expect(cluster.service.nextDeadline == Instant(nanoseconds: 2 * second))
     }
 
-    @Test func aVectorWriteStopsAtTheFirstFailure() {
+    @Test func vectorWriteStopsAtTheFirstFailedElement() {
         #expect(cluster.open() == nil)
         #expect(cluster.create("a", "1") == nil)
         let error = cluster.call(
@@ -71,14 +71,14 @@ struct CheckpointServiceTests {
         #expect(cluster.get("a") == "1\0x")
     }
 
-    @Test func generatedIDsSkipThoseInUse() {
+    @Test func generatedSectionIDsSkipIDsInUse() {
         #expect(cluster.open() == nil)
         #expect(cluster.create("\0\0\0\u{1}") == nil)
         #expect(cluster.call(.createSection, .u64(1), .flag(true), .text(""), .time(.max), .text("")) == nil)
         #expect(cluster.replyBody == Field.encode([.data([0, 0, 0, 2])]))
     }
 
-    @Test func anUploadIsInvisibleUntilItIsApplied() {
+    @Test func chunkedUploadIsInvisibleUntilItIsApplied() {
         #expect(cluster.open() == nil)
         #expect(cluster.create("a", "old") == nil)
         #expect(cluster.call(.upload, .u64(1), .u64(0), .text("abandoned")) == nil)
@@ -90,7 +90,7 @@ struct CheckpointServiceTests {
         #expect(cluster.get("a") == "new")
     }
 
-    @Test func putComparesBeforeItWrites() {
+    @Test func conditionalPutWritesOnlyIfTheSectionIsAbsentOrMatches() {
         let (absent, equal) = (Field.u8(PutCondition.ifAbsent.rawValue), Field.u8(PutCondition.ifEqual.rawValue))
         #expect(cluster.call(.put, .text("c"), .text("a"), .text("1"), equal, .text("")) == .failedOperation)
         #expect(cluster.service.memory == 0)
@@ -105,7 +105,7 @@ struct CheckpointServiceTests {
         #expect(cluster.call(.remove, .text("c"), .text("a")) == .notExist)
     }
 
-    @Test func listsComeInPages() {
+    @Test func sectionListIsPaginated() {
         for number in 1000...2000 { _ = cluster.call(.put, .text("c"), .text("\(number)"), .text("x"), .u8(0)) }
         #expect(cluster.call(.list, .text("c"), .flag(false)) == nil)
         #expect(cluster.replyBody?.starts(with: Field.encode([.u32(1000), .text("1000")])) == true)
@@ -115,7 +115,7 @@ struct CheckpointServiceTests {
         #expect(cluster.replyBody == Field.encode(page))
     }
 
-    @Test func aTrackingSessionIsNotifiedOncePerChange() {
+    @Test func trackingSessionIsNotifiedOncePerChange() {
         #expect(cluster.open() == nil)
         #expect(cluster.open(as: 8, from: bob) == nil)
         #expect(cluster.open(as: 7, from: bob) == nil)
@@ -130,7 +130,7 @@ struct CheckpointServiceTests {
         #expect(cluster.callbacks.isEmpty)
     }
 
-    @Test func memoryIsLimitedAndCanBeReused() {
+    @Test func writesBeyondTheMemoryLimitFailUntilSpaceIsFreed() {
         var attributes = CheckpointAttributes.small
         attributes.maxSectionSize = .max
         #expect(cluster.open("c", attributes) == nil)
@@ -145,7 +145,7 @@ struct CheckpointServiceTests {
         #expect(cluster.call(.write, .u64(1), .u32(1), .text("b"), size, .text("")) == nil)
     }
 
-    @Test func theReportShowsSizesAndUsers() throws {
+    @Test func reportShowsCheckpointSizesAndClients() throws {
         #expect(cluster.open("z") == nil)
         #expect(cluster.create("a", "123") == nil)
         #expect(cluster.call(.put, .text("c"), .text("a"), .text(""), .u8(0)) == nil)
@@ -155,7 +155,7 @@ struct CheckpointServiceTests {
         #expect(report.last?["users"]?.text == #"[{"node":"node1","pid":10}]"#)
     }
 
-    @Test func theCallbacksForExpiredSectionsAreLimited() {
+    @Test func massSectionExpirySendsOneSmallCallbackPerSession() {
         let harness = Harness()
         let sessions = (1...64).map { SessionID(node: NodeID(1), number: $0, processID: 10) }
         for session in sessions { #expect(harness.open("c", as: 1, .standard, from: session) == nil) }

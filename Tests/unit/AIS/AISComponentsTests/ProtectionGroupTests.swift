@@ -24,7 +24,7 @@ struct ProtectionGroupTests {
         ByteWriter.bytes { $0.write(name) } + [state, 1, 0, 0, 0]
     }
 
-    @Test func aTrackerLearnsThatAMembersSessionHasEnded() {
+    @Test func trackingClientIsNotifiedWhenMemberSessionEnds() {
         var service = ProtectionGroupService()
         _ = send(1, member("a", state: 1), from: sessions[0], to: &service)
         _ = send(1, member("b", state: 2), from: sessions[1], to: &service)
@@ -37,7 +37,7 @@ struct ProtectionGroupTests {
             outputs.first?.frame.body == ByteWriter.bytes { $0.write("csi") } + counts + member("a", state: 1) + [3])
     }
 
-    @Test(arguments: 1...3) func aRestoredReplicaBehavesIdentically(seed: UInt64) throws {
+    @Test(arguments: 1...3) func replicaRestoredFromSnapshotBehavesLikeTheOriginal(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         var (original, replica) = (ProtectionGroupService(), ProtectionGroupService())
         for step in 0..<500 {
@@ -56,7 +56,7 @@ struct ProtectionGroupTests {
         #expect(ByteWriter.bytes(original.write) == ByteWriter.bytes(ProtectionGroupService().write))
     }
 
-    @Test func trackersShareOneCopyOfAMemberList() {
+    @Test func callbacksToTrackingClientsShareOneMemberListBuffer() {
         var service = ProtectionGroupService()
         for session in sessions { _ = send(2, [2, 0], from: session, to: &service) }
         let outputs = send(1, member("a", state: 1), from: sessions[0], to: &service)

@@ -8,14 +8,14 @@ struct EventServiceTests {
     private typealias Delivery = EventFixture.Delivery
     private let events = EventFixture()
 
-    @Test func channelOutlivesItsLastUser() {
+    @Test func channelPersistsAfterItsLastClientDisconnects() {
         #expect(events.send(.open(1, flags: 3)) == .notExist)
         #expect(events.send(.open(1)) == nil)
         events.end([1])
         #expect(events.send(.open(1, flags: 3), from: 2) == nil)
     }
 
-    @Test func unlinkedChannelStaysSeparateFromItsSuccessor() throws {
+    @Test func unlinkedChannelIsSeparateFromNewOneWithTheSameName() throws {
         events.send(.open(1))
         events.send(.subscribe(1, 5))
         #expect(events.send(.unlink()) == nil)
@@ -30,7 +30,7 @@ struct EventServiceTests {
         #expect(events.service.nextDeadline == nil)
     }
 
-    @Test func invalidRequestsChangeNothing() {
+    @Test func invalidRequestsReturnErrorsAndLeaveTheStateUnchanged() {
         events.send(.open(1, flags: 5))
         events.send(.open(2, flags: 2))
         events.send(.subscribe(2, 1))
@@ -60,7 +60,7 @@ struct EventServiceTests {
         return events.outputs.count == 2
     }
 
-    @Test func filtersApplyByPosition() {
+    @Test func eachFilterIsMatchedAgainstThePatternAtTheSamePosition() {
         #expect(matches([(1, "ab"), (2, "yz"), (3, "m"), (4, "q")], ["abc", "xyz", "m", "n", "extra"]))
         #expect(!matches([(1, "bc")], ["abc"]))
         #expect(!matches([(1, "abcd")], ["abc"]))
@@ -70,14 +70,14 @@ struct EventServiceTests {
         #expect(!matches([(3, "a"), (3, "b")], ["b", "a"]))
     }
 
-    @Test func missingPatternsAreEmpty() {
+    @Test func missingEventPatternsAreMatchedAsEmptyStrings() {
         #expect(!matches([(3, "a"), (3, "b")], ["a"]))
         #expect(matches([(3, "a"), (3, ""), (1, ""), (4, "b")], ["a"]))
         #expect(matches([(3, "a"), (3, "b")], ["a"], skipsExtra: true))
         #expect(!matches([(3, "a"), (3, "b")], ["c"], skipsExtra: true))
     }
 
-    @Test func eachHandleGetsAnEventOnce() throws {
+    @Test func eventIsDeliveredOncePerHandleEvenIfSeveralSubscriptionsMatch() throws {
         events.send(.open(1))
         events.send(.open(1), from: 2)
         for id: UInt32 in [9, 3] { events.send(.subscribe(1, id)) }
@@ -91,7 +91,7 @@ struct EventServiceTests {
         #expect(events.outputs.map(\.frame.isDroppable) == [true, true, false])
     }
 
-    @Test func retainedEventsGoToEachNewSubscriptionByPriority() throws {
+    @Test func retainedEventsAreDeliveredToNewSubscriptionsInPriorityOrder() throws {
         events.send(.open(1), from: 2)
         events.send(.publish(1, retention: 10), from: 2)
         events.send(.publish(1, priority: 0, retention: .max), from: 2)
@@ -110,7 +110,7 @@ struct EventServiceTests {
         #expect(events.report["retained_bytes"]?.integer == 0)
     }
 
-    @Test func retentionIsLimitedPerChannelAndInTotal() throws {
+    @Test func retainedEventMemoryIsLimitedPerChannelAndInTotal() throws {
         var accepted: [Int] = []
         for handle: UInt64 in 1...18 {
             events.send(.open(handle, "channel \(handle)"))
@@ -126,7 +126,7 @@ struct EventServiceTests {
         #expect(events.report["retained_bytes"]?.integer == 0)
     }
 
-    @Test func countsAreLimited() {
+    @Test func handleChannelAndSubscriptionCountsAreLimited() {
         for handle: UInt64 in 1...1024 { events.send(.open(handle, "channel \(handle)")) }
         #expect(events.send(.open(1025, "channel 1")) == .noResources)
         #expect(events.send(.open(1, "another"), from: 2) == .noResources)

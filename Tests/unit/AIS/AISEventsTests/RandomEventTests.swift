@@ -27,7 +27,9 @@ struct RandomEventTests {
         return call
     }
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>) func replicasAgreeAndEverythingIsFreed(seed: UInt64) throws {
+    @Test(arguments: 1...4 as ClosedRange<UInt64>) func replicaRestoredFromSnapshotMatchesTheOriginalAndNoMemoryLeaks(
+        seed: UInt64
+    ) throws {
         var random = SeededGenerator(seed: seed)
         let events = EventFixture()
         var replica = EventFixture()
@@ -62,7 +64,7 @@ struct RandomEventTests {
         #expect(events.service.nextDeadline == nil)
     }
 
-    @Test func damagedStateNeverTraps() {
+    @Test func truncatedOrCorruptedSnapshotDoesNotCrashTheService() {
         let events = EventFixture()
         for call: EventCall in [.open(1), .open(2, "b"), .subscribe(1, 1, [(1, "a")]), .publish(1, retention: 9)] {
             events.send(call)

@@ -12,7 +12,7 @@ import Testing
         return locks
     }
 
-    @Test func aResourceExistsOnlyWhileItIsUsed() throws {
+    @Test func lockResourceIsDeletedWhenItsLastHandleCloses() throws {
         var locks = LockFixture()
         _ = try locks.summary(by: .watch)
         #expect(locks.open("a", .first, creates: false) == .notExist)
@@ -26,7 +26,7 @@ import Testing
         #expect(locks.isEmpty)
     }
 
-    @Test func aWaiterIsGrantedWithTheTokenOfTheRelease() {
+    @Test func releaseGrantsTheLockToTheWaiterWithNewFencingToken() {
         var locks = opened()
         #expect(locks.lock(.first, 1, .exclusive) == .granted)
         #expect(locks.lock(.second, 1, .exclusive, timeout: 50) == .waiting)
@@ -38,7 +38,7 @@ import Testing
         #expect(locks.service.nextDeadline == nil)
     }
 
-    @Test func onlyRequestsThroughHandlesOvertake() {
+    @Test func onlySharedRequestsThroughHandlesOvertakeWaitingExclusiveRequest() {
         var locks = opened()
         locks.lock(.first, 1, .shared)
         locks.acquire(.second, 1, .exclusive)
@@ -52,7 +52,7 @@ import Testing
         #expect(locks.outcome(.third, 2) == .granted)
     }
 
-    @Test func aTimeoutUnblocksTheRequestsBehindIt() {
+    @Test func timedOutRequestUnblocksTheRequestsQueuedBehindIt() {
         var locks = opened()
         #expect(locks.acquire(.first, 1, .shared, timeout: 0) == .granted)
         locks.acquire(.second, 1, .exclusive, timeout: 50)
@@ -64,7 +64,7 @@ import Testing
         #expect(locks.outcome(.third, 1) == .granted)
     }
 
-    @Test func releasingOrClosingCancelsARequest() {
+    @Test func unlockOrHandleCloseCancelsPendingLockRequest() {
         var locks = opened()
         locks.lock(.first, 1, .exclusive)
         locks.lock(.second, 1, .exclusive)
@@ -76,7 +76,7 @@ import Testing
         #expect(locks.outcome(.third, 1) == .failed(.badHandle))
     }
 
-    @Test func closingAHandleKeepsTheLocksOfOtherHandles() {
+    @Test func closingOneHandleKeepsTheLocksOfOtherHandles() {
         var locks = opened()
         locks.open("a", .first, handle: 2)
         locks.lock(.first, 1, .exclusive)
@@ -84,7 +84,7 @@ import Testing
         #expect(locks.lock(.second, 1, .shared) == .waiting)
     }
 
-    @Test func holdersLearnOfWaiters() {
+    @Test func lockHolderGetsCallbackForEachWaiter() {
         var locks = opened()
         locks.lock(.first, 1, .exclusive)
         locks.lock(.second, 2, .exclusive)
@@ -99,7 +99,7 @@ import Testing
         #expect(locks.callbacks(.waiter, to: .second).map(\.body) == [expected])
     }
 
-    @Test func anOrphanBlocksUntilItIsPurged() {
+    @Test func orphanedLockBlocksRequestsUntilItIsPurged() {
         var locks = opened()
         locks.lock(.first, 1, .exclusive, flags: .orphan)
         locks.send(.close, .first, 1)
@@ -113,7 +113,7 @@ import Testing
         #expect(locks.lock(.third, 1, .exclusive) == .waiting)
     }
 
-    @Test func aSessionDoesNotWaitForItself() {
+    @Test func requestThatConflictsWithTheSessionsOwnLockFailsByDefault() {
         var locks = opened()
         locks.open("a", .first, handle: 2)
         locks.lock(.first, 1, .exclusive)
@@ -125,7 +125,7 @@ import Testing
     }
 
     /// Each session holds one lock and waits for the next session's. The last one closes the cycle.
-    @Test(arguments: [2, 3, 40]) func aCycleIsADeadlock(length: Int) {
+    @Test(arguments: [2, 3, 40]) func circularWaitIsReportedAsDeadlock(length: Int) {
         var locks = LockFixture()
         let sessions = (0..<length).map { SessionID(node: NodeID(1), number: UInt64($0)) }
         for index in 0..<length { locks.acquire(sessions[index], 1, .exclusive, name: "\(index)") }
@@ -135,14 +135,14 @@ import Testing
         #expect(locks.acquire(sessions[length - 1], 2, .shared, name: "0") == .status(.deadlock))
     }
 
-    @Test func aPlaceInTheQueueCanBePartOfACycle() {
+    @Test func deadlockDetectionIncludesEarlierWaitersInTheQueue() {
         var locks = opened()
         locks.acquire(.first, 1, .shared)
         locks.acquire(.second, 1, .exclusive)
         #expect(locks.acquire(.first, 2, .shared) == .status(.deadlock))
     }
 
-    @Test func anUnreachableNodeKeepsItsLocksButGetsNoMore() {
+    @Test func unreachableNodeKeepsItsLocksButIsGrantedNoNewOnes() {
         var locks = opened()
         locks.acquire(.first, 2, .exclusive, name: "b")
         locks.lock(.second, 1, .exclusive)
@@ -157,7 +157,7 @@ import Testing
         #expect(locks.outcome(.third, 1) == .granted)
     }
 
-    @Test func nothingIsGrantedWhileAnotherPartitionMayBeRunning() {
+    @Test func noLockIsGrantedWhileAnotherPartitionMayBeRunning() {
         var locks = opened()
         locks.lock(.first, 1, .exclusive)
         locks.lock(.second, 1, .exclusive)
@@ -171,7 +171,7 @@ import Testing
         #expect(locks.outcome(.second, 1) == .granted)
     }
 
-    @Test func aWatcherSeesEveryChange() throws {
+    @Test func watcherIsNotifiedOfEveryChangeInHoldersAndWaiters() throws {
         var locks = LockFixture()
         #expect(try locks.summary(by: .watch) == LockSummary(name: AISName("a")))
         locks.acquire(.first, 1, .exclusive, label: "x" + String(repeating: "é", count: 200))
@@ -192,7 +192,7 @@ import Testing
         #expect(seen.map(\.waiters.count) == [0, 1, 0, 0])
     }
 
-    @Test func theReportListsHoldersWaitersAndOrphans() {
+    @Test func reportListsHoldersWaitersAndOrphanedLocks() {
         var locks = opened()
         locks.lock(.first, 1, .shared, flags: .orphan)
         locks.acquire(.second, 1, .shared, label: "backup")
@@ -205,7 +205,7 @@ import Testing
         #expect(first("orphans", "token") == .integer(4))
     }
 
-    @Test func aSessionThatReachesItsLimitsDoesNotAffectOthers() {
+    @Test func sessionAtItsLockLimitDoesNotAffectOtherSessions() {
         var locks = LockFixture()
         for id in 1...UInt64(LockLimits.locksPerSession) {
             locks.open("\(id)", .first, handle: id)
@@ -218,7 +218,7 @@ import Testing
         #expect(locks.lock(.first, 5000, .shared) == .granted)
     }
 
-    @Test func theNumberOfWatchersIsLimited() {
+    @Test func watchersPerLockResourceAreLimited() {
         var locks = LockFixture()
         let errors = (0...LockLimits.watchersPerResource).map { number in
             locks.send(.watch, from: SessionID(node: NodeID(1), number: UInt64(number)), AISName("a").write)?.error
@@ -226,7 +226,7 @@ import Testing
         #expect(errors.compactMap { $0 } == [.noResources])
     }
 
-    @Test func watchersShareOneCopyOfASummary() throws {
+    @Test func callbacksToWatchersShareOneLockSummaryBuffer() throws {
         var locks = LockFixture()
         for session in [SessionID.first, .second] { _ = try locks.summary(by: .watch, from: session) }
         locks.acquire(.third, 1, .shared)
@@ -235,7 +235,7 @@ import Testing
         #expect(Set(bodies.map { $0.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }).count == 1)
     }
 
-    @Test(arguments: [1, 2000]) func longNamesShortenTheSearchForADeadlock(length: Int) {
+    @Test(arguments: [1, 2000]) func deadlockSearchGivesUpEarlierWhenLockNamesAreLong(length: Int) {
         var locks = LockFixture()
         locks.acquire(.first, 1, .exclusive)
         locks.acquire(.second, 1, .exclusive, name: "b")

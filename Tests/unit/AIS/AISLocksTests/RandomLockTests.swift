@@ -42,7 +42,9 @@ import Testing
         return nil
     }
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>) func randomRequestsAreSafeAndDeterministic(seed: UInt64) throws {
+    @Test(arguments: 1...4 as ClosedRange<UInt64>) func randomRequestsPreserveMutualExclusionAndReplicasAgree(
+        seed: UInt64
+    ) throws {
         var random = SeededGenerator(seed: seed)
         var locks = LockFixture()
         var replica = locks
@@ -85,7 +87,7 @@ import Testing
         #expect(locks.isEmpty)
     }
 
-    @Test func aDamagedStateIsRejectedOrUsable() {
+    @Test func corruptedSnapshotIsRejectedOrLoadsWithoutCrashing() {
         var locks = LockFixture()
         for seed in 0..<60 as Range<UInt64> { _ = act(on: &locks, seed: seed) }
         let intact = locks.encoded

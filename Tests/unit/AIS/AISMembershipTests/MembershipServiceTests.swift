@@ -54,7 +54,7 @@ struct MembershipServiceTests {
         return parts.joined(separator: ", ")
     }
 
-    @Test("Only members can be looked up, with or without quorum") mutating func lookups() throws {
+    @Test mutating func nodeLookupFindsOnlyMembersWithOrWithoutQuorum() throws {
         #expect(lookUp(1) == .tryAgain)
         try form(1, 2)
         #expect([lookUp(1), lookUp(2), lookUp(3)] == [nil, nil, .notExist])
@@ -62,7 +62,7 @@ struct MembershipServiceTests {
         #expect([lookUp(1), lookUp(2)] == [nil, .notExist])
     }
 
-    @Test("Tracking reports the members and, once, each node that has left") mutating func changes() throws {
+    @Test mutating func trackingReportsCurrentMembersAndEachDepartedNodeOnce() throws {
         try form(1, 2)
         track(.changes)
         #expect(try form(1, 3) == ["view 2 of 2, alpha unchanged 1, gamma joined 2, beta left 1"])
@@ -73,7 +73,7 @@ struct MembershipServiceTests {
         #expect(try form(1) == [])
     }
 
-    @Test("A new request replaces the flags, unless it asks only for the members") mutating func flags() throws {
+    @Test mutating func newTrackRequestReplacesTheFlagsUnlessItAsksOnlyForCurrentMembers() throws {
         try form(1, 2)
         track(.changes)
         track(.changesOnly)
@@ -85,7 +85,7 @@ struct MembershipServiceTests {
         #expect(try form(1, 2) == ["view 4 of 2, delta reconfigured 1"])
     }
 
-    @Test("The current view shows no changes, and must fit the client's buffer") mutating func current() throws {
+    @Test mutating func currentViewMarksMembersUnchangedAndMustFitTheClientBuffer() throws {
         try form(1, 2, 3)
         try form(1, 2)
         let expected = "view 2 of 2, alpha unchanged 1, beta unchanged 1"
@@ -97,7 +97,7 @@ struct MembershipServiceTests {
         #expect(track(.current).map(\.kind) == [.callback, .reply])
     }
 
-    @Test("The report lists absent nodes, and members that are not configured") mutating func report() throws {
+    @Test mutating func reportListsOfflineNodesAndUnconfiguredMembers() throws {
         try form(1, 3)
         names.removeLast()
         try form(1, 3, 4)
@@ -106,7 +106,7 @@ struct MembershipServiceTests {
         #expect(rows.map { $0["member"]?.bool } == [true, false, true, true])
     }
 
-    @Test("Every malformed request gets exactly one error") mutating func garbage() throws {
+    @Test mutating func everyMalformedRequestGetsExactlyOneError() throws {
         try form(1)
         let badFlags: [UInt8] = [0, 0x06, 0x08, 0x30, 0x41]
         for flags in badFlags { #expect(track(TrackFlags(rawValue: flags)).map(\.error) == [.badFlags]) }

@@ -11,7 +11,7 @@ import Testing
         return cluster
     }
 
-    @Test func neitherHalfOfASplitPairServesUntilTheOtherIsFenced() {
+    @Test func splitTwoNodeClusterGrantsNoLocksUntilOneNodeIsFenced() {
         var cluster = cluster(of: 2)
         let (holder, waiter) = (cluster.lock("a", on: 1), cluster.lock("a", on: 0))
         cluster.split([[0], [1]])
@@ -23,7 +23,7 @@ import Testing
         #expect(cluster.holds(waiter))
     }
 
-    @Test func aMajorityContinuesButKeepsTheLostNodesLocks() {
+    @Test func majorityGrantsNewLocksButFreesLocksOfLostNodeOnlyAfterFencing() {
         var cluster = cluster(of: 3)
         let (holder, waiter) = (cluster.lock("a", on: 2, handlesRevocation: true), cluster.lock("a", on: 0))
         cluster.split([[0, 1], [2]])
@@ -35,7 +35,7 @@ import Testing
         #expect(cluster.holds(waiter))
     }
 
-    @Test func aNodeThatIsRemovedFromTheConfigurationKeepsItsLocksUntilItIsFenced() {
+    @Test func nodeRemovedFromTheConfigurationKeepsItsLocksUntilItIsFenced() {
         var cluster = cluster(of: 3)
         let (_, waiter) = (cluster.lock("a", on: 2), cluster.lock("a", on: 0))
         let remaining = [1, 2].map { NodeList.Node(id: NodeID($0), name: "n\($0)") }
@@ -46,7 +46,7 @@ import Testing
         #expect(cluster.holds(waiter))
     }
 
-    @Test func aNodeThatReturnsKeepsItsLocksUntilItsClientsHaveNoticed() {
+    @Test func rejoiningNodeKeepsItsLocksUntilItsClientsDisconnect() {
         var cluster = cluster(of: 3)
         let (holder, waiter) = (cluster.lock("a", on: 2), cluster.lock("a", on: 0))
         cluster.split([[0, 1], [2]])
@@ -57,7 +57,7 @@ import Testing
         #expect(Set(cluster.nodes.map(\.snapshot)).count == 1)
     }
 
-    @Test func withoutFencingNeitherHalfGrantsALock() {
+    @Test func withoutFencingNeitherPartitionOfTwoNodeClusterGrantsLocks() {
         var cluster = cluster(of: 2, isFencingEnabled: false)
         cluster.split([[0], [1]])
         let refused = [cluster.lock("a", on: 0), cluster.lock("a", on: 1)]
@@ -74,7 +74,7 @@ import Testing
         #expect(Set(cluster.nodes.map(\.snapshot)).count == 1)
     }
 
-    @Test func aCleanStopNeedsNoFencing() {
+    @Test func cleanShutdownReleasesLocksWithoutFencing() {
         var cluster = cluster(of: 2)
         let (_, waiter) = (cluster.lock("a", on: 1), cluster.lock("a", on: 0))
         cluster.post(.leaveRequested, to: 1)
@@ -84,7 +84,7 @@ import Testing
         #expect(cluster.nodes[0].isAvailable)
     }
 
-    @Test func aTokenIsIssuedOnlyWhenAllNodesHaveStoredIt() {
+    @Test func lockIsGrantedOnlyAfterAllNodesPersistTheFencingTokenReservation() {
         var cluster = TestCluster(nodeCount: 2)
         cluster.isDiskWorking = false
         cluster.split([[0, 1]])
@@ -97,7 +97,7 @@ import Testing
         #expect(cluster.holds(session))
     }
 
-    @Test func aClientWithManyPendingRequestsIsPaused() {
+    @Test func clientWithManyPendingRequestsIsPausedAndResumed() {
         var cluster = cluster(of: 2)
         let session = cluster.lock("a", on: 0)
         for id in UInt64(3)..<100 { cluster.post(.requested(TestCluster.acquire("\(id)", id: id), by: session), to: 0) }
@@ -109,7 +109,7 @@ import Testing
         #expect(cluster.frames(to: session).map(\.id) == Array(1..<100))
     }
 
-    @Test func theServicesStayDormantUntilAClientConnects() {
+    @Test func servicesStayInactiveUntilTheFirstClientConnects() {
         var activation = Activation()
         let view = QuorumView(
             isQuorate: true, ring: RingID(representative: NodeID(1), sequence: 4), members: [NodeID(1)], votes: 1,
@@ -118,7 +118,7 @@ import Testing
         #expect(activation.receive(.connected(SessionID(node: NodeID(1), number: 1)))?.count == 2)
     }
 
-    @Test(arguments: 1...6) func aNodeThatReturnsAtOnceLosesNoWaitingRequest(rounds: Int) {
+    @Test(arguments: 1...6) func briefPartitionEitherGrantsThePendingLockOrDisconnectsTheClient(rounds: Int) {
         var cluster = cluster(of: 3)
         let (holder, waiter) = (cluster.lock("a", on: 0), cluster.lock("a", on: 2))
         cluster.split([[0, 1], [2]], rounds: rounds)
@@ -127,7 +127,7 @@ import Testing
         #expect(cluster.holds(waiter) || cluster.effects.contains(.disconnect(waiter)))
     }
 
-    @Test func clientsThatComeAndGoCannotQueueRequestsWithoutLimit() {
+    @Test func reconnectingClientsCannotQueueUnlimitedRequests() {
         var cluster = cluster(of: 2)
         cluster.split([[0], [1]])
         let body = [UInt8](repeating: 0, count: 4096)
@@ -147,7 +147,7 @@ import Testing
         #expect(cluster.frames(to: session).last?.id == 2)
     }
 
-    @Test func theReportsOfOneBatchAreLimited() {
+    @Test func totalSizeOfReportRepliesPerBatchIsLimited() {
         var cluster = cluster(of: 1)
         let session = (0..<50).map { cluster.lock(String(repeating: "a", count: 2000) + "\($0)", on: 0) }[0]
         let operation = SessionOperation.report.rawValue

@@ -37,7 +37,7 @@ struct RandomQueueTests {
         }
     }
 
-    @Test(arguments: 1...3) func aRestoredReplicaBehavesIdentically(seed: UInt64) throws {
+    @Test(arguments: 1...3) func replicaRestoredFromSnapshotBehavesLikeTheOriginal(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         let (original, replica) = (QueueHarness(), QueueHarness())
         for step in 0..<600 {

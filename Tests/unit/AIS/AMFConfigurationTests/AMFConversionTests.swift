@@ -33,7 +33,7 @@ struct AMFConversionTests {
         return try ServiceGroup(application.objects("safSg")[0], in: application, instances: instances, nodes: nodes)
     }
 
-    @Test func aPairBecomesOneCloneForEachComponentAndOnePromotableClone() throws {
+    @Test func redundancyModel2NBecomesOneClonePerComponentAndOnePromotableClone() throws {
         let conversion = try AMFConversion(file(units: 3, instances: 2))
         #expect(conversion.warnings.isEmpty)
         #expect(conversion.nodes == ["n1", "n2", "n3"])
@@ -46,7 +46,7 @@ struct AMFConversionTests {
         ] { #expect(conversion.text.contains(line + "\n")) }
     }
 
-    @Test func nPlusMSpreadsTheInstancesAndPrefersTheStandbyUnit() throws {
+    @Test func nPlusMSpreadsServiceInstancesAndPrefersTheStandbyUnitForFailover() throws {
         let text = file(units: 3, instances: 3, group: "saAmfSGRedundancyModel=nplusm;saAmfSGNumPrefActiveSUs=2")
         let workloads = try groups(text).workloads
         #expect(workloads.map { $0.map(\.rank) } == [[1, 3, 2], [3, 1, 2]])
@@ -54,14 +54,14 @@ struct AMFConversionTests {
         #expect(try AMFConversion(text).text.contains("-inf: amf-A-G-2-clone:Promoted amf-A-G-1-clone:Promoted"))
     }
 
-    @Test func aCSIThatMovesToAnotherResourceIsDetected() throws {
+    @Test func conversionDetectsCSIThatMovesToAnotherResource() throws {
         let csis = try #require(groups(file(instances: 2)).workloads[0][0].values["csis"])
         let spread = file(instances: 2, group: "saAmfSGRedundancyModel=nplusm;saAmfSGNumPrefActiveSUs=2")
         #expect(try AMFConversion(spread).takesOver(csis: csis, from: "amf-A-G"))
         #expect(try !AMFConversion(file(instances: 1)).takesOver(csis: csis, from: "amf-A-G"))
     }
 
-    @Test func theAgentsReadBackWhatTheConversionWrote() throws {
+    @Test func amfSettingsRoundTripThroughResourceAgentParameters() throws {
         let settings = """
             saAmfCompCmdEnv {;V=it's $HOME;};saAmfCompInstantiateCmdArgv=-x *;saAmfCompCleanupCmd=/bin/true;\
             saAmfCompDefaultCallbackTimeOut=700;saAmfCompCSIRmvCallbackTimeout=5;saAmfCompDisableRestart=true;\
@@ -81,7 +81,7 @@ struct AMFConversionTests {
         #expect(try Workload(resource: workload.resource, workload.values) == workload)
     }
 
-    @Test func aSettingWithoutEffectIsReportedOnce() throws {
+    @Test func settingWithoutEffectIsReportedOnce() throws {
         let warnings = try AMFConversion(file(component: "saAmfCompTerminateCmd=x")).warnings.map(\.description)
         #expect(
             warnings == [
@@ -108,12 +108,12 @@ struct AMFConversionTests {
         ("TypeName=T", "TypeName=Z", "has the type Z, which no component"),
         ("safSi=I1 {", "safSi=I1 {\nsafDepend=I2 {\n}", "add an order constraint"),
     ])
-    func anErrorSaysWhatIsWrong(old: String, new: String, message: String) {
+    func invalidAmfConfIsRejectedWithSpecificMessage(old: String, new: String, message: String) {
         let problem = #expect(throws: AMFProblem.self) { try AMFConversion(file().replacing(old, with: new)) }
         #expect(problem?.description.contains(message) == true, "\(problem?.description ?? "")")
     }
 
-    @Test func deletingOrRepeatingAnyLineDoesNotTrap() {
+    @Test func deletingOrRepeatingAnyLineDoesNotCrashTheConverter() {
         let lines = file(units: 3, instances: 2, group: "saAmfSGRedundancyModel=nplusm;saAmfSGNumPrefActiveSUs=9")
             .split(separator: "\n")
         for index in lines.indices {

@@ -4,7 +4,7 @@ import Testing
 
 /// Account lookups. Only root is certain to exist on every host.
 @Suite struct AccountTests {
-    @Test func rootIsKnownByNameAndNumber() throws {
+    @Test func rootAccountIsFoundByNameAndByUID() throws {
         let root = try #require(Account(number: 0))
         #expect(root.name == "root" && root == Account(name: "root"))
         #expect(root.groups.contains(root.primaryGroup))
@@ -12,11 +12,11 @@ import Testing
     }
 
     /// `/etc/group` lists no members for root's own group.
-    @Test func thePrimaryGroupIsNoMembershipByItself() throws {
+    @Test func primaryGroupIsNotListedAsSupplementaryMembership() throws {
         #expect(try #require(Account(number: 0)).memberships.contains("root") == false)
     }
 
-    @Test func anUnknownAccountIsNotFound() {
+    @Test func lookupOfUnknownUserOrGroupReturnsNil() {
         #expect(Account(number: 4_000_000_000) == nil && Account(name: "no such user") == nil)
         #expect(Account.groupNumber(named: "no such group") == nil)
     }

@@ -9,14 +9,12 @@ import Testing
         0x18, 0x04, 0xCA, 0xB2, 0xE1, 0x77, 0x24, 0x53, 0x85, 0x09, 0x04, 0x52, 0x1D, 0x0F, 0x10,
     ]
 
-    @Test("a stream becomes what was compressed, whatever follows it")
-    func decompresses() throws {
+    @Test func decompressionRestoresTheInputAndIgnoresTrailingBytes() throws {
         #expect(try decompressBZip2(compressed, limit: 100) == Array("<cib/>\n".utf8))
         #expect(try decompressBZip2(compressed + [1, 2, 3], limit: 100) == Array("<cib/>\n".utf8))
     }
 
-    @Test("every beginning of a stream is refused, and every damaged byte gives the text or a failure")
-    func refuses() {
+    @Test func truncatedOrCorruptStreamNeverYieldsWrongData() {
         for length in 0..<compressed.count {
             #expect(throws: BZip2Failure.self) { try decompressBZip2(Array(compressed[..<length]), limit: 100) }
         }
@@ -28,8 +26,7 @@ import Testing
         }
     }
 
-    @Test("no more than the limit is accepted")
-    func limits() {
+    @Test func outputLongerThanTheLimitIsRejected() {
         #expect(throws: BZip2Failure.tooLong(6)) { try decompressBZip2(compressed, limit: 6) }
     }
 }

@@ -18,7 +18,7 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
         ("2005-01-02T12:30:15-0530", "2005-01-02 12:30:15 -05:30"),
         ("2005-01-02 12:30/2006-01-01", "2005-01-02 12:30:00 +01:00"),
     ])
-    func reads(_ text: String, _ expected: String) throws {
+    func validISO8601DatesAndTimesAreParsed(_ text: String, _ expected: String) throws {
         #expect(try CivilTime(reading: text, clock: clock).description == expected)
     }
 
@@ -48,12 +48,12 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
             "'0000-01-01' is not a valid ISO 8601 date/time specification because '0' is not a valid year"
         ),
     ])
-    func refuses(_ text: String, _ reason: String) {
+    func invalidDateOrTimeIsRejectedWithTheReason(_ text: String, _ reason: String) {
         let failure = #expect(throws: CivilTimeFailure.self) { try CivilTime(reading: text, clock: clock) }
         #expect(failure?.message == reason)
     }
 
-    @Test func writesEachStyle() throws {
+    @Test func timeIsFormattedInCalendarOrdinalWeekAndEpochStyles() throws {
         let time = try CivilTime(reading: "2020-12-31 23:00:00 -02:00", clock: clock)
         #expect(time.text() == "2021-01-01 01:00:00Z")
         #expect(time.text(showsOffset: true) == "2020-12-31 23:00:00 -02:00")
@@ -70,12 +70,14 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
         ("2020-01-31", "P1M", "2020-02-29 00:00:00Z"), ("2020-11-30", "P3M", "2021-02-28 00:00:00Z"),
         ("2020-03-31", "P-1M", "2020-02-29 00:00:00Z"), ("2020-02-28", "P1W2DT36H", "2020-03-09 12:00:00Z"),
     ])
-    func adds(_ date: String, _ duration: String, _ expected: String) throws {
+    func addingDurationHandlesLeapDaysAndMonthEndsLikePacemaker(_ date: String, _ duration: String, _ expected: String)
+        throws
+    {
         let sum = try CivilTime(reading: date, clock: clock).adding(CivilDuration(reading: duration))
         #expect(sum.description == expected)
     }
 
-    @Test func everyDayIsItself() {
+    @Test func dayNumberRoundTripsThroughCalendarDate() {
         for day in stride(from: Int64(-719_162), through: 2_932_896, by: 97) {
             let date = CivilDate(dayNumber: day)
             #expect(date.dayNumber == day && date.day <= CivilDate.daysIn(month: date.month, of: date.year))
@@ -90,26 +92,28 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
         ("P1MT1M", " 1 month 60 seconds (1 minute)"),
         ("P-1D", "-1 days "),
     ])
-    func saysInWords(_ text: String, _ words: String) throws { #expect(try CivilDuration(reading: text).text == words) }
+    func durationIsFormattedInWords(_ text: String, _ words: String) throws {
+        #expect(try CivilDuration(reading: text).text == words)
+    }
 
-    @Test("a duration of no length is none", arguments: ["P", "PT", "P0D", "PT0S", "P0M0D", "P/2026-01-01"])
-    func refusesNothing(_ text: String) { #expect(CivilDuration(text) == nil) }
+    @Test(arguments: ["P", "PT", "P0D", "PT0S", "P0M0D", "P/2026-01-01"])
+    func zeroLengthDurationIsRejected(_ text: String) { #expect(CivilDuration(text) == nil) }
 
     @Test(arguments: ["", "1Y", "P", "PX", "P1", "P1.5D", "P1Y2", "P99999999999D", "P4000000000D", "PT999999999H"])
-    func refuses(_ text: String) { #expect(CivilDuration(text) == nil) }
+    func malformedOrOverflowingDurationIsRejected(_ text: String) { #expect(CivilDuration(text) == nil) }
 
     @Test(arguments: [
         ("2005-040/2005-043", "2005-02-09 00:00:00Z", "2005-02-12 00:00:00Z"),
         ("2005-040/P1M", "2005-02-09 00:00:00Z", "2005-03-09 00:00:00Z"),
         ("P1M/2005-03-31", "2005-02-28 00:00:00Z", "2005-03-31 00:00:00Z"),
     ])
-    func readsPeriods(_ text: String, _ start: String, _ end: String) throws {
+    func periodIsParsedFromTwoDatesOrFromDateAndDuration(_ text: String, _ start: String, _ end: String) throws {
         let period = try CivilPeriod(reading: text, clock: clock)
         #expect(period.start.description == start && period.end.description == end)
     }
 
     @Test(arguments: ["", "2005-040", "P1Y/P1Y", "P1Y/x", "x/P1Y", "2005-040/"])
-    func refusesPeriods(_ text: String) {
+    func malformedPeriodIsRejected(_ text: String) {
         #expect(throws: CivilTimeFailure.self) { try CivilPeriod(reading: text, clock: clock) }
     }
 }
@@ -117,7 +121,7 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
 /// Fuzzes the date parser. It must terminate on any input, and its results must survive formatting, reparsing and
 /// arithmetic.
 @Suite struct DateParsingFuzzTests {
-    @Test func anyTextIsReadOrRefused() {
+    @Test func randomTextIsRejectedOrParsesToTimeThatRoundTrips() {
         var random = SeededGenerator(seed: 7)
         let letters = Array("0123456789-:+TWZP/ .,YMDHSe\u{e9}".utf8)
         var readCount = 0
@@ -136,7 +140,7 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
         #expect(readCount > 50)
     }
 
-    @Test func theEndsOfTimeHold() throws {
+    @Test func arithmeticOnExtremeDatesDoesNotCrash() throws {
         let far = try CivilDuration(reading: "P2147483647Y2147483647M2147483647DT2147483647S")
         for epoch in [Int64.min, 0, .max] {
             let time = CivilTime(epoch: epoch, offset: -86_400)

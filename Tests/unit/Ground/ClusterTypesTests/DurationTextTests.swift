@@ -11,7 +11,7 @@ import Testing
         ("4294968s", 4_294_967_295), ("99999999999999999999s", 4_294_967_295), ("9223372036854775807h", 4_294_967_295),
         ("5000000000us", 5_000_000),
     ])
-    func timesAreReadByTheBeginningOfTheirUnit(text: String, milliseconds: Int) {
+    func timeUnitIsRecognizedByItsPrefix(text: String, milliseconds: Int) {
         #expect(Duration(timeText: text) == .milliseconds(milliseconds))
         #expect(Duration(intervalText: text) == .milliseconds(milliseconds))
     }
@@ -21,7 +21,7 @@ import Testing
         "pt5s",
         " PT5S", "５",
     ])
-    func everythingElseIsNoTime(text: String) {
+    func malformedTimeOrUnknownUnitIsRejected(text: String) {
         #expect(Duration(timeText: text) == nil)
         #expect(Duration(intervalText: text) == nil)
     }
@@ -30,22 +30,22 @@ import Testing
         ("PT5S", 5), ("PT1M30S", 90), ("PT1H30M", 5400), ("P1DT12H", 129_600), ("P1D", 86_400), ("P1W", 604_800),
         ("P1M", 2_592_000),
     ])
-    func intervalsMayBeDurationsOfISO8601(text: String, seconds: Int) {
+    func iso8601DurationIsAcceptedAsIntervalButNotAsTimeout(text: String, seconds: Int) {
         #expect(Duration(intervalText: text) == .seconds(seconds))
         // Pacemaker's timeouts may not.
         #expect(Duration(timeText: text) == nil)
     }
 
     @Test(arguments: ["P", "PT", "PT0S", "PT5", "PT1.5S", "P-1D", "P1X"])
-    func malformedDurationsAreNone(text: String) { #expect(Duration(intervalText: text) == nil) }
+    func malformedOrZeroISO8601IntervalIsRejected(text: String) { #expect(Duration(intervalText: text) == nil) }
 
-    @Test func whatIsWrittenIsReadBack() {
+    @Test func formattedDurationParsesBackToTheSameValue() {
         for time in [Duration.zero, .milliseconds(1500), .seconds(90), .seconds(7200)] {
             #expect(Duration(timeText: time.timeText) == time)
         }
     }
 
-    @Test func flagsAreReadInEitherCase() {
+    @Test func booleansAreParsedCaseInsensitively() {
         for text in ["true", "On", "YES", "y", "1"] { #expect(Bool(flagText: text) == true) }
         for text in ["false", "Off", "NO", "n", "0"] { #expect(Bool(flagText: text) == false) }
         for text in ["", "t", "2", "truee", " true"] { #expect(Bool(flagText: text) == nil) }

@@ -14,22 +14,22 @@ import Testing
         ("%H %I %k %l %M %S %p %P", "09 09  9  9 05 07 AM am"), ("%r|%R|%T", "09:05:07 AM|09:05|09:05:07"),
         ("%s %y %Y %z %Z %%", "1772528707 26 2026 +0000 UTC %"), ("%-d %_d %05d %^a", "3  3 00003 TUE"),
     ])
-    func fieldsAreThoseOfDate(format: String, expected: String) {
+    func formatSpecifiersMatchTheDateCommand(format: String, expected: String) {
         #expect(text(format) == expected)
     }
 
-    @Test func fractionsHaveAsManyDigitsAsTheirWidth() {
+    @Test func fieldWidthSetsTheNumberOfFractionalSecondDigits() {
         #expect(text("%H:%M:%S.%06N") == "09:05:07.004321")
         #expect(text("%3N %1N %N %9N") == "004 0 004321 004321")
     }
 
-    @Test func whatIsNoConversionStays() {
+    @Test func unknownSpecifierIsLeftUnchangedAndHugeWidthIsCapped() {
         #expect(text("100% %Q %") == "100% %Q %")
         #expect(text("") == "")
         #expect(text("%99999999999999999999d").count == 64)
     }
 
-    @Test func theTimeIsThatOfTheZone() {
+    @Test func formattedTimeUsesTheTimeZoneOffset() {
         #expect(text("%F %H:%M %z", offset: 19_800) == "2026-03-03 14:35 +0530")
         #expect(text("%F %H:%M %Z", offset: -36_000) == "2026-03-02 23:05 -1000")
     }

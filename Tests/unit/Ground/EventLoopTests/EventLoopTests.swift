@@ -11,8 +11,7 @@ struct EventLoopTests {
         while !isDone(), Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(100)) }
     }
 
-    @Test("posted work runs in the order of posting, over all mailboxes")
-    func orderOfPosts() throws {
+    @Test func messagesAreHandledInPostingOrderAcrossMailboxes() throws {
         let loop = try EventLoop()
         var seen: [Int] = []
         let odd = loop.makeMailbox { (number: Int) in seen.append(number) }
@@ -22,8 +21,7 @@ struct EventLoopTests {
         #expect(seen == Array(0..<100))
     }
 
-    @Test("messages of another thread arrive, and in that thread's order")
-    func crossThread() throws {
+    @Test func messagesFromAnotherThreadArriveInOrder() throws {
         let loop = try EventLoop()
         var seen: [Int] = []
         let mailbox = loop.makeMailbox { (number: Int) in seen.append(number) }
@@ -38,8 +36,7 @@ struct EventLoopTests {
         #expect(seen == Array(0..<1000))
     }
 
-    @Test("timers fire in the order of their deadlines and not before them")
-    func timers() throws {
+    @Test func timersFireInDeadlineOrderAndNeverEarly() throws {
         let loop = try EventLoop()
         let start = Instant.now()
         var fired: [(name: String, after: Duration)] = []
@@ -53,8 +50,7 @@ struct EventLoopTests {
         #expect(fired[1].after >= .milliseconds(12))
     }
 
-    @Test("a readable descriptor calls its handler; an unwatched one does not, even when already reported")
-    func descriptors() throws {
+    @Test func handlerOfUnwatchedDescriptorIsNotCalledEvenIfAlreadyReady() throws {
         let loop = try EventLoop()
         var first: [Int32] = [0, 0]
         var second: [Int32] = [0, 0]
@@ -80,8 +76,7 @@ struct EventLoopTests {
         for descriptor in first + second { close(descriptor) }
     }
 
-    @Test("the far end's closing is reported as a hang-up")
-    func hangup() throws {
+    @Test func closingTheOtherEndOfPipeIsReportedAsHangup() throws {
         let loop = try EventLoop()
         var ends: [Int32] = [0, 0]
         try #require(pipe(&ends) == 0)
@@ -94,8 +89,7 @@ struct EventLoopTests {
         close(ends[0])
     }
 
-    @Test("a stopped loop discards what is posted later, and posting stays harmless")
-    func postAfterEnd() throws {
+    @Test func workPostedAfterTheLoopStopsIsDiscarded() throws {
         let ran = Mutex<[String]>([])
         let loop = try EventLoop()
         loop.handle.post { _ in ran.withLock { $0.append("before") } }
@@ -106,8 +100,7 @@ struct EventLoopTests {
         #expect(ran.withLock { $0 } == ["before"])
     }
 
-    @Test("signals arrive as events")
-    func signals() throws {
+    @Test func watchedSignalIsDeliveredToItsHandler() throws {
         // In a thread of its own, so that the mask of the test process stays as it is.
         let received = Mutex<[Int32]>([])
         let thread = try EventLoopThread.start(name: "signals") { loop in

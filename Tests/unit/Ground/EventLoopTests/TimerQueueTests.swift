@@ -5,8 +5,7 @@ import Testing
 struct TimerQueueTests {
     private func at(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
 
-    @Test("timers come out by deadline, equal deadlines in the order of setting")
-    func order() {
+    @Test func timersAreOrderedByDeadlineThenByInsertion() {
         var queue = TimerQueue<String>()
         for (name, time) in [("c", 30), ("a", 10), ("d", 30), ("b", 20)] {
             _ = queue.insert(name, at: at(Int64(time)))
@@ -17,16 +16,14 @@ struct TimerQueueTests {
         #expect(queue.isEmpty)
     }
 
-    @Test("nothing is due before its deadline")
-    func notEarly() {
+    @Test func timerIsNotDueBeforeItsDeadline() {
         var queue = TimerQueue<Int>()
         _ = queue.insert(1, at: at(10))
         #expect(queue.popDue(at: Instant(nanoseconds: 9_999_999)) == nil)
         #expect(queue.popDue(at: at(10)) == 1)
     }
 
-    @Test("a cancelled timer is gone at once, and an old name never removes a new timer")
-    func cancellation() {
+    @Test func cancelRemovesTheTimerAndStaleIDDoesNotRemoveNewTimer() {
         var queue = TimerQueue<Int>()
         let first = queue.insert(1, at: at(10))
         #expect(queue.remove(first) == 1)
@@ -37,8 +34,16 @@ struct TimerQueueTests {
         #expect(queue.nextDeadline == nil)
     }
 
-    @Test("a thousand random settings and cancellations agree with a sorted list")
-    func agreesWithModel() {
+    @Test func aTimerThatIsResetRepeatedlyLeavesFewEntries() {
+        var queue = TimerQueue<Int>()
+        _ = queue.insert(0, at: at(1))
+        for number in 1...1000 { queue.remove(queue.insert(number, at: at(Int64(1 + number)))) }
+        #expect(queue.entryCount < 20)
+        #expect(queue.popDue(at: at(2000)) == 0)
+        #expect(queue.nextDeadline == nil)
+    }
+
+    @Test func randomInsertsAndCancelsMatchSortedListModel() {
         var generator = SeededGenerator(seed: 7)
         var queue = TimerQueue<Int>()
         var model: [(deadline: Int64, number: Int, timer: TimerID)] = []

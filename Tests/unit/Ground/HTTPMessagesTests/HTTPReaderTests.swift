@@ -4,10 +4,10 @@ import Testing
 @testable import HTTPMessages
 
 /// Feeds bytes to an HTTP reader in chunks of at most the given size, and describes everything that it parses.
-private func read<Start: StartLine>(
-    _ bytes: [UInt8], as _: Start.Type = RequestLine.self, piece: Int = .max, isClosed: Bool = false
+private func read<Start>(
+    _ bytes: [UInt8], with reader: HTTPReader<Start> = HTTPReader<RequestLine>(headLimit: 400, bodyLimit: 1000),
+    piece: Int = .max, isClosed: Bool = false
 ) -> [String] {
-    var reader = HTTPReader<Start>(headLimit: 400, bodyLimit: 1000)
     var (found, body, rest) = ([String](), [UInt8](), bytes[...])
     do throws(HTTPFailure) {
         while true {
@@ -35,8 +35,8 @@ private let examples = [
 ]
 
 @Suite struct HTTPReaderTests {
-    @Test func readsOneRequestAfterTheOther() throws {
-        var reader = HTTPReader<RequestLine>()
+    @Test func chunkedAndPipelinedRequestsAreParsedInOrder() throws {
+        let reader = HTTPReader<RequestLine>()
         reader.append(Array(examples[2].utf8)[...])
         guard case .head(let head) = try reader.next() else {
             Issue.record("no head")
@@ -53,9 +53,11 @@ private let examples = [
 
     /// What could be understood in two ways, or is longer than allowed, is refused; the number is the status.
     @Test(arguments: [
-        ("garbage", "400"), ("GET /", "400"), ("GET  / HTTP/1.1", "400"), (" GET / HTTP/1.1", "400"),
-        ("GET / HTTP/1.1 ", "400"), ("GET /ä HTTP/1.1", "400"), ("G(T / HTTP/1.1", "400"), ("GET / HTTP/1.x", "505"),
-        ("PRI * HTTP/2.0", "505"), ("GET / HTTP/11.1", "505"), ("GET / http/1.1", "400"),
+        ("garbage", "400"), ("GET /", "505"), ("CONNECT a:1 HTTP/1.1\r\nContent-Length: 3", "501"),
+        (" GET / HTTP/1.1", "400"),
+        ("GET / HTTP/1.1 ", "505"), ("GET /ä HTTP/1.1", "400"), ("G(T / HTTP/1.1", "400"), ("GET / HTTP/1.x", "505"),
+        ("PRI * HTTP/2.0\r\n\r\nSM", "400"), ("GET / HTTP/2.0", "505"), ("GET / HTTP/11.1", "505"),
+        ("GET / http/1.1", "400"),
         ("GET / HTTP/1.1\r\nX", "400"), ("GET / HTTP/1.1\r\n: a", "400"), ("GET / HTTP/1.1\r\nX : a", "400"),
         ("GET / HTTP/1.1\r\nX: a\r\n b", "400"), ("GET / HTTP/1.1\nX: a", "400"),
         ("GET / HTTP/1.1\r\nX: a\rY: b", "400"),
@@ -66,38 +68,58 @@ private let examples = [
         ("POST / HTTP/1.1\r\nContent-Length: 3, 3", "400"), ("POST / HTTP/1.1\r\nContent-Length: +3", "400"),
         ("POST / HTTP/1.1\r\nContent-Length: -1", "400"), ("POST / HTTP/1.1\r\nContent-Length:", "400"),
         ("POST / HTTP/1.1\r\nContent-Length: 1001", "413"),
-        ("POST / HTTP/1.1\r\nContent-Length: 99999999999999999999", "413"),
+        ("POST / HTTP/1.1\r\nContent-Length: 99999999999999999999", "400"),
+        ("POST / HTTP/1.1\r\nContent-Length: 9999999999999999999", "413"),
+        ("GET / HTTP/1.1\r\nX:\(String(repeating: " ", count: 400))a", "431"),
+        (String(repeating: "\r\n", count: 200), "431"),
+        ("GET / HTTP/1.1\r\nX: a\(String(repeating: "\u{301}", count: 31))", "400"),
         ("POST / HTTP/1.1\r\nTransfer-Encoding: gzip, chunked", "501"),
         ("POST / HTTP/1.1\r\nTransfer-Encoding: xchunked", "501"), ("POST / HTTP/1.1\r\nTransfer-Encoding:", "501"),
         ("POST / HTTP/1.0\r\nTransfer-Encoding: chunked", "400"),
     ])
-    func doubtfulRequestsAreRefused(_ head: String, _ status: String) {
+    func malformedAmbiguousOrOversizedRequestIsRejected(_ head: String, _ status: String) {
         #expect(read(Array((head + "\r\n\r\n").utf8)).last == status)
     }
 
     @Test(arguments: [
         ("", "400"), ("-1", "400"), ("0x3", "400"), ("3 3", "400"), ("3\r\nabcd", "400"), ("3\r\nabc\n0", "400"),
-        ("ffffffffffffffffff", "413"), ("3E8\r\n\(String(repeating: "a", count: 1000))\r\n1", "413"),
+        ("ffffffffffffffffff", "400"), ("3E8\r\n\(String(repeating: "a", count: 1000))\r\n1\r\na", "413"),
         ("0\r\n\(String(repeating: "X: a\r\n", count: 80))", "431"), ("1;\(String(repeating: "a", count: 400))", "431"),
     ])
-    func doubtfulChunksAreRefused(_ chunks: String, _ status: String) {
+    func malformedOrOversizedChunkIsRejected(_ chunks: String, _ status: String) {
         let text = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n\(chunks)\r\n"
         #expect(read(Array(text.utf8)).last == status)
     }
 
-    @Test func anAnswerEndsAsItsHeadSays() {
-        func answer(_ text: String) -> [String] {
-            read(Array(text.utf8), as: StatusLine.self, isClosed: true).filter { !$0.hasPrefix("HTTPHead") }
+    /// `curl --http2` and Java's client make such an offer, and continue with HTTP/1.1 if the server ignores it.
+    @Test func requestAfterAnUpgradeOfferIsStillParsed() {
+        let offer = "POST /a HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 2\r\n\r\n{}"
+        #expect(read(Array((offer + offer).utf8)).filter { !$0.hasPrefix("HTTPHead") } == ["{}", "{}"])
+    }
+
+    @Test func headerValuesHaveNoSurroundingWhiteSpace() throws {
+        let reader = HTTPReader<RequestLine>()
+        reader.append(Array("GET / HTTP/1.1\r\nLockstep-User: \t guest \t\r\nEmpty: \r\n\r\n".utf8)[...])
+        guard case .head(let head) = try reader.next() else {
+            Issue.record("no head")
+            return
         }
-        #expect(answer("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}") == ["", "{}"])
+        #expect(head.values("lockstep-user") == ["guest"] && head.values("empty") == [""])
+    }
+
+    @Test func responseBodyLengthFollowsStatusAndHeaders() {
+        func answer(_ text: String) -> [String] {
+            read(Array(text.utf8), with: HTTPReader<StatusLine>(), isClosed: true).filter { !$0.hasPrefix("HTTPHead") }
+        }
+        #expect(answer("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}") == ["{}"])
         #expect(answer("HTTP/1.0 200\r\n\r\nto the end") == ["to the end"])
         #expect(answer("HTTP/1.1 204 No Content\r\n\r\n") == [""])
         #expect(answer("HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\n{}") == ["…"])
-        #expect(answer("HTTP/1.1 999 OK\r\n\r\n") == ["400"] && answer("HTTP/2 200\r\n\r\n") == ["400"])
+        #expect(answer("HTTP/1.1 1000 OK\r\n\r\n") == ["400"] && answer("HTTP/2 200\r\n\r\n") == ["505"])
     }
 
     /// Whatever arrives, nothing traps, and the pieces in which it comes make no difference.
-    @Test func piecesMakeNoDifference() {
+    @Test func parseResultDoesNotDependOnHowTheInputIsSplit() {
         var generator = SeededGenerator(seed: 9)
         var acceptedCount = 0
         for _ in 0..<1000 {

@@ -8,13 +8,13 @@ import Testing
         (0..<1000).count { _ in quota.take(user: user, rank: rank) != nil }
     }
 
-    @Test func usersWithoutRightsTakeNoPlaceOfOthers() {
+    @Test func unauthorizedUsersCannotUseUpSlotsOfAuthorizedUsers() {
         var quota = ConnectionQuota(limit: 256)
         #expect((2000..<2100).map { fill(&quota, $0, .unauthorized) }.reduce(0, +) == 32)
         #expect(fill(&quota, 1000, .member) == 64)
     }
 
-    @Test func noRankShutsOutAHigherOne() {
+    @Test func ordinaryUsersCannotUseUpSlotsOfClusterUserOrRoot() {
         var quota = ConnectionQuota(limit: 256)
         #expect((1000..<1004).map { fill(&quota, $0, .member) } == [64, 64, 32, 16])
         for user in UInt32(1004)..<1100 { _ = fill(&quota, user, .member) }
@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test(arguments: [ConnectionQuota.Rank.administrator, .member, .unauthorized])
-    func aPlaceThatIsReleasedIsFree(rank: ConnectionQuota.Rank) throws {
+    func releasedConnectionSlotCanBeReused(rank: ConnectionQuota.Rank) throws {
         var quota = ConnectionQuota(limit: 256)
         let first = quota.take(user: 7, rank: rank)
         _ = fill(&quota, 7, rank)
@@ -31,7 +31,7 @@ import Testing
         #expect(fill(&quota, 7, rank) == 1)
     }
 
-    @Test(arguments: [true, false]) func theHolderOfANameIsFound(isListening: Bool) throws {
+    @Test(arguments: [true, false]) func ownerOfAbstractSocketIsFoundWhetherOrNotListening(isListening: Bool) throws {
         let place = UnixSocketAddress.abstract("lockstep-test-\(getpid())-\(isListening)")
         #expect(place.holder == nil)
         var address = try #require(place.address)

@@ -14,7 +14,7 @@ import Testing
         "a\\b",
         "x)", "(|a)b", "[[.a.]]b", "[", "(a", "a{2,1}", "[b-a]", "[[:none:]]", "a\\",
     ])
-    func matchesAsTheCLibraryDoes(pattern: String) {
+    func regexMatchingAgreesWithTheCLibrary(pattern: String) {
         let ours = try? BoundedPattern(pattern)
         guard let theirs = PatternExpression(pattern) else {
             #expect(ours == nil)
@@ -26,7 +26,7 @@ import Testing
         }
     }
 
-    @Test func whatIsBeyondTheLimitsIsRefused() {
+    @Test func oversizedPatternsAndBackreferencesAreRejected() {
         let nested = String(repeating: "(", count: 40) + "a" + String(repeating: ")", count: 40)
         for pattern in [String(repeating: "a", count: 5000), "a{5000}", "(a{70}){70}", nested] {
             #expect(throws: BoundedPattern.Failure.tooLarge) { try BoundedPattern(pattern) }

@@ -4,7 +4,7 @@ import Testing
 @testable import Replication
 
 @Suite struct DeliveryTests {
-    @Test func messagesOfEverySizeArriveWhole() {
+    @Test func messagesOfVaryingSizesArriveIntact() {
         var group = TestGroup(serving: 2)
         let texts = (0..<200).map { String(repeating: "x", count: $0) }
         for text in texts { group.send(Note(text), from: 1) }
@@ -14,7 +14,7 @@ import Testing
     }
 
     @Test(arguments: 0..<16)
-    func aViewChangeNeitherLosesNorRepeatsAMessage(afterFrames count: Int) {
+    func membershipChangeNeitherLosesNorDuplicatesMessages(afterFrames count: Int) {
         var group = TestGroup(serving: 3)
         let texts = ["a", "b", "c"].map { String(repeating: $0, count: 150) }
         for text in texts { group.send(Note(text), from: 1) }
@@ -25,7 +25,7 @@ import Testing
         #expect(group[2].delivered == texts)
     }
 
-    @Test func aMessageForOneViewIsReportedWhenTheViewEnds() {
+    @Test func messageBoundToOneMembershipFailsWhenMembershipChanges() {
         var group = TestGroup(serving: 2)
         group.send(Note("order", .view), from: 1)
         group.changeGroup()
@@ -34,7 +34,7 @@ import Testing
         #expect(group[2].delivered.isEmpty)
     }
 
-    @Test func stateGoesFirstAndResentMessagesNext() {
+    @Test func stateIsSentFirstThenResentMessagesThenQueuedMessages() {
         var group = TestGroup(serving: 2)
         group.send(Note("third"), from: 1)
         group.changeGroup()
@@ -44,7 +44,7 @@ import Testing
         #expect(group[2].delivered == ["first", "second", "third"])
     }
 
-    @Test func aMessageThatCannotBeSentIsAnErrorForTheSenderOnly() {
+    @Test func unsendableMessageFailsOnlyOnTheSender() {
         var group = TestGroup(serving: 2)
         for text in [String(repeating: "x", count: 10_000), "poison", "next"] { group.send(Note(text), from: 1) }
         group.settle()
@@ -56,8 +56,8 @@ import Testing
     }
 }
 
-@Suite struct NegotiationTests {
-    @Test func aRollingUpgradeUsesTheHighestCommonVersion() {
+@Suite struct VersionNegotiationTests {
+    @Test func rollingUpgradeUsesTheHighestCommonProtocolVersion() {
         var group = TestGroup(serving: 2)
         for (node, expected) in [(2, 1), (1, 2)] as [(UInt32, ProtocolVersion)] {
             group.remove(node)
@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    @Test func aMessageIsEncodedAgainWhenTheVersionFalls() {
+    @Test func pendingMessageIsReencodedWhenTheProtocolVersionDrops() {
         var group = TestGroup(serving: 2, versions: 1...2)
         group.send(Note("hello"), from: 1)
         group.join(3)
@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test(arguments: [1...1, 4...5] as [ClosedRange<ProtocolVersion>])
-    func newcomersCannotDisplaceAServingMember(versions: ClosedRange<ProtocolVersion>) {
+    func joiningNodesWithIncompatibleVersionCannotEvictActiveMember(versions: ClosedRange<ProtocolVersion>) {
         var group = TestGroup(serving: 1, versions: 2...3)
         group.join(2, versions: versions)
         group.join(3, versions: versions)
@@ -96,7 +96,7 @@ import Testing
         #expect(greeting.versions == versions && others == 2...3)
     }
 
-    @Test func betweenEqualGroupsTheSeniorStays() {
+    @Test func versionTieIsWonByTheMostSeniorMember() {
         let negotiation = VersionNegotiation([
             (TestGroup.member(1), Greeting(versions: 2...2, seniority: 5)),
             (TestGroup.member(2), Greeting(versions: 1...1, seniority: 9)),
@@ -106,11 +106,11 @@ import Testing
     }
 }
 
-@Suite struct ExclusionTests {
+@Suite struct MemberExclusionTests {
     private let timeout = SilenceDetector.intervalsPerTimeout
 
     @Test(arguments: [false, true])
-    func aSilentMemberIsExcludedAfterTheTimeout(beforeItsGreeting: Bool) {
+    func unresponsiveMemberIsExcludedAfterTheTimeout(beforeItsGreeting: Bool) {
         var group = TestGroup(serving: 3)
         group.nodes[3]?.isHung = true
         if beforeItsGreeting { group.changeGroup() }
@@ -123,7 +123,7 @@ import Testing
         #expect(group[2].delivered == ["work"])
     }
 
-    @Test func viewChangesDoNotRestartTheTimeout() {
+    @Test func membershipChangesDoNotRestartTheExclusionTimeout() {
         var group = TestGroup(serving: 2)
         group.nodes[2]?.isHung = true
         for _ in 0..<timeout + 2 {
@@ -133,7 +133,7 @@ import Testing
         #expect(group[1].members == [1])
     }
 
-    @Test func aNewMemberDoesNotWaitForOneThatWasExcluded() {
+    @Test func newMemberDoesNotWaitForAnExcludedMember() {
         var group = TestGroup(serving: 2)
         group.nodes[2]?.isHung = true
         group.wait(intervals: timeout + 2)
@@ -143,7 +143,7 @@ import Testing
         #expect(group[3].channel.version == 1)
     }
 
-    @Test func aStalledRingExcludesNoMember() {
+    @Test func stalledRingDoesNotExcludeAnyMember() {
         var group = TestGroup(serving: 2)
         group.wait(intervals: 3 * timeout, delivering: false)
         group.queue = group.queue.filter { $0.sender == 1 } + group.queue.filter { $0.sender == 2 }
@@ -151,7 +151,7 @@ import Testing
         #expect(group[1].members == [1, 2])
     }
 
-    @Test func aMemberThatCannotBeUnderstoodIsExcluded() {
+    @Test func memberThatSendsUndecodableFramesIsExcluded() {
         var group = TestGroup(serving: 2)
         group.queue.append((2, [1, 2, 3]))
         group.settle()
@@ -159,7 +159,7 @@ import Testing
         #expect(group[2].excluded == [Exclusion(TestGroup.member(2), .unreadable)])
     }
 
-    @Test func aNewcomerThatCannotUnderstandLeaves() {
+    @Test func newMemberLeavesWhenUnableToDecodeFrames() {
         var group = TestGroup(serving: 1)
         group.join(2)
         group.settle()
@@ -173,7 +173,7 @@ import Testing
         #expect(group[2].excluded == [Exclusion(TestGroup.member(2), .cannotRead)])
     }
 
-    @Test func damagedFramesNeverTrap() {
+    @Test func corruptFramesDoNotCrashTheChannel() {
         var generator = SeededGenerator(seed: 1)
         for _ in 0..<500 {
             var group = TestGroup(serving: 2)
@@ -206,7 +206,7 @@ import Testing
         ),
     ]
 
-    @Test func framesHaveTheSpecifiedBytes() throws {
+    @Test func frameEncodingMatchesTheProtocolSpecification() throws {
         for (content, kind, body) in Self.samples {
             let frame = Frame(view: GroupView.ID(0x0102_0304_0506_0708), content: content)
             let bytes = [kind] + Self.view + body
@@ -216,7 +216,7 @@ import Testing
         }
     }
 
-    @Test func viewsHaveTheSpecifiedIDs() {
+    @Test func membershipViewIDsMatchTheProtocolSpecification() {
         var views = ViewSequence()
         let ring = RingID(representative: NodeID(1), sequence: 8)
         let ids = (0..<2).map { _ in views.next(ring: ring, members: [Self.member], left: []).id.rawValue }

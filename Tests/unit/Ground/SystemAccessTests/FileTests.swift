@@ -27,7 +27,7 @@ private func status(_ path: String) -> stat {
 
     init() throws { directory = try TemporaryDirectory() }
 
-    @Test func readingStopsAtTheLimit() throws {
+    @Test func readingFileLargerThanTheLimitFails() throws {
         let content = (0..<200_000).map { UInt8(truncatingIfNeeded: $0) }
         try File.write(content, to: path)
         #expect(try File.read(path) == content)
@@ -39,7 +39,7 @@ private func status(_ path: String) -> stat {
         #expect(start == [0, 1, 2])
     }
 
-    @Test func errorsNameTheFileAndTheReason() {
+    @Test func errorsIncludeThePathAndErrno() {
         #expect(throws: SystemCallFailure("cannot open \(path)", code: ENOENT)) { try File.read(path) }
         #expect(throws: SystemCallFailure("cannot write /dev/full", code: ENOSPC)) {
             try File.write([1], to: "/dev/full")
@@ -47,7 +47,7 @@ private func status(_ path: String) -> stat {
     }
 
     @Test(arguments: [File.Temporary.recreated, .reused, .perProcess])
-    func replacingCreatesANewFileAndLeavesNothingBehind(temporary: File.Temporary) throws {
+    func atomicReplaceCreatesNewFileAndLeavesNoTemporaryFile(temporary: File.Temporary) throws {
         try File.write(Array("old and longer".utf8), to: path)
         if temporary != .perProcess { try File.write(Array("left by a crash".utf8), to: path + ".new") }
         let old = try File.input(path)
@@ -58,7 +58,7 @@ private func status(_ path: String) -> stat {
         #expect(Directory.names(in: directory.path) == ["file"])
     }
 
-    @Test func aFailedReplacementKeepsTheOldFile() throws {
+    @Test func failedReplaceKeepsTheOldFile() throws {
         try File.write([1], to: path)
         try #require(symlink("/dev/full", path + ".new") == 0)
         #expect(throws: SystemCallFailure.self) { try File.replace(path, with: [2], via: .reused) }
@@ -66,7 +66,7 @@ private func status(_ path: String) -> stat {
         #expect(Directory.names(in: directory.path) == ["file"])
     }
 
-    @Test func aPlantedLinkIsNotFollowed() throws {
+    @Test func replaceDoesNotFollowSymlinkAtTheTemporaryPath() throws {
         let victim = directory.path + "/victim"
         try File.write([1], to: victim)
         for name in [path + ".new", path + ".new.\(getpid())"] { try #require(symlink(victim, name) == 0) }
@@ -75,7 +75,7 @@ private func status(_ path: String) -> stat {
         #expect(try File.read(victim) == [1])
     }
 
-    @Test func replacingKeepsModeAndOwnerButNeverExposesASecret() throws {
+    @Test func replacePreservesModeAndGroupButSecretsAreNeverWorldReadable() throws {
         try File.replace(path, with: [1], permissions: .preserved(orNew: 0o666))
         #expect(status(path).st_mode & 0o777 == 0o666)
         let group = geteuid() == 0 ? 4711 : getegid()
@@ -92,7 +92,7 @@ private func status(_ path: String) -> stat {
         #expect(status(path).st_mode & 0o777 == 0o400 && status(path).st_gid == getegid())
     }
 
-    @Test func directoriesAreCreatedWithTheirParentsAndListedByName() throws {
+    @Test func directoriesAreCreatedWithParentsAndListedInSortedOrder() throws {
         let inner = directory.path + "/a/b"
         try Directory.create(inner + "/subdirectory", mode: 0o700, isDurable: true)
         #expect(status(inner + "/subdirectory").st_mode & 0o777 == 0o700)

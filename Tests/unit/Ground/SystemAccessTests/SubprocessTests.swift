@@ -11,25 +11,25 @@ private func output(of child: Subprocess, includingErrors: Bool = false) throws 
 }
 
 @Suite struct SubprocessTests {
-    @Test func reportsExitCodesAndSignals() throws {
+    @Test func exitCodeAndTerminatingSignalAreReported() throws {
         #expect(try shell("exit 7").run() == .exited(7))
         #expect(try shell("kill -KILL $$").run().shellStatus == 128 + SIGKILL)
     }
 
-    @Test func searchesPathOnlyWhenAsked() throws {
+    @Test func pathIsSearchedOnlyWhenRequested() throws {
         var child = Subprocess("true")
         #expect(throws: SystemCallFailure("true", code: ENOENT)) { try child.start() }
         child.searchesPath = true
         #expect(try child.run() == .exited(0))
     }
 
-    @Test func passesArgumentsAndEnvironmentUnchanged() throws {
+    @Test func argumentsAndEnvironmentArePassedUnchanged() throws {
         #expect(try output(of: Subprocess("/bin/echo", ["it's", "$HOME;", ""])) == "it's $HOME; \n")
         #expect(try output(of: Subprocess("/usr/bin/env", environment: ["A=b c"])) == "A=b c\n")
         #expect(try output(of: Subprocess("/usr/bin/env")).contains("PATH="))
     }
 
-    @Test func connectsStreams() throws {
+    @Test func standardStreamsAndExtraDescriptorCanBeRedirected() throws {
         var child = Subprocess("/bin/cat")
         let text = String(repeating: "more than a pipe holds\n", count: 20_000)
         child.input = .bytes(Array(text.utf8))
@@ -45,7 +45,7 @@ private func output(of child: Subprocess, includingErrors: Bool = false) throws 
         #expect(try File.readText(directory.path + "/log") == "a\nb\n")
     }
 
-    @Test func killsAProgramThatExceedsALimit() {
+    @Test func childIsKilledOnTimeoutOrExcessiveOutput() {
         #expect(throws: SystemCallFailure("/bin/sleep", code: ETIMEDOUT)) {
             try Subprocess("/bin/sleep", ["1000"]).capture(timeout: .milliseconds(20))
         }
@@ -55,7 +55,7 @@ private func output(of child: Subprocess, includingErrors: Bool = false) throws 
     }
 
     @Test(arguments: [Subprocess.Mode.attached, .detached, .supervised, .isolated])
-    func modeDecidesWhatIsInherited(mode: Subprocess.Mode) throws {
+    func spawnModeControlsInheritedSignalMaskSessionAndDescriptors(mode: Subprocess.Mode) throws {
         let leaked = fcntl(STDERR_FILENO, F_DUPFD, 100)
         defer { close(leaked) }
         var (blocked, before) = (sigset_t(), sigset_t())

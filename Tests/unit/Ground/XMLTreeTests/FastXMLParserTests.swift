@@ -43,7 +43,7 @@ struct FastXMLParserTests {
     private func lines(_ element: XMLElement) -> [Int32] { [element.line] + element.children.flatMap(lines) }
 
     @Test(arguments: ordinary)
-    func isReadAsByTheLibrary(_ text: String) throws {
+    func ordinaryXMLYieldsTheSameTreeAsLibxml2(_ text: String) throws {
         let element = try #require(read(Array(text.utf8)))
         let other = try #require(readByLibrary(Array(text.utf8)))
         #expect(element == other)
@@ -51,16 +51,16 @@ struct FastXMLParserTests {
     }
 
     @Test(arguments: others)
-    func isLeftToTheLibrary(_ text: String) { #expect(read(Array(text.utf8)) == nil) }
+    func unusualOrMalformedXMLFallsBackToLibxml2(_ text: String) { #expect(read(Array(text.utf8)) == nil) }
 
-    @Test func depthIsLeftToTheLibrary() {
+    @Test func excessiveNestingFallsBackToLibxml2() {
         let text =
             String(repeating: "<a>", count: XMLLimits.depth + 1) + String(repeating: "</a>", count: XMLLimits.depth + 1)
         #expect(read(Array(text.utf8)) == nil)
     }
 
     /// Damage of all kinds: whatever is still read must be what libxml2 makes of it.
-    @Test func damagedDocumentsAreReadAsByTheLibrary() {
+    @Test func mutatedXMLThatIsAcceptedYieldsTheSameTreeAsLibxml2() {
         var state: UInt64 = 0x5EED
         func draw(_ count: Int) -> Int {
             state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407

@@ -2,32 +2,32 @@ import Testing
 import XMLTree
 
 @Suite struct XMLParsingTests {
-    @Test func keepsAttributesInOrderAndLines() throws {
+    @Test func parserPreservesAttributeOrderAndLineNumbers() throws {
         let root = try XMLElement(parsing: "<a>\n  <b z='1' y='&lt;&quot;&#10;'/>\n  <!-- no -->\n</a>")
         #expect(root.children.count == 1)
         #expect(root.children[0].attributes == [.init("z", "1"), .init("y", "<\"\n")])
         #expect(root.children[0].line == 2)
     }
 
-    @Test func saysWhereTheTextIsBroken() {
+    @Test func malformedXMLIsRejectedWithTheLineNumber() {
         #expect { try XMLElement(parsing: "<a>\n<b>\n</a>") } throws: { error in
             (error as? XMLFailure)?.code == .malformed && ((error as? XMLFailure)?.line ?? 0) >= 2
         }
         #expect(throws: XMLFailure.self) { try XMLElement(parsing: "") }
     }
 
-    @Test func refusesBottomlessNesting() {
+    @Test func excessiveNestingIsRejected() {
         let deep = String(repeating: "<a>", count: 251) + String(repeating: "</a>", count: 251)
         #expect { try XMLElement(parsing: deep) } throws: { _ in true }
     }
 
-    @Test func whatIsWrittenReadsTheSame() throws {
+    @Test func serializedTreeParsesBackUnchanged() throws {
         let root = XMLElement("a", ["x": "<&>\"\t\n\r"], children: [XMLElement("b", text: "1 < 2")])
         #expect(try XMLElement(parsing: root.formatted()) == root)
         #expect(try XMLElement(parsing: root.compact()) == root)
     }
 
-    @Test func commentsStayInTheirPlaces() throws {
+    @Test func commentsKeepTheirPositionsThroughEditsAndSerialization() throws {
         let text = "<a><!-- 1 --><b/><!--2--><!--3--><c><!--4--></c><!--5--></a>"
         var root = try XMLElement(parsing: text)
         #expect(root.compact() == text)
@@ -43,7 +43,7 @@ import XMLTree
 }
 
 @Suite struct MessageDigestTests {
-    @Test func matchesTheKnownValue() {
+    @Test func md5DigestMatchesTheKnownTestVector() {
         #expect(md5Digest(of: Array("abc".utf8)) == "900150983cd24fb0d6963f7d28e17f72")
     }
 }

@@ -33,7 +33,7 @@ import XMLTree
         ("( / a / c ) [ @id ]", "c"),
     ]
 
-    @Test(arguments: table) func selects(expression: String, ids: String) throws {
+    @Test(arguments: table) func expressionsSelectTheSameElementsAsXmllint(expression: String, ids: String) throws {
         let root = try XMLElement(parsing: Self.text)
         #expect(try root.select(xpath: expression).compactMap { root.element(at: $0).id }.joined(separator: " ") == ids)
     }
@@ -41,18 +41,18 @@ import XMLTree
     @Test(arguments: [
         "", "//b[", "/a/", "//", "$x", "n:a", "//b[none()]", "//b[not()]", "1/a", "'a", "count(//b)", "a b",
     ])
-    func refuses(expression: String) throws {
+    func invalidOrUnsupportedExpressionIsRejected(expression: String) throws {
         let failure = #expect(throws: XMLFailure.self) { try XMLElement(parsing: Self.text).select(xpath: expression) }
         #expect(failure?.code == .expression)
     }
 
-    @Test func omittedElementsKeepTheirPlaces() throws {
+    @Test func hiddenElementsAreSkippedWithoutShiftingSiblingIndexes() throws {
         let document = XPathDocument(try XMLElement(parsing: Self.text)) { $0.id == "b1" || $0.id == "b2" }
         var budget = WorkBudget.unlimited
         #expect(try document.select(xpath: "//b", budget: &budget) == [[1, 2]])
     }
 
-    @Test func workAndNestingAreLimited() throws {
+    @Test func expressionExceedingStepBudgetOrNestingLimitIsRejected() throws {
         let document = XPathDocument(XMLElement("a", children: Array(repeating: XMLElement("b"), count: 200)))
         var budget = WorkBudget(steps: 20_000)
         #expect(try document.select(xpath: "//b", budget: &budget).count == 200)

@@ -9,7 +9,7 @@ import Testing
         return options
     }
 
-    @Test func applicationsMakeProgressWithoutViolations() {
+    @Test func aisClientsMakeProgressWithoutInvariantViolations() {
         let outcome = simulate(options(seed: 1))
         #expect(outcome.violations == [])
         #expect(outcome.aisRequestCount > 20)

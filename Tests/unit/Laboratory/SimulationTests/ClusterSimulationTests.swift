@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct MessagingSimulationTests {
     @Test(arguments: UInt64(1)...3)
-    func allChecksPass(seed: UInt64) {
+    func clusterConvergesAfterFaultsWithoutInvariantViolations(seed: UInt64) {
         var options = SimulationOptions(seed: seed)
         options.faultTime = .seconds(2)
         let outcome = simulate(options)
@@ -11,7 +11,7 @@ import Testing
         #expect(outcome.convergenceTime != nil)
     }
 
-    @Test func theSameSeedGivesTheSameRun() {
+    @Test func sameSeedProducesTheSameTrace() {
         let lines = { () -> [String] in
             let collected = LineCollector()
             var options = SimulationOptions(seed: 3)
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test(arguments: UInt64(1)...3)
-    func allChecksPass(seed: UInt64) {
+    func clusterConvergesAfterFaultsWithoutInvariantViolations(seed: UInt64) {
         let outcome = simulate(options(seed))
         #expect(outcome.violations == [])
         #expect(outcome.settlingTime != nil)

@@ -3,7 +3,7 @@ import Testing
 
 /// Runs a few seeds of `lockstep-simulator --scope decoders`.
 @Suite struct DecoderFuzzTests {
-    @Test(arguments: UInt64(1)...40) func damagedPacketsAndRequestsCauseNoCrash(seed: UInt64) {
+    @Test(arguments: UInt64(1)...40) func corruptedPacketsAndRequestsCauseNoCrash(seed: UInt64) {
         var options = SimulationOptions(seed: seed)
         options.scope = .decoders
         let outcome = simulate(options)
@@ -11,7 +11,7 @@ import Testing
         #expect(outcome.packetCount > 100)
     }
 
-    @Test(arguments: UInt64(1)...20) func damagedKronosnetPacketsCauseNoCrash(seed: UInt64) {
+    @Test(arguments: UInt64(1)...20) func corruptedKronosnetPacketsCauseNoCrash(seed: UInt64) {
         var options = SimulationOptions(seed: seed)
         options.scope = .transport
         let outcome = simulate(options)
@@ -19,7 +19,7 @@ import Testing
         #expect(outcome.packetCount > 200)
     }
 
-    @Test(arguments: UInt64(1)...20) func damagedAnswersTrapNoTool(seed: UInt64) {
+    @Test(arguments: UInt64(1)...20) func corruptedDaemonRepliesDoNotCrashCommandLineTools(seed: UInt64) {
         var options = SimulationOptions(seed: seed)
         options.scope = .tools
         let outcome = simulate(options)

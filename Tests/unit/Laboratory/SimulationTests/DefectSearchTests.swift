@@ -4,11 +4,11 @@ import Testing
 
 /// The searches themselves take minutes in a debug build, so `make simulate` runs them.
 @Suite struct DefectSearchTests {
-    @Test func everyDefectHasASearch() {
+    @Test func everyInjectedDefectHasSeedSearch() {
         #expect(Set(DefectSearch.all.map(\.defect)) == Set(CheckerSelfTest.allCases))
     }
 
-    @Test func onlyTheResponsibleCheckCounts() {
+    @Test func injectedDefectCountsAsDetectedOnlyByTheExpectedCheck() {
         #expect(DefectSearch(.suspendNode, fails: .noFalseAlarm, in: .wideArea).detectingSeed() == 1)
         #expect(DefectSearch(.suspendNode, fails: .durability, in: .wideArea).detectingSeed() == nil)
     }

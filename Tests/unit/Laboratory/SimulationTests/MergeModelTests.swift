@@ -6,7 +6,7 @@ import Testing
 /// docs/explanation/cib-durability.md for the guarantees.
 @Suite struct MergeModelTests {
     /// All states of a pair. Those of three nodes are millions: `make simulate` visits them.
-    @Test func aChangeThatAPairAcknowledgedAsDurableIsNeverLost() {
+    @Test func cibChangeAcknowledgedAsDurableIsNeverLostInTwoNodeCluster() {
         let exploration = MergeExploration(of: MergeModel(nodeCount: 2, rule: .present(nodeCount: 2)))
         #expect(exploration.fault == nil, "\(exploration.stateCount) states")
         #expect(exploration.stateCount > 1000)

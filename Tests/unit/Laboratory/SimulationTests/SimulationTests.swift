@@ -1,3 +1,4 @@
+import ArgumentParser
 import ClusterTypes
 import Testing
 
@@ -13,7 +14,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
     GroupConfiguration(group: red, ring: ring(sequence), members: [one, two], joined: [], left: [])
 }
 
-@Suite struct OrderCheckerTests {
+@Suite struct MessageOrderCheckerTests {
     private var checker = OrderChecker()
     private var present: [GroupMember] = []
 
@@ -46,7 +47,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         return Set(checker.violations.map(\.promise))
     }
 
-    @Test mutating func theSameOrderEverywhereIsFine() {
+    @Test mutating func sameDeliveryOrderOnAllNodesIsAccepted() {
         for member in [one, two] {
             deliver([1, 2, 3], to: member)
             move(member, to: 8)
@@ -54,13 +55,13 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func differentOrdersAreNoticed() {
+    @Test mutating func differentDeliveryOrdersViolateAgreedOrder() {
         deliver([1, 2, 3], to: one)
         deliver([2, 1, 3], to: two)
         #expect(promises() == [.agreedOrder])
     }
 
-    @Test mutating func differentMessagesBetweenTheSameConfigurationsAreNoticed() {
+    @Test mutating func differentMessagesBetweenTheSameMembershipChangesViolateVirtualSynchrony() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         for member in [one, two] { move(member, to: 8) }
@@ -68,14 +69,14 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [.virtualSynchrony])
     }
 
-    @Test mutating func differentMessagesInTheLastConfigurationAreNoticed() {
+    @Test mutating func differentMessagesInTheFinalMembershipViolateVirtualSynchrony() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         present = [one, two]
         #expect(promises() == [.virtualSynchrony])
     }
 
-    @Test mutating func aNodeThatJoinsAnotherRingMayMissMessages() {
+    @Test mutating func nodeThatJoinsAnotherRingMayMissMessages() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         move(one, to: 8)
@@ -84,7 +85,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func aNodeThatArrivesFromAnotherRingMayMissMessages() {
+    @Test mutating func nodeThatArrivesFromAnotherRingMayMissMessages() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         move(one, to: 8, without: two)
@@ -93,7 +94,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func aLostNodeMayHaveDeliveredMore() {
+    @Test mutating func failedNodeMayHaveDeliveredMoreMessagesThanTheSurvivor() {
         // The ring changes but the group does not. Then one node delivers a message that the other never receives, and fails.
         for member in [one, two] { move(member, to: 8) }
         deliver([1, 2, 3], to: one)
@@ -104,19 +105,19 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func aRepeatedMessageIsNoticed() {
+    @Test mutating func duplicateDeliveryViolatesIntegrity() {
         deliver([1, 2, 2, 3], to: one)
         #expect(promises().contains(.integrity))
     }
 
-    @Test mutating func aMessageOfAStrangerIsNoticed() {
+    @Test mutating func messageFromNonMemberViolatesIntegrity() {
         let alone = GroupConfiguration(group: red, ring: ring(8), members: [one], joined: [], left: [])
         checker.changed(alone, for: one, at: .origin)
         deliver([1, 2, 3], to: one)
         #expect(promises() == [.integrity, .selfDelivery])
     }
 
-    @Test mutating func alteredContentIsNoticed() {
+    @Test mutating func alteredPayloadViolatesIntegrity() {
         checker.delivered(nil, GroupMessage(group: red, sender: one, payload: [1]), to: two, at: .origin)
         #expect(promises().contains(.integrity))
         var payload = NumberedMessage(id: 7, size: 100).payload
@@ -125,7 +126,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(NumberedMessage(payload) == nil)
     }
 
-    @Test mutating func aLostMessageOfOnesOwnIsNoticed() {
+    @Test mutating func senderMissingItsOwnMessageViolatesSelfDelivery() {
         deliver([1], to: one)
         deliver([2], to: two)
         #expect(promises() == [.selfDelivery])
@@ -139,24 +140,34 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
             expectedVotes: 4, quorum: 3)
     }
 
-    @Test func aRingsNumberIsUsedOnce() {
+    @Test func ringIDReusedWithDifferentMembersIsDetected() {
         var checker = QuorumChecker(nodes: (1...4).map { NodeID($0) }, allowsPairs: false)
         checker.changed(view([1, 2], ring: 4, isQuorate: false), on: NodeID(1), at: .origin)
         checker.changed(view([1, 3], ring: 4, isQuorate: false), on: NodeID(3), at: .origin)
         #expect(checker.violations.map(\.promise) == [.uniqueRings])
     }
 
-    @Test func twoQuoratePartitionsAreNoticed() {
+    @Test func twoQuoratePartitionsAreDetected() {
         var checker = QuorumChecker(nodes: (1...4).map { NodeID($0) }, allowsPairs: false)
         checker.changed(view([1, 2, 3], ring: 4, isQuorate: true), on: NodeID(1), at: .origin)
         #expect(checker.violations == [])
         checker.changed(view([4], ring: 8, isQuorate: true), on: NodeID(4), at: .origin)
         #expect(Set(checker.violations.map(\.promise)) == [.oneQuorum])
     }
+
+    @Test(arguments: [(UInt32(1), 9, true), (1, 10, false), (3, 9, false)])
+    func aStaleDeviceVoteExcusesOnlyItsOwnPartitionUntilItExpires(staleNode: UInt32, second: Int, isExcused: Bool) {
+        let votes = Dictionary(uniqueKeysWithValues: (1...4).map { (NodeID($0), UInt32(1)) })
+        var checker = QuorumChecker(.init(votes: votes, breaksTies: true))
+        checker.changed(view([1, 2], ring: 4, isQuorate: true), on: NodeID(1), at: .origin)
+        checker.allowStaleVote(on: NodeID(staleNode), until: .origin + .seconds(10))
+        checker.changed(view([3, 4], ring: 8, isQuorate: true), on: NodeID(3), at: .origin + .seconds(second))
+        #expect(checker.violations.map(\.promise) == (isExcused ? [] : [.oneQuorum]))
+    }
 }
 
 @Suite struct EventQueueTests {
-    @Test func eventsComeInTheOrderOfTimeAndThenOfInsertion() {
+    @Test func eventsPopInTimeOrderAndThenInsertionOrder() {
         var queue = EventQueue<Int>()
         var generator = SeededGenerator(seed: 3)
         var expected: [(Int64, Int)] = []
@@ -171,7 +182,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(popped == expected.map(\.1))
     }
 
-    @Test func nothingComesBeforeItsTime() {
+    @Test func eventIsNotPoppedBeforeItIsDue() {
         var queue = EventQueue<Int>()
         queue.push(1, at: Instant(nanoseconds: 10))
         #expect(queue.pop(until: Instant(nanoseconds: 9)) == nil)
@@ -179,7 +190,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
     }
 }
 
-@Suite struct WideAreaTests {
+@Suite struct WideAreaNetworkSimulationTests {
     @Test func lossDelayAndJitterCauseNoMembershipChange() {
         var options = SimulationOptions(seed: 1)
         options.scope = .wideArea
@@ -192,15 +203,17 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 }
 
 @Suite struct SimulatorArgumentsTests {
-    @Test func optionsAreRead() throws {
-        let arguments = try SimulatorArguments(["--seeds", "5..9", "--jobs", "2", "--self-test", "swap-deliveries"])
+    @Test func seedsJobsAndSelfTestOptionsAreParsed() throws {
+        let arguments = try SimulatorArguments.parse([
+            "--seeds", "5..9", "--jobs", "2", "--self-test", "swap-deliveries",
+        ])
         #expect(arguments.seeds == 5...9)
         #expect(arguments.jobCount == 2)
         #expect(arguments.selfTest == .swapDeliveries)
     }
 
-    @Test func aSeedFileSelectsTheFaultsOfEachRun() throws {
-        let arguments = try SimulatorArguments(["--seed-file", "seeds"])
+    @Test func seedFileSelectsTheFaultProfileOfEachRun() throws {
+        let arguments = try SimulatorArguments.parse(["--seed-file", "seeds"])
         let listed = try SeedList(parsing: "mild 1\ncluster 2\nwitness 3").runs
         let runs = (UInt64(0)..<3).map { SimulatorTool.options(at: $0, arguments, listed: listed) }
         #expect(runs.map(\.isMild) == [true, false, false])
@@ -209,7 +222,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
     @Test(arguments: [
         ["--seed"], ["--seed", "x"], ["--seeds", "9..5"], ["--jobs", "0"], ["--self-test", "none"], ["-x"],
     ])
-    func nonsenseIsRefused(arguments: [String]) {
-        #expect(throws: SimulatorArguments.Failure.self) { try SimulatorArguments(arguments) }
+    func invalidArgumentsAreRejected(arguments: [String]) {
+        #expect(throws: (any Error).self) { try SimulatorArguments.parse(arguments) }
     }
 }

@@ -13,7 +13,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func noNodeCountsAsFencedBeforeItsReset(hasDevice: Bool) {
+    func noNodeCountsAsFencedBeforeItsWatchdogResetsIt(hasDevice: Bool) {
         let isAnyFenced = (UInt64(1)...20).contains { seed in
             let outcome = simulate(options(seed, hasDevice: hasDevice))
             #expect(outcome.violations == [])

@@ -5,7 +5,7 @@ import Testing
 /// The small models of a pair with a witness. `make test-long` checks the large ones.
 @Suite struct WitnessModelTests {
     @Test(arguments: WitnessModelTool.small.map(\.name))
-    func theProtocolIsSafeAndLive(name: String) throws {
+    func witnessProtocolSatisfiesSafetyAndLiveness(name: String) throws {
         let model = try #require(WitnessModelTool.small.first { $0.name == name }).model
         let exploration = PairExploration(of: model)
         #expect(exploration.counterexample == nil)
@@ -19,7 +19,7 @@ import Testing
     ]
 
     @Test(arguments: PairRule.allCases.filter { !slowRules.contains($0) })
-    func removingARuleIsCaught(rule: PairRule) {
+    func modelCheckerFindsCounterexampleWhenProtocolRuleIsRemoved(rule: PairRule) {
         #expect(PairExploration(of: rule.modelWithoutRule).counterexample != nil)
     }
 }

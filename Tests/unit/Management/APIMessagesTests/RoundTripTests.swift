@@ -43,13 +43,13 @@ private let requests: [ClientRequest] = [
 /// Whatever one side of the local API encodes, the other side decodes to the same value.
 @Suite struct RoundTripTests {
     @Test(arguments: requests + fileChanges.map(ClientRequest.changeFiles))
-    func theServerDecodesEveryRequest(_ request: ClientRequest) throws {
+    func serverDecodesEveryEncodedRequest(_ request: ClientRequest) throws {
         let encoded = try #require(EncodedRequest(request))
         let route = try Route(method: encoded.method, target: encoded.target, body: encoded.body ?? [])
         #expect(route == .request(request))
     }
 
-    @Test func theClientDecodesEveryResponse() throws {
+    @Test func clientDecodesEveryEncodedResponse() throws {
         let disks = [DiskFailure(node: "beta", reason: "full")]
         let failed = FencingOutcome.Result.failed(reason: "no route")
         var status = NodeStatus(

@@ -10,7 +10,7 @@ private func route(_ method: String, _ target: String, _ body: String = "") thro
 }
 
 @Suite struct RouteTests {
-    @Test func everyPlaceHasItsRequest() throws {
+    @Test func methodAndPathMapToTheExpectedRequest() throws {
         #expect(try route("GET", "/v1/status") == .request(.status))
         #expect(try route("GET", "/v1/events") == .events)
         #expect(try route("GET", "/v1/cib") == .request(.queryCIB(xpath: nil)))
@@ -54,7 +54,7 @@ private func route(_ method: String, _ target: String, _ body: String = "") thro
                 == .request(.registerFencing(XMLElement("primitive", ["id": "d"]))))
     }
 
-    @Test func editsAreRead() throws {
+    @Test func cibChangeBodyIsParsedIntoOperationsAndExpectedVersion() throws {
         let body = """
             {"expected_version":"0.5.3","operations":[
               {"op":"create","xml":"<node id='1'/>","section":"nodes"},
@@ -81,7 +81,8 @@ private func route(_ method: String, _ target: String, _ body: String = "") thro
         ("POST", "/v1/nodes/a/fence?action=explode", 422), ("POST", "/v1/nodes/a/dance", 404),
         ("POST", "/v1/resources/a/dance", 404), ("POST", "/v1/nodes/a/attributes", 422),
     ])
-    func otherRequestsAreRefused(_ method: String, _ target: String, _ status: Int) {
+    func invalidMethodPathOrQueryIsRejectedWithTheMatchingHTTPStatus(_ method: String, _ target: String, _ status: Int)
+    {
         #expect { try route(method, target) } throws: { ($0 as? RouteFailure)?.status == status }
     }
 
@@ -91,7 +92,7 @@ private func route(_ method: String, _ target: String, _ body: String = "") thro
         #"{"operations":[{"op":"create","xml":"<a/>","section":"attic"}]}"#,
         #"{"operations":[{"op":"bump"}],"expected_version":"7"}"#, #"{"operations":[{"op":"patch","xml":"<a/>"}]}"#,
     ])
-    func brokenEditsAreRefused(_ body: String) {
+    func malformedCIBChangeBodyIsRejectedWithStatus422(_ body: String) {
         #expect { try route("POST", "/v1/cib/changes", body) } throws: { ($0 as? RouteFailure)?.status == 422 }
     }
 }

@@ -55,7 +55,7 @@ private func ends(_ process: Int32) -> Bool {
 }
 
 @Suite struct AgentRunnerTests {
-    @Test func aProgramGetsWhatItWasGivenAndNothingElse() throws {
+    @Test func agentGetsOnlyTheGivenInputAndEnvironmentAndItsOutputIsCaptured() throws {
         let result = try outcome(of: shell("echo out; echo err >&2; cat; env | sort; pwd; exit 7", input: "line\n"))
         #expect(result.ending == .exited(7))
         #expect(result.output.hasPrefix("out\nline\nPATH=/usr/bin:/bin\nPWD=/\n"))
@@ -64,13 +64,13 @@ private func ends(_ process: Int32) -> Bool {
         #expect(!result.isTruncated)
     }
 
-    @Test(.enabled(if: geteuid() == 0)) func aProgramCanBeAnotherUsers() throws {
+    @Test(.enabled(if: geteuid() == 0)) func agentRunsAsTheRequestedUserAndGroup() throws {
         var invocation = shell("id -u; id -g; id -G")
         invocation.account = .init(user: 65534, group: 65533)
         #expect(try outcome(of: invocation).output == "65534\n65533\n65533\n")
     }
 
-    @Test func noDescriptorSignalOrPriorityIsInherited() throws {
+    @Test func agentInheritsNoFileDescriptorsSignalSettingsOrPriority() throws {
         let leaked = open("/dev/null", O_RDONLY)
         defer { close(leaked) }
         signal(SIGHUP, SIG_IGN)
@@ -86,7 +86,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(result.output == "0 1 2 3 SigBlk:0000000000000000 SigIgn:0000000000000000 TS\nleader\n")
     }
 
-    @Test func megabytesOfOutputAreCutAndNeverBlock() throws {
+    @Test func outputOverTheLimitIsTruncatedWithoutBlockingTheAgent() throws {
         let result = try outcome(of: shell("head -c 5000000 /dev/zero | tr '\\0' x; echo done >&2", outputLimit: 1000))
         #expect(result.ending == .exited(0))
         #expect(result.output == String(repeating: "x", count: 1000))
@@ -94,23 +94,23 @@ private func ends(_ process: Int32) -> Bool {
         #expect(result.isTruncated)
     }
 
-    @Test func outputThatIsNoTextIsKeptReadable() throws {
+    @Test func invalidUTF8InOutputBecomesTheReplacementCharacter() throws {
         let result = try outcome(of: shell("printf 'a\\377b'"))
         #expect(result.output == "a\u{fffd}b")
     }
 
-    @Test func largeInputReachesAProgramThatReadsLate() throws {
+    @Test func largeStandardInputReachesTheAgentInFull() throws {
         let input = String(repeating: "0123456789", count: 100_000)
         #expect(try outcome(of: shell("cksum | cut -d ' ' -f 2", input: input)).output == "1000000\n")
     }
 
-    @Test func aProgramThatHangsIsEndedByItsTimeout() throws {
+    @Test func hungAgentTimesOutAndItsPartialOutputIsKept() throws {
         let result = try outcome(of: shell("echo begun; sleep 600", timeout: .milliseconds(80)))
         #expect(result.ending == .timedOut)
         #expect(result.output == "begun\n")
     }
 
-    @Test func aProgramThatIgnoresTheSignalIsKilledWithItsChildren() throws {
+    @Test func agentThatIgnoresSIGTERMIsKilledWithItsChildren() throws {
         let script = "trap '' TERM; sleep 600 & echo $!; while :; do wait; done"
         let result = try outcome(of: shell(script, timeout: .milliseconds(80)))
         #expect(result.ending == .timedOut)
@@ -118,7 +118,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(ends(child))
     }
 
-    @Test func aServiceLeftRunningDoesNotHoldTheRunUp() throws {
+    @Test func agentCompletesWhileTheDaemonItStartedKeepsRunning() throws {
         let result = try outcome(of: shell("setsid sleep 600 & echo $!"))
         #expect(result.ending == .exited(0))
         let service = try #require(Int32(result.output.split(separator: "\n").first ?? ""))
@@ -126,13 +126,13 @@ private func ends(_ process: Int32) -> Bool {
         kill(service, SIGKILL)
     }
 
-    @Test func aChildThatKeepsWritingDoesNotHoldTheRunUp() throws {
+    @Test func agentCompletesEvenIfItsChildKeepsWritingOutput() throws {
         let result = try outcome(of: shell("(while :; do echo more; done) & echo $! >&2"))
         #expect(result.ending == .exited(0))
         if let child = Int32(result.errorOutput.split(separator: "\n").first ?? "") { kill(child, SIGKILL) }
     }
 
-    @Test func aRunCanBeEndedBeforeItsTime() throws {
+    @Test func runningAgentCanBeTerminatedBeforeItsTimeout() throws {
         let result = try outcome(of: shell("sleep 600")) { runner, _ in
             runner.terminate(1)
             runner.terminate(1)
@@ -141,11 +141,11 @@ private func ends(_ process: Int32) -> Bool {
         #expect(result.ending == .terminated)
     }
 
-    @Test func aProgramKilledExternallyIsReported() throws {
+    @Test func agentKilledBySignalIsReportedWithTheSignalNumber() throws {
         #expect(try outcome(of: shell("kill -s KILL $$")).ending == .signaled(9))
     }
 
-    @Test func theFirstExecutableThatExistsRuns() throws {
+    @Test func firstExistingExecutableInTheCandidateListIsRun() throws {
         var call = shell("echo here")
         call.executables = ["/nonexistent/a", "/bin/sh", "/nonexistent/b"]
         #expect(try outcome(of: call).output == "here\n")
@@ -155,7 +155,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(try outcome(of: call).ending == .notStarted(.missing("")))
     }
 
-    @Test func whatCannotRunIsAResultWithAReason() throws {
+    @Test func agentThatCannotBeExecutedIsReportedAsNotStartedWithTheReason() throws {
         var template = Array("/tmp/agent-XXXXXX\0".utf8CString)
         let descriptor = mkstemp(&template)
         let path = String(decoding: template.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
@@ -176,7 +176,7 @@ private func ends(_ process: Int32) -> Bool {
             try outcome(of: call).ending == .notStarted(.refused("an argument or variable contains a NUL byte")))
     }
 
-    @Test func manyRunsAtOnceAllAnswerAndLeaveNoDescriptor() throws {
+    @Test func concurrentAgentsEachReportTheirOwnExitCode() throws {
         let loop = try EventLoop()
         var answered: Set<Int> = []
         let runner = AgentRunner<Int>(loop: loop) { key, outcome in
@@ -192,7 +192,7 @@ private func ends(_ process: Int32) -> Bool {
     }
 
     /// The preparation blocks as a look-up on a hung file system does.
-    @Test func aStartThatHangsTimesOutDelaysNoOtherAgentAndNeverRuns() throws {
+    @Test func hungAgentLaunchTimesOutWithoutRunningOrDelayingOtherAgents() throws {
         final class Gate: Sendable { let isOpen = Atomic(false) }
         let (loop, gate) = (try EventLoop(), Gate())
         var endings: [Int: AgentOutcome.Ending] = [:]
@@ -212,7 +212,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(endings[3] == .exited(0))
     }
 
-    @Test func endingTheDaemonEndsItsAgents() throws {
+    @Test func killAllRemovesRunningAgentsWithoutReportingResults() throws {
         let loop = try EventLoop()
         let runner = AgentRunner<Int>(loop: loop) { _, _ in
             Issue.record("the callback ran after the runner was released")

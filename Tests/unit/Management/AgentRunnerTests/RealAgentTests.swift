@@ -96,7 +96,7 @@ extension Trait where Self == ConditionTrait {
     @Test(
         .requires("/usr/lib/ocf/resource.d/heartbeat/Dummy"), .requires("/usr/lib/ocf/resource.d/pacemaker/Dummy"),
         arguments: ["lockstep", "heartbeat", "pacemaker"])
-    func theDummyAgentCompletesItsLifeCycle(provider: String) throws {
+    func dummyAgentStartsMonitorsAndStopsWithTheExpectedExitCodes(provider: String) throws {
         let agent = AgentReference(.ocf, provider: provider, "Dummy")
         let node = try Node()
         let parameters = [XMLElement.Attribute("state", node.state + "/Dummy-d.state")]
@@ -110,7 +110,7 @@ extension Trait where Self == ConditionTrait {
         #expect(node.executor.metadata(of: agent)?.supports("start") == true)
     }
 
-    @Test func anAgentsReasonReachesTheResult() throws {
+    @Test func failedStartResultContainsTheAgentsExitReason() throws {
         let node = try Node()
         let agent = AgentReference(.ocf, provider: "lockstep", "Dummy")
         let result = try node.operate("start", of: "d", agent, [.init("fail_start_on", "n1")])
@@ -118,7 +118,7 @@ extension Trait where Self == ConditionTrait {
         #expect(result.digests.restartParameters == "  state  ")
     }
 
-    @Test func rolesAreTold() throws {
+    @Test func statefulAgentMonitorReportsRunningPromotedAfterPromote() throws {
         let node = try Node()
         let agent = AgentReference(.ocf, provider: "lockstep", "Stateful")
         #expect(try node.operate("start", of: "s", agent).code == .ok)
@@ -128,7 +128,7 @@ extension Trait where Self == ConditionTrait {
     }
 
     @Test(.requires("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), .requires("/usr/sbin/ip"))
-    func debiansAgentsFindTheirSurroundings() throws {
+    func installedIPaddr2AgentCanBeProbedAndProvidesMetadata() throws {
         let agent = AgentReference(.ocf, provider: "heartbeat", "IPaddr2")
         let node = try Node()
         let result = try node.operate("monitor", of: "vip", agent, [.init("ip", "127.9.9.9"), .init("nic", "lo")])
@@ -136,7 +136,7 @@ extension Trait where Self == ConditionTrait {
         #expect(node.executor.metadata(of: agent)?.parameter("ip")?.isRequired == true)
     }
 
-    @Test func theDemonstrationsFenceAgentFencesANode() throws {
+    @Test func demoFenceAgentKillsTheTargetNodesProcesses() throws {
         let node = try Node()
         let victim = node.state + "/victim"
         let runner = AgentRunner<Int>(loop: node.loop) { _, _ in }

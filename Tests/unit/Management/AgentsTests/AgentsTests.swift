@@ -20,7 +20,7 @@ import XMLTree
         <action name="on" on_target="1" automatic="yes"/><action/></actions></resource-agent>
         """
 
-    @Test func parametersAndActionsAreRead() throws {
+    @Test func parametersAndActionsAreParsedFromAgentMetadata() throws {
         let metadata = try AgentMetadata(parsing: text)
         #expect(metadata.name == "x" && metadata.version == "1.1" && metadata.longDescription == "Long text")
         #expect(metadata.parameters.map(\.name) == ["ip", "level", "secret"])
@@ -35,7 +35,7 @@ import XMLTree
         #expect(metadata.actions[2].isOnTarget && metadata.actions[2].isAutomatic)
     }
 
-    @Test func usualNamesOfSecretsAreSecretWhenNothingIsMarked() throws {
+    @Test func commonSecretNamesArePrivateWhenMetadataMarksNoParameterPrivate() throws {
         let metadata = try AgentMetadata(
             parsing:
                 "<resource-agent><parameters><parameter name='user'/><parameter name='ip'/></parameters></resource-agent>"
@@ -45,14 +45,14 @@ import XMLTree
     }
 
     @Test(arguments: ["", "no xml", "<html/>", "<resource-agent>", "<resource-agent><a></resource-agent>"])
-    func whatIsNoMetadataIsAnError(text: String) {
+    func parsingInvalidMetadataThrows(text: String) {
         #expect(throws: XMLFailure.self) { try AgentMetadata(parsing: text) }
     }
 
     @Test(arguments: [
         ("1.0", false), ("1.1", true), ("1.10", true), ("2", true), ("", false), ("x.y", false), ("1.0.1", false),
     ])
-    func theVersionDecidesWhatReloadMeans(version: String, follows: Bool) throws {
+    func metadataVersionDeterminesWhetherTheAgentImplementsOCF11(version: String, follows: Bool) throws {
         let metadata = try AgentMetadata(parsing: "<resource-agent><version>\(version)</version></resource-agent>")
         #expect(metadata.implementsOCF11 == follows)
     }
@@ -76,15 +76,14 @@ import XMLTree
         #expect(catalog.types(of: .systemd) == ["nginx", "x.mount"])
     }
 
-    @Test func aTypeAloneMayMeanSeveralAgents() {
+    @Test func lookupByTypeReturnsTheAgentsOfAllProviders() {
         #expect(catalog.alternatives(ofType: "Dummy").map(\.provider) == ["heartbeat", "lockstep", "pacemaker"])
         #expect(catalog.alternatives(ofType: "None").isEmpty)
     }
 }
 
 @Suite struct AgentOutcomeTests {
-    @Test("what a fence agent complained of, without the time before it and the advice after it")
-    func lastErrorLine() {
+    @Test func lastErrorLineOmitsTheFenceAgentsTimestampAndUsageHint() {
         func complaint(_ text: String) -> String? { AgentOutcome(.exited(1), errorOutput: text).lastErrorLine }
         let time = "2026-12-23 20:59:33,604 ERROR: "
         let advice = "\n\n\(time)Please use '-h' for usage\n\n"

@@ -9,7 +9,7 @@ import XMLTree
         OperationEvaluation(status: status, code: code, expected: expected, isProbe: probe)
     }
 
-    @Test func aDegradedResultIsTheOneThatItStandsFor() {
+    @Test func degradedExitCodeCountsAsSuccessOnlyInTheExpectedRole() {
         #expect(!evaluate(.degraded).isFailure && evaluate(.degraded).isDegraded)
         #expect(!evaluate(.degradedPromoted, expecting: .runningPromoted).isFailure)
         // In the wrong role it is as wrong as without.
@@ -18,7 +18,7 @@ import XMLTree
         #expect(!evaluate(.ok).isDegraded)
     }
 
-    @Test func aProbeDiscovers() {
+    @Test func probeThatFindsTheResourceRunningIsUnexpectedButNotFailed() {
         for code in [ResultCode.ok, .runningPromoted, .degraded, .degradedPromoted] {
             let judgement = evaluate(code, expecting: .notRunning, probe: true)
             #expect(judgement.isUnexpected && !judgement.isFailure, "\(code)")
@@ -27,7 +27,7 @@ import XMLTree
         #expect(evaluate(.ok, expecting: .notRunning, .timedOut, probe: true).isFailure)
     }
 
-    @Test func whatDidNotEndIsNoFailure() {
+    @Test func pendingOrCancelledOperationIsNotAnUnexpectedResult() {
         #expect(!evaluate(.unknown, .pending).isUnexpected && !evaluate(.unknown, .cancelled).isUnexpected)
         #expect(evaluate(.ok, .notInstalled).isFailure)
     }
@@ -37,13 +37,13 @@ import XMLTree
         ("rc-code='0' op-status='2' interval='1000'", true), ("rc-code='193' op-status='-1' interval='1000'", false),
         ("rc-code='0' op-status='0' interval='0'", false), ("rc-code='x' op-status='y'", true), ("", false),
     ])
-    func historyIsEvaluatedTheSameWay(attributes: String, isFailure: Bool) throws {
+    func historyEntryIsClassifiedAsFailureByItsStatusAndExitCode(attributes: String, isFailure: Bool) throws {
         let entry = try XMLElement(
             parsing: "<lrm_rsc_op operation='monitor' transition-key='1:2:0:uuid' \(attributes)/>")
         #expect(OperationEvaluation(recorded: entry).isFailure == isFailure)
     }
 
-    @Test func transitionKeysFromElsewhereNeverTrap() {
+    @Test func expectedExitCodeIsReadOnlyFromWellFormedTransitionKeys() {
         #expect(ResultCode(wantedBy: "3:1:7:uuid") == .notRunning)
         for key in ["", ":", "1:2:7", "1:2:99999999999999:x", "a:b:c:d", "1:2:-1:x"] {
             #expect(ResultCode(wantedBy: key) == nil, "\(key)")

@@ -16,7 +16,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
 }
 
 @Suite struct NodeClientTests {
-    @Test func readsTheStatus() throws {
+    @Test func statusRequestIsSentAndTheResponseIsParsed() throws {
         let body = """
             {"node":{"id":1,"name":"a"},"phase":"member","members":[{"id":1,"name":"a"},{"id":2,"name":"b"}],
             "quorate":true,"controller":"a","activity":{"state":"transition","transition":3,"completed":1,"actions":5},
@@ -30,7 +30,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         #expect(status.activity == .transition(id: 3, completed: 1, actions: 5))
     }
 
-    @Test func sendsEditsAndReadsWhatCameOfThem() throws {
+    @Test func cibChangeIsSentAsJSONAndTheNewVersionIsReturned() throws {
         let daemon = try #require(
             FakeDaemon(
                 answering: "HTTP/1.1 200 OK\r\nContent-Length: 3", "5\r\n\r\n{\"version\":\"0.6.0\",\"quorate\":false}")
@@ -45,13 +45,13 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         #expect(daemon.finish().hasSuffix("\r\n\r\n" + expected))
     }
 
-    @Test func escapesWhatItPutsIntoTheTarget() throws {
+    @Test func xpathQueryIsPercentEncodedInTheURL() throws {
         let daemon = try #require(FakeDaemon(answering: answer("<elements/>")))
         #expect(try client(daemon).xml(.queryCIB(xpath: "//a[@id='ä b']")) == Array("<elements/>".utf8))
         #expect(daemon.finish().hasPrefix("GET /v1/cib?xpath=%2F%2Fa%5B%40id%3D%27%C3%A4%20b%27%5D HTTP/1.1\r\n"))
     }
 
-    @Test func failuresSayWhatTheDaemonSays() throws {
+    @Test func errorResponseThrowsWithTheDaemonsCodeAndMessage() throws {
         let body = #"{"error":{"code":"version-conflict","message":"the CIB is at 0.6.0"}}"#
         let daemon = try #require(FakeDaemon(answering: answer(body, status: "409 Conflict")))
         let client = client(daemon)
@@ -61,7 +61,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         _ = daemon.finish()
     }
 
-    @Test func aMissingDaemonIsReported() {
+    @Test func missingSocketOrOverlongSocketPathIsReported() {
         let client = NodeClient(socketPath: "/nonexistent/lockstep.sock", clientName: "test")
         #expect { try client.status() } throws: { ($0 as? RequestFailure)?.code == .notRunning }
         let long = NodeClient(socketPath: "/" + String(repeating: "x", count: 200), clientName: "test")
@@ -74,14 +74,14 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
         "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}", "HTTP/1.1 999 OK\r\n\r\n",
     ])
-    func brokenAnswersAreErrors(_ text: String) throws {
+    func malformedHTTPResponseThrows(_ text: String) throws {
         let daemon = try #require(FakeDaemon(answering: text))
         let client = client(daemon)
         #expect(throws: RequestFailure.self) { try client.status() }
         _ = daemon.finish()
     }
 
-    @Test func readsEventsAcrossChunks() throws {
+    @Test func eventSplitAcrossHTTPChunksIsReassembled() throws {
         let daemon = try #require(
             FakeDaemon(
                 answering: "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n",

@@ -46,11 +46,11 @@ private func document(_ epoch: Int) throws -> CIBDocument {
 
     init() throws { directory = try TemporaryDirectory() }
 
-    @Test func anEmptyDirectoryHasNoDocument() {
+    @Test func emptyDirectoryLoadsNoCIB() {
         #expect(CIBFileStore(directory: directory.path).load() == CIBFileStore.Loaded())
     }
 
-    @Test func whatIsStoredIsLoadedWithoutStatus() throws {
+    @Test func storedCIBIsLoadedWithoutItsStatusSection() throws {
         var store = CIBFileStore(directory: directory.path)
         try store.store(try document(4))
         try store.store(try document(5))
@@ -63,7 +63,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(try directory.text("cib.xml.sig").count == 32)
     }
 
-    @Test func theLineageIsKeptUnlessTheLastCopyIsLost() throws {
+    @Test func cibLineageIsKeptUnlessEveryCopyOfTheNewestCIBIsCorrupt() throws {
         var store = CIBFileStore(directory: directory.path)
         for epoch in 1...2 { try store.store(try document(epoch)) }
         try store.store(CIBLineage(40, reserved: 41))
@@ -74,7 +74,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(store.load().lineage == CIBLineage(0, reserved: 41))
     }
 
-    @Test func aDamagedLineageIsSaid() throws {
+    @Test func corruptLineageFileIsReportedAndTheCIBStillLoads() throws {
         var store = CIBFileStore(directory: directory.path)
         try store.store(try document(1))
         try directory.overwrite("cib.lineage", "many\n")
@@ -82,7 +82,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(loaded.lineage == .none && loaded.notes.count == 1 && loaded.document != nil)
     }
 
-    @Test func theHistoryIsBoundedAndGoesOnAfterARestart() throws {
+    @Test func backupCountIsLimitedAndNumberingContinuesAfterRestart() throws {
         for epoch in 1...5 {
             var store = CIBFileStore(directory: directory.path, historyLimit: 3)
             try store.store(try document(epoch))
@@ -91,7 +91,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
     }
 
     @Test(arguments: ["", "<cib", "<cib epoch=\"x\"/>", "<cib epoch=\"9\" num_updates=\"0\" admin_epoch=\"0\"/>"])
-    func aDamagedFileGivesWayToTheHistory(_ damage: String) throws {
+    func corruptCIBFileIsSetAsideAndTheNewestBackupIsLoaded(_ damage: String) throws {
         var store = CIBFileStore(directory: directory.path)
         try store.store(try document(4))
         try store.store(try document(5))
@@ -102,14 +102,14 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(directory.names.contains("cib.xml.damaged"))
     }
 
-    @Test func damageToTheNewestFileLeavesItsNumberedCopy() throws {
+    @Test func truncatedCIBAndSignatureFilesAreRecoveredFromTheNumberedBackup() throws {
         var store = CIBFileStore(directory: directory.path)
         for epoch in 1...2 { try store.store(try document(epoch)) }
         for name in ["cib.xml", "cib.xml.sig"] { #expect(truncate(directory.path + "/" + name, 0) == 0) }
         #expect(store.load().document?.version.epoch == 2)
     }
 
-    @Test func theLastIntactCopyOfTheHistoryIsTaken() throws {
+    @Test func newestIntactBackupIsLoadedWhenNewerCopiesAreCorrupt() throws {
         var store = CIBFileStore(directory: directory.path)
         for epoch in 1...3 { try store.store(try document(epoch)) }
         try directory.overwrite("cib.xml", "x")
@@ -120,7 +120,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(loaded.document == nil && loaded.notes.last?.contains("empty") == true)
     }
 
-    @Test func aPowerCutBetweenTheRenamesLosesNothing() throws {
+    @Test func powerLossBetweenWritingTheCIBAndItsSignatureLosesNothing() throws {
         var store = CIBFileStore(directory: directory.path)
         try store.store(try document(4))
         let oldDigest = try directory.text("cib.xml.sig")
@@ -130,7 +130,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(store.load().document?.version.epoch == 5)
     }
 
-    @Test func whoPutsABackupInItsPlaceIsToldHowToGoBackToIt() throws {
+    @Test func manuallyReplacedCIBFileIsSetAsideWithRestoreInstructions() throws {
         var store = CIBFileStore(directory: directory.path)
         try store.store(try document(1))
         let backup = try directory.text("cib.xml")
@@ -142,7 +142,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(try directory.text("cib.xml.damaged") == backup)
     }
 
-    @Test func aDirectoryThatIsGoneIsAFailureInWords() throws {
+    @Test func storingIntoMissingDirectoryFailsWithThePathAndReason() throws {
         var store = CIBFileStore(directory: directory.path + "/gone")
         let document = try document(1)
         #expect { try store.store(document) } throws: { error in
@@ -151,7 +151,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(store.load().document == nil)
     }
 
-    @Test func aFullDiskKeepsTheOldFile() throws {
+    @Test func writeToFullDiskThrowsENOSPCAndDoesNotCreateTheTargetFile() throws {
         // Writing to /dev/full fails as on a full file system.
         let descriptor = open("/dev/full", O_WRONLY)
         try #require(descriptor >= 0, "the test needs /dev/full")

@@ -21,7 +21,7 @@ import Testing
         for directory in ["/lrm/secrets/d", "/lrm/secrets", "/lrm", ""] { rmdir(top + directory) }
     }
 
-    @Test func aStagedSecretIsInEffectBeforeItIsWritten() throws {
+    @Test func stagedSecretTakesEffectBeforeItIsWrittenToDisk() throws {
         try withDirectory { directory, _ in
             let cache = SecretCache(directory)
             try directory.store(secret("stored", at: 100), isCopy: false)
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test func theLaterOfTwoCounts() throws {
+    @Test func replicatedSecretWithTheLaterTimestampWins() throws {
         try withDirectory { directory, _ in
             #expect(directory.all() == [] && directory.value(of: "passwd", ofResource: "d") == nil)
             try directory.store(secret("new", at: 20), isCopy: true)
@@ -52,7 +52,7 @@ import Testing
     }
 
     /// The clock of the node where it is changed may be behind.
-    @Test func aNewOneAlwaysCounts() throws {
+    @Test func locallySetSecretWinsEvenIfTheLocalClockIsBehind() throws {
         try withDirectory { directory, _ in
             try directory.store(secret("first", at: 20), isCopy: false)
             try directory.store(secret("second", at: 10), isCopy: false)
@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    @Test func aSecretThatDoesNotFitItsDigestIsNone() throws {
+    @Test func secretThatDoesNotMatchItsChecksumIsIgnored() throws {
         try withDirectory { directory, path in
             try directory.store(secret("x", at: 20), isCopy: true)
             try replaceStoredFile(path + "/d/passwd", with: "y\n")
@@ -71,7 +71,7 @@ import Testing
     }
 
     @Test(arguments: [("..", "a"), ("a", "../b"), ("a", ""), ("a", "b.sign"), ("a/b", "c")])
-    func whatIsNoNameReachesNoFile(resource: String, parameter: String) {
+    func storingSecretWithUnsafeResourceOrParameterNameFails(resource: String, parameter: String) {
         let secret = Secret(resource: resource, parameter: parameter, value: "x", changed: WallTime(seconds: 1))
         #expect(throws: SystemCallFailure.self) {
             try SecretDirectory(path: "/nonexistent").store(secret, isCopy: false)

@@ -18,7 +18,7 @@ import XMLTree
 
     struct NoRun: Error {}
 
-    @Test func agentsGetWhatTheAPIPromises() throws {
+    @Test func agentReceivesTheStandardOCFEnvironmentVariables() throws {
         let call = try call(
             request("monitor", interval: 10_000, [.init("state", "/tmp/s"), .init("OCF_CHECK_LEVEL", "10")]), root: "/n"
         )
@@ -37,7 +37,7 @@ import XMLTree
         #expect(call.timeout == .seconds(20))
     }
 
-    @Test func whatCannotBeAVariableIsLeftOut() throws {
+    @Test func parametersThatAreInvalidAsEnvironmentVariablesAreOmitted() throws {
         let call = try call(request("start", [.init("a=b", "1"), .init("n", "x\0y"), .init("", "2")]))
         #expect(!call.environment.contains { $0.name.contains("=") || $0.value.contains("\0") })
         #expect(Set(call.environment.map(\.name)).count == call.environment.count)

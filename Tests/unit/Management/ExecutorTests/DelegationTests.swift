@@ -13,7 +13,7 @@ import Testing
         }
     }
 
-    @Test func theConnectionToARemoteNodeIsNoProgram() throws {
+    @Test func remoteConnectionStartIsDelegatedAndItsOutcomeIsReported() throws {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", of: "r1", agent: connection)))
         let start = try #require(delegated(bench).first)
@@ -26,7 +26,7 @@ import Testing
         #expect(bench.results.first?.exitReason == "nobody is there")
     }
 
-    @Test func everythingOnARemoteNodeIsHandedOver() throws {
+    @Test func executorForRemoteNodeDelegatesOperationsInsteadOfRunningAgents() throws {
         var settings = ExecutorSettings(nodeName: "r1")
         settings.isRemote = true
         var bench = ExecutorHarness(executor: OperationExecutor(settings: settings, lastCall: 41))
@@ -45,7 +45,7 @@ import Testing
         #expect(bench.results.isEmpty)
     }
 
-    @Test func ofTwoResultsInOneSecondTheLaterOneIsNewer() throws {
+    @Test func secondResultWithinTheSameSecondGetsLaterTimestamp() throws {
         var bench = ExecutorHarness()
         let first = try bench.begin(request("monitor", interval: 100))
         bench.end(first, 0)

@@ -53,7 +53,7 @@ func request(
 }
 
 @Suite struct OperationOrderTests {
-    @Test func aResourceRunsOneOperationAtATime() throws {
+    @Test func operationsOnOneResourceRunSequentially() throws {
         var bench = ExecutorHarness()
         let start = try bench.begin(request("start"))
         bench.send(.executionRequested(request("monitor")))
@@ -70,21 +70,21 @@ func request(
 
     /// `record-pending` determines whether the history records an operation that is still running.
     @Test(arguments: [(nil, true), ("true", true), ("false", false)])
-    func whatBeginsIsRecordedUnlessNotWanted(value: String?, isRecorded: Bool) {
+    func pendingOperationIsRecordedUnlessRecordPendingIsFalse(value: String?, isRecorded: Bool) {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", value.map { [.init("CRM_meta_record_pending", $0)] } ?? [])))
         let isBegun = bench.effects.contains { if case .began = $0 { true } else { false } }
         #expect(isBegun == isRecorded && bench.runs.contains { $0.argument == "start" })
     }
 
-    @Test func resourcesDoNotWaitForEachOther() throws {
+    @Test func operationsOnDifferentResourcesRunConcurrently() throws {
         var bench = ExecutorHarness()
         _ = try bench.begin(request("start", of: "d"))
         bench.send(.executionRequested(request("start", of: "e")))
         #expect(bench.runs.map(\.argument) == ["start"])
     }
 
-    @Test func aRecurringOperationRestsFromItsEndAndReportsOnlyChanges() throws {
+    @Test func recurringMonitorIsRescheduledAfterEachRunAndReportsOnlyChanges() throws {
         var bench = ExecutorHarness()
         let first = try bench.begin(request("monitor", interval: 10_000))
         bench.end(first, 0)
@@ -101,7 +101,7 @@ func request(
         }
     }
 
-    @Test func aStopEndsTheMonitorInFlightAndForgetsIt() throws {
+    @Test func stopTerminatesTheRunningMonitorAndDiscardsItsResult() throws {
         var bench = ExecutorHarness()
         let monitor = try bench.begin(request("monitor", interval: 10_000))
         bench.send(.executionRequested(request("stop")))
@@ -113,7 +113,7 @@ func request(
         #expect(bench.executor.recurringOperations(of: "d").isEmpty)
     }
 
-    @Test func aSecondRequestForAMonitorIsAnsweredByTheRunInFlight() throws {
+    @Test func repeatedMonitorRequestIsAnsweredByTheMonitorAlreadyRunning() throws {
         var bench = ExecutorHarness()
         let run = try bench.begin(request("monitor", interval: 10_000))
         bench.send(.executionRequested(request("monitor", interval: 10_000, transition: 2)))
@@ -123,7 +123,7 @@ func request(
         #expect(bench.results.map(\.callID) == [2])
     }
 
-    @Test func aMonitorThatRestsRunsAtOnceWhenRequestedAgain() throws {
+    @Test func idleRecurringMonitorRunsImmediatelyWhenRequestedAgain() throws {
         var bench = ExecutorHarness()
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
         bench.send(.executionRequested(request("monitor", interval: 10_000, transition: 2)))
@@ -132,7 +132,7 @@ func request(
         #expect(bench.executor.recurringOperations(of: "d").count == 1)
     }
 
-    @Test func everyRequestForAOneOffOperationIsAnswered() throws {
+    @Test func everyNonRecurringRequestGetsItsOwnResultInOrder() throws {
         var bench = ExecutorHarness()
         var run = try bench.begin(request("monitor", transition: 1))
         bench.send(.executionRequested(request("start", transition: 2)))
@@ -147,7 +147,7 @@ func request(
         #expect(keys == [1, 2, 3].map { request("start", transition: $0).transitionKey })
     }
 
-    @Test func cancellingEndsWhatRecursOrWaits() throws {
+    @Test func cancellationStopsRecurringMonitorAndIsConfirmedEvenIfUnknown() throws {
         var bench = ExecutorHarness()
         let key = OperationKey(resource: "d", operation: "monitor", interval: .seconds(10))
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
@@ -160,7 +160,7 @@ func request(
         #expect(bench.effects == [.cancelled(unknown)])
     }
 
-    @Test func aStartDelayIsWaitedOutFirst() throws {
+    @Test func operationRunsOnlyAfterItsStartDelay() throws {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("monitor", interval: 10_000, [.init("CRM_meta_start_delay", "5000")])))
         let timer = OperationExecutor.Timer(OperationKey(resource: "d", operation: "monitor", interval: .seconds(10)))
@@ -170,7 +170,7 @@ func request(
         #expect(bench.runs.map(\.argument) == ["monitor"])
     }
 
-    @Test func leavingTheClusterSilencesWhatRecursAndWaits() throws {
+    @Test func stoppingTheExecutorCancelsQueuedMonitorButReportsTheRunningStart() throws {
         var bench = ExecutorHarness()
         let start = try bench.begin(request("start"))
         let monitor = request("monitor", interval: 10_000)
@@ -194,7 +194,9 @@ func request(
         (.notStarted(.notExecutable("/x")), .error, .insufficientPrivileges),
         (.notStarted(.refused("no memory")), .error, .genericError),
     ])
-    func everyEndingHasAResult(ending: AgentOutcome.Ending, status: ExecutionStatus, code: ResultCode) throws {
+    func agentOutcomeMapsToExecutionStatusAndResultCode(
+        ending: AgentOutcome.Ending, status: ExecutionStatus, code: ResultCode
+    ) throws {
         var bench = ExecutorHarness()
         let run = try bench.begin(request("start"))
         bench.send(.agentFinished(run, AgentOutcome(ending)))
@@ -203,7 +205,7 @@ func request(
         #expect(result.judgement.isFailure == (code != .ok))
     }
 
-    @Test func theReasonIsTheLastOneOnStandardError() throws {
+    @Test func exitReasonIsTheLastOCFExitReasonLineOnStandardError() throws {
         var bench = ExecutorHarness()
         let run = try bench.begin(request("start"))
         let words = "noise\nocf-exit-reason:first\nocf-exit-reason:no such device\nmore noise\n"
@@ -211,7 +213,7 @@ func request(
         #expect(bench.results.map(\.exitReason) == ["no such device"])
     }
 
-    @Test func aNameThatWouldLeaveTheAgentDirectoryIsNeverRun() {
+    @Test func unsafeAgentNameIsReportedAsNotInstalledAndNeverRun() {
         var bench = ExecutorHarness()
         for agent in [
             AgentReference(.ocf, provider: "..", "Dummy"), AgentReference(.ocf, provider: "x", "../../bin/sh"),
@@ -223,7 +225,7 @@ func request(
         }
     }
 
-    @Test func lsbStatusHasCodesOfItsOwn() throws {
+    @Test func lsbStatusExitCodesAreMappedToOCFCodes() throws {
         var bench = ExecutorHarness()
         let script = AgentReference(.lsb, "apache2")
         for (code, expected) in [(Int32(0), ResultCode.ok), (1, .notRunning), (3, .notRunning), (4, .genericError)] {
@@ -235,7 +237,7 @@ func request(
         }
     }
 
-    @Test func unitsOnTheirWayCountAsRunning() throws {
+    @Test func systemdMonitorTreatsActiveAndActivatingUnitsAsRunning() throws {
         var bench = ExecutorHarness()
         let unit = AgentReference(.systemd, "nginx")
         for (output, expected) in [
@@ -261,7 +263,7 @@ func request(
     }
 
     /// systemd must leave the unit alone while the machine shuts down, until the cluster has stopped it.
-    @Test func unitsAreOrderedBeforeTheDaemonWhileTheyRun() throws {
+    @Test func systemdUnitIsOrderedBeforeLockstepdFromStartUntilStop() throws {
         var bench = ExecutorHarness()
         let unit = AgentReference(.systemd, "nginx")
         for (operation, words) in [("start", "Before=lockstepd.service"), ("stop", "rm -f")] {
@@ -277,7 +279,7 @@ func request(
         }
     }
 
-    @Test func aFenceDevicesStopDoesNotWaitForItsMonitor() throws {
+    @Test func fenceDeviceStopDoesNotWaitForItsRunningMonitor() throws {
         var bench = ExecutorHarness()
         let agent = AgentReference(.stonith, "fence_dummy")
         bench.send(.executionRequested(request("monitor", interval: 10_000, agent: agent)))
@@ -291,7 +293,7 @@ func request(
         #expect(bench.results.map(\.code) == [.ok])
     }
 
-    @Test func fenceDevicesGoToTheFencer() throws {
+    @Test func fenceDeviceOperationsAreForwardedToTheFencer() throws {
         var bench = ExecutorHarness()
         let start = request("start", agent: AgentReference(.stonith, "fence_dummy"))
         bench.send(.executionRequested(start))
@@ -300,7 +302,7 @@ func request(
         #expect(bench.results.map(\.code) == [.ok])
     }
 
-    @Test func aFenceDeviceThatFailsSaysWhy() {
+    @Test func failedFenceDeviceStartUsesTheLastErrorLineAsExitReason() {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", agent: AgentReference(.stonith, "fence_dummy"))))
         guard case .operateDevice(let run, _)? = bench.effects.last else { return #expect(Bool(false)) }

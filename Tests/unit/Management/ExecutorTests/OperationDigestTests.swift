@@ -18,7 +18,7 @@ import XMLTree
         <actions><action name="start" timeout="20s"/><action name="reload-agent" timeout="20"/></actions></resource-agent>
         """
 
-    @Test func theDigestOfAllParametersMatchesPacemaker() {
+    @Test func digestOfAllParametersMatchesPacemaker() {
         #expect(
             OperationDigests(request("start", parameters), metadata: nil).all == "fa945af33317edf8fabed4b50b153dae")
         #expect(
@@ -26,14 +26,14 @@ import XMLTree
                 == "0d040ed18019afa951983b5ab1b27eb3")
     }
 
-    @Test func bookkeepingIsNoParameter() {
+    @Test func featureSetAndMetaAttributesDoNotAffectTheDigest() {
         let noise: [XMLElement.Attribute] = [.init("crm_feature_set", "3.16.1"), .init("CRM_meta_on_node", "a")]
         #expect(
             OperationDigests(request("start", noise + parameters), metadata: nil).all
                 == "fa945af33317edf8fabed4b50b153dae")
     }
 
-    @Test func metadataSaysWhatIsSecretAndWhatNeedsARestart() throws {
+    @Test func agentMetadataSelectsTheParametersOfSecureAndRestartDigests() throws {
         let digests = OperationDigests(request("start", parameters), metadata: try AgentMetadata(parsing: metadata))
         #expect(digests.secure == "1ba3b0911f96b99a51e7d0cb19dc2736")
         #expect(digests.secureParameters == "  passwd  ")
@@ -45,7 +45,7 @@ import XMLTree
     }
 
     /// The entry that Pacemaker 2.1.5 wrote for its own Dummy's recurring monitor, without parameters.
-    @Test func aRecurringMonitorsDigestsMatchPacemaker() throws {
+    @Test func recurringMonitorDigestsMatchPacemaker() throws {
         let digests = OperationDigests(
             request("monitor", interval: 10_000), metadata: try AgentMetadata(parsing: metadata))
         #expect(digests.all == "4811cef7f7f94e3a35a70be7916cb2fd")
@@ -54,7 +54,7 @@ import XMLTree
         #expect(digests.restart == nil)
     }
 
-    @Test func theFirstResultWaitsForTheMetadata() throws {
+    @Test func firstResultIsDelayedUntilTheAgentMetadataIsRead() throws {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", parameters)))
         let runs = bench.runs
@@ -67,7 +67,7 @@ import XMLTree
         #expect(bench.results.map(\.digests.restartParameters) == ["  state  "])
     }
 
-    @Test func metadataThatCannotBeReadHoldsNothingBack() throws {
+    @Test func resultIsStillReportedWhenAgentMetadataIsInvalid() throws {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", parameters)))
         let runs = bench.runs
@@ -76,7 +76,7 @@ import XMLTree
         #expect(bench.results.count == 1)
     }
 
-    @Test func aStopUsesTheParametersOfTheStart() throws {
+    @Test func stopUsesTheParametersTheResourceWasStartedWith() throws {
         var bench = ExecutorHarness()
         bench.end(try bench.begin(request("start", [.init("state", "/old")])), 0)
         bench.send(.executionRequested(request("stop", [.init("state", "/new")])))

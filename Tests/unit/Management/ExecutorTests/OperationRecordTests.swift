@@ -17,7 +17,7 @@ import XMLTree
         ).elements
     }
 
-    @Test func aSuccessIsWrittenInPacemakersFormat() {
+    @Test func successfulOperationIsRecordedInPacemakersFormat() {
         let key = request("start").transitionKey
         #expect(
             record(request("start")).map { $0.compact() } == [
@@ -28,7 +28,7 @@ import XMLTree
             ])
     }
 
-    @Test func entriesHaveTheirPlaces() {
+    @Test func historyEntryIDDependsOnTheOperationAndItsResult() {
         #expect(record(request("monitor", interval: 10_000)).map(\.id) == ["d_monitor_10000"])
         #expect(record(request("monitor", expected: 7), .done, .notRunning).map(\.id) == ["d_last_0"])
         #expect(record(request("start"), .done, .genericError).map(\.id) == ["d_last_failure_0", "d_last_0"])
@@ -46,7 +46,7 @@ import XMLTree
         #expect(record(notify, .done, .genericError).map { $0["rc-code"] } == ["0"])
     }
 
-    @Test func onlyFailuresHaveAReason() {
+    @Test func exitReasonIsRecordedOnlyForFailures() {
         #expect(
             record(request("start"), .done, .genericError, reason: "no disk").map { $0["exit-reason"] } == [
                 "no disk", "no disk",
@@ -56,16 +56,16 @@ import XMLTree
                 == [""])
     }
 
-    @Test func aRecurringEntryTellsWhenItsResultChanged() {
+    @Test func recurringMonitorEntryRecordsWhenItsResultLastChanged() {
         #expect(record(request("monitor", interval: 10_000)).map { $0["last-rc-change"] } == ["200"])
     }
 
-    @Test func aReloadLeavesTheResourceStarted() {
+    @Test func successfulReloadIsRecordedAsStartAndFailedReloadAsMonitor() {
         #expect(record(request("reload-agent")).map { $0["operation_key"] } == ["d_start_0"])
         #expect(record(request("reload-agent"), .timedOut, .genericError).first?["operation"] == "monitor")
     }
 
-    @Test func transitionKeysFromElsewhereNeverTrap() {
+    @Test func malformedTransitionKeyTimeoutAndIntervalFallBackToDefaults() {
         for key in ["", ":", "1:2:99999999999999:x", "a:b:c"] {
             let request = OperationRequest(
                 resource: "d", agent: dummy, operation: "start",
@@ -76,7 +76,7 @@ import XMLTree
         }
     }
 
-    @Test func timesThatAreNoTimesStayInARangeThatClocksCanAdd() {
+    @Test func hugeStartDelayIsClamped() {
         let huge = XMLElement.Attribute("CRM_meta_start_delay", "9223372036854775807")
         #expect(request("start", [huge]).startDelay == .milliseconds(4_294_967_295))
     }

@@ -28,7 +28,7 @@ import XMLTree
     }
 
     /// The schedule looks at the last record, and must still see that the resource needs another start.
-    @Test func aDemotionDoesNotHideAChangedParameter() throws {
+    @Test func demoteWithChangedParametersKeepsTheDigestOfTheStart() throws {
         var bench = try started(version: "1.1", actions: ["reload-agent"])
         let digest = try #require(bench.results.last).digests.all
         bench.send(.executionRequested(request("demote", [.init("colour", "blue")])))
@@ -40,7 +40,7 @@ import XMLTree
         ("1.0", ["reload"], "reload"), ("1.1", ["reload-agent"], "reload-agent"),
         ("1.0", ["reload", "reload-agent"], "reload"), ("1.1", ["reload", "reload-agent"], "reload-agent"),
     ])
-    func aReloadIsCalledAsTheAgentCallsIt(version: String, actions: [String], name: String) throws {
+    func reloadActionNameDependsOnTheAgentsOCFVersion(version: String, actions: [String], name: String) throws {
         var bench = try started(version: version, actions: actions)
         bench.send(.executionRequested(request("reload-agent", [.init("colour", "blue")])))
         #expect(bench.runs.map(\.argument) == [name])
@@ -50,13 +50,13 @@ import XMLTree
     }
 
     @Test(arguments: [("1.0", ["reload-agent"]), ("1.1", ["reload"])])
-    func anAgentWithTheOtherVersionsNameCannotReload(version: String, actions: [String]) throws {
+    func agentWithTheWrongReloadActionForItsOCFVersionIsNotReloadable(version: String, actions: [String]) throws {
         var bench = try started(version: version, actions: actions)
         bench.end(try bench.begin(request("start")), 0)
         #expect(bench.results.map(\.digests.restart) == [nil])
     }
 
-    @Test func aReloadThatIsNotImplementedLeavesTheResourceAsItWas() throws {
+    @Test func unimplementedReloadForcesRestartWithoutCountingAsFailure() throws {
         var bench = try started(version: "1.0", actions: ["reload"])
         let before = try #require(bench.results.first)
         bench.end(try bench.begin(request("monitor", interval: 10_000, [.init("colour", "red")])), 0)
@@ -74,7 +74,7 @@ import XMLTree
         #expect(call.environment.contains(.init("OCF_RESKEY_colour", "red")))
     }
 
-    @Test func aReloadKeepsTheRole() throws {
+    @Test func reloadPreservesTheRecordedRole() throws {
         var bench = try started(version: "1.1", actions: ["reload-agent"])
         bench.end(try bench.begin(request("promote", [.init("colour", "red")])), 0)
         bench.end(try bench.begin(request("reload-agent", [.init("colour", "blue")])), 0)
@@ -86,7 +86,7 @@ import XMLTree
     }
 
     @Test(arguments: ["promote", "demote", "reload-agent", "migrate_to", "stop"])
-    func nothingLooksAtAResourceThatChanges(operation: String) throws {
+    func stateChangingOperationCancelsRecurringMonitors(operation: String) throws {
         var bench = ExecutorHarness()
         let monitor = request("monitor", interval: 10_000)
         bench.end(try bench.begin(monitor), 0)
@@ -96,14 +96,14 @@ import XMLTree
     }
 
     @Test(arguments: ["monitor", "notify"])
-    func whoOnlyLooksOrListensDisturbsNobody(operation: String) throws {
+    func probeOrNotifyDoesNotCancelRecurringMonitors(operation: String) throws {
         var bench = ExecutorHarness()
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
         bench.end(try bench.begin(request(operation)), 0)
         #expect(bench.executor.recurringOperations(of: "d").count == 1)
     }
 
-    @Test func whoOrderedAnOperationHearsThatItWillHaveNoResult() throws {
+    @Test func supersededMonitorIsReportedAsAbandonedUnlessItHadResults() throws {
         var bench = ExecutorHarness()
         let monitor = request("monitor", interval: 10_000)
         let run = try bench.begin(monitor)
@@ -121,7 +121,7 @@ import XMLTree
         #expect(!other.effects.contains(.abandoned(monitor)))
     }
 
-    @Test func howThoroughlyAMonitorLooksIsNothingToAStop() throws {
+    @Test func stopDoesNotInheritTheCheckLevelOfMonitors() throws {
         var bench = ExecutorHarness()
         bench.end(try bench.begin(request("monitor", [.init("OCF_CHECK_LEVEL", "10"), .init("colour", "red")])), 0)
         bench.end(
@@ -134,7 +134,7 @@ import XMLTree
         #expect(!call.environment.contains { $0.name == "OCF_CHECK_LEVEL" })
     }
 
-    @Test func aDegradedMonitorIsRecordedAsASuccessWithItsReason() throws {
+    @Test func degradedMonitorIsRecordedAsLastFailureWithItsExitReason() throws {
         var bench = ExecutorHarness()
         let run = try bench.begin(request("monitor", interval: 10_000))
         bench.send(.agentFinished(run, AgentOutcome(.exited(190), errorOutput: "ocf-exit-reason:one disk is gone\n")))

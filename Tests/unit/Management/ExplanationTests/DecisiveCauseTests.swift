@@ -10,8 +10,8 @@ import XMLTree
 @Suite struct DecisiveCauseTests {
     static let families = ["colocation-", "location-", "utilization-", "migrate-", "failed-", "maintenance-"]
 
-    @Test("a constraint is named if and only if it changes the decision", arguments: 1...25 as ClosedRange<UInt64>)
-    func decisiveConstraintsAreNamed(seed: UInt64) throws {
+    @Test(arguments: 1...25 as ClosedRange<UInt64>)
+    func constraintIsListedExactlyWhenRemovingItChangesTheDecision(seed: UInt64) throws {
         let cluster = GeneratedCluster(seed: seed)
         let original = decided(cluster.input)
         let variants = cluster.constraints.map { (removed: $0, output: decided(without($0, cluster.input))) }
@@ -27,9 +27,9 @@ import XMLTree
     }
 
     @Test(
-        "in the shared cases what is named is decisive", .enabled(if: SharedCase.isAvailable),
+        .enabled(if: SharedCase.isAvailable),
         arguments: SharedCase.names(beginning: families))
-    func namedIsDecisiveInCases(name: String) throws {
+    func removingAnyListedConstraintChangesTheDecisionInCases(name: String) throws {
         let input = try SharedCase.input(name)
         var seen: Set<String> = []
         for change in explainChanges(input) {
@@ -39,8 +39,8 @@ import XMLTree
         }
     }
 
-    @Test("a preference that is said to bring a resource to a node does", arguments: 1...15 as ClosedRange<UInt64>)
-    func preferenceSuffices(seed: UInt64) throws {
+    @Test(arguments: 1...15 as ClosedRange<UInt64>)
+    func suggestedLocationScoreIsTheMinimumThatMovesTheResource(seed: UInt64) throws {
         let cluster = GeneratedCluster(seed: seed)
         for resource in cluster.resources {
             let explanation = try explain(ExplanationRequest(resource), cluster.input)

@@ -7,8 +7,8 @@ import XMLTree
 @testable import Explanation
 
 @Suite struct GraphDiagramTests {
-    @Test("each vertex is in a later layer than what it waits for", arguments: 1...40 as ClosedRange<UInt64>)
-    func layers(seed: UInt64) {
+    @Test(arguments: 1...40 as ClosedRange<UInt64>)
+    func everyVertexIsInLaterLayerThanItsInputs(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         let count = 1 + generator.below(60)
         let inputs = (0..<count).map { vertex in
@@ -20,20 +20,17 @@ import XMLTree
         }
     }
 
-    @Test("an edge that a longer way implies is left out")
-    func reduces() {
+    @Test func transitivelyImpliedEdgeIsOmitted() {
         #expect(LayeredGraph(inputs: [[], [0], [0, 1]]).inputs == [[], [0], [1]])
     }
 
-    @Test("a circle is drawn, too, without the edge that closes it")
-    func circles() {
+    @Test func cyclicGraphIsLaidOutWithoutTheEdgeThatClosesTheCycle() {
         let graph = LayeredGraph(inputs: [[1], [0], [9, -1, 2]])
         #expect(graph.layer.count == 3)
         #expect(graph.inputs.joined().count == 1)
     }
 
-    @Test("points in the order make way for what they were between")
-    func contracts() {
+    @Test func pseudoActionsAreRemovedUnlessThatWouldAddTooManyEdges() {
         let points = PseudoActionRemoval(inputs: [[], [0], [1], [2]], isRemovable: [false, true, true, false])
         #expect(points.kept == [0, 3])
         #expect(points.inputs[3] == [0])
@@ -43,8 +40,7 @@ import XMLTree
         #expect(many.kept.contains(4), "a point between four and four stays")
     }
 
-    @Test("what comes from outside is text, never markup")
-    func escapes() throws {
+    @Test func namesAndTitlesAreEscapedInTheSVG() throws {
         let name = "a<b>&\"c\u{1}"
         let action = TransitionGraph.Action(
             id: .init(1), kind: .resource, operation: "start", operationKey: "\(name)_start_0", node: name,
@@ -58,8 +54,8 @@ import XMLTree
         #expect(!names.contains("script") && !names.contains("b"))
     }
 
-    @Test("every plan can be drawn, and every box is inside the picture", arguments: 1...30 as ClosedRange<UInt64>)
-    func draws(seed: UInt64) throws {
+    @Test(arguments: 1...30 as ClosedRange<UInt64>)
+    func randomTransitionsRenderAsSVGWithAllBoxesInsideTheCanvas(seed: UInt64) throws {
         let input = GeneratedCluster(seed: seed).input
         let graph = schedule(input).graph
         let document = try XMLElement(parsing: Array(TransitionDiagram(graph, title: "plan").svg.utf8))

@@ -8,7 +8,7 @@ import XMLTree
 @Suite struct CoordinatorTakeoverTests {
     private let configuration = devices(device("d", ["pcmk_host_list": "a b c d", "pcmk_reboot_retries": "1"]))
 
-    @Test func theControllersEndIsCoordinatedByAnother() throws {
+    @Test func fencingOfTheDCIsCoordinatedByAnotherNodeAndRunsOnce() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.fence("a")
         #expect(site.steps.map(\.executor) == ["b"])
@@ -25,7 +25,7 @@ import XMLTree
         #expect(site.steps.count == 1)
     }
 
-    @Test func aSuccessorWaitsForTheDeviceThatWorks() throws {
+    @Test func newCoordinatorWaitsForTheFenceAgentAlreadyRunning() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.tell(.devicesStarted(["d": ["c"]]))
         site.fence("d")
@@ -40,7 +40,7 @@ import XMLTree
         #expect(site.timers.isEmpty)
     }
 
-    @Test func whoJoinsWhileADeviceWorksGoesOnWithIt() throws {
+    @Test func nodeThatJoinsDuringFencingTakesOverWithoutFencingAgain() throws {
         var site = Site(["a", "b"], configuration)
         site.tell(.devicesStarted(["d": ["b"]]))
         site.fence("d")
@@ -57,7 +57,7 @@ import XMLTree
         #expect(site.fencers["c"]?.nodesKnownToBeDown == ["d"])
     }
 
-    @Test func anUndeliveredRequestIsSentAgain() throws {
+    @Test func newCoordinatorResendsAnUndeliveredFencingRequest() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.tell(.devicesStarted(["d": ["c"]]))
         site.isHolding = true
@@ -71,7 +71,7 @@ import XMLTree
         #expect(site.learned["c"]?.map(\.result) == [.succeeded])
     }
 
-    @Test func anUndeliveredOutcomeIsAnnouncedWithoutFencingAgain() throws {
+    @Test func newCoordinatorAnnouncesAnUndeliveredResultWithoutFencingAgain() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.tell(.devicesStarted(["d": ["c"]]))
         site.fence("d")
@@ -87,7 +87,7 @@ import XMLTree
     }
 
     @Test(arguments: [FencingRequest.Purpose.safety, .order])
-    func whoHasNoQuorumDoesNotGoOnForThoseWhoHadIt(purpose: FencingRequest.Purpose) throws {
+    func newCoordinatorResumesFencingOnlyIfItHasQuorum(purpose: FencingRequest.Purpose) throws {
         for isQuorate in [true, false] {
             var site = Site(["a", "b", "c"], configuration)
             site.fence("d", purpose: purpose)
@@ -101,7 +101,7 @@ import XMLTree
         }
     }
 
-    @Test func aNodeKnownToBeDownIsFencedAgainOnlyOnRequest() throws {
+    @Test func nodeKnownToBeDownIsFencedAgainOnlyOnAdministratorRequest() throws {
         var site = Site(["a", "b"], configuration)
         site.fence("c")
         try site.endRun(.exited(0))
@@ -114,7 +114,9 @@ import XMLTree
     }
 
     /// A node that fenced another and was then isolated reports the result when it rejoins, unless the others have seen a later incarnation of the target.
-    @Test(arguments: [false, true]) func theNewsOfAnEndIsToldToWhomOneMeets(wasBackAtOthers: Bool) throws {
+    @Test(arguments: [false, true]) func fencingResultIsSharedOnMergeUnlessTheTargetHasRejoinedSince(
+        wasBackAtOthers: Bool
+    ) throws {
         var site = Site(["a", "c"], configuration)
         site.fence("c")
         try site.endRun(.exited(0))
@@ -130,7 +132,7 @@ import XMLTree
     }
 
     /// The first member coordinates, and calls the device.
-    @Test func aRestartedNodeReceivesItsPendingSteps() throws {
+    @Test func fencingResumesOnAnotherNodeWhenTheCoordinatorRestarts() throws {
         var site = Site(["a", "b", "c"], configuration)
         site.fence("c")
         #expect(site.runs.map(\.node) == ["a"])
@@ -140,7 +142,7 @@ import XMLTree
         #expect(site.learned["a"]?.map(\.result) == [.succeeded])
     }
 
-    @Test func whoIsLeftAloneDoesNotCarryOutWhatOthersWereToDoToIt() throws {
+    @Test func isolatedTargetDoesNotTakeOverItsOwnFencing() throws {
         var site = Site(["a", "b"], configuration)
         site.fence("a")
         #expect(site.runs.map(\.node) == ["b"])
@@ -155,7 +157,7 @@ import XMLTree
     private let slow = devices(device("d", ["pcmk_host_list": "b c", "pcmk_delay_base": "5"]))
     private let quick = devices(device("d", ["pcmk_host_list": "b c"]))
 
-    @Test func aNodeThatIsHeardAgainBeforeItsDeviceIsCalledIsSpared() throws {
+    @Test func fencingIsCancelledIfTheTargetRejoinsDuringTheFencingDelay() throws {
         var site = Site(["a", "b"], slow)
         site.change(to: ["a"])
         site.fence("b")
@@ -168,7 +170,7 @@ import XMLTree
         #expect(site.fencers["a"]?.backoff.failures.isEmpty == true)
     }
 
-    @Test func aMemberThatMustBeFencedIsNotSpared() throws {
+    @Test func fencingOfCurrentMemberContinuesAcrossMembershipChanges() throws {
         var site = Site(["a", "b"], slow)
         site.fence("b")
         site.change(to: ["a", "b", "c"])
@@ -176,7 +178,7 @@ import XMLTree
         #expect(site.runs.map(\.input[1]) == ["nodename=b"])
     }
 
-    @Test func aLateSuccessDoesNotApplyToALaterIncarnation() throws {
+    @Test func lateFencingSuccessDoesNotMarkTheRebootedTargetAsDown() throws {
         var site = Site(["a", "b"], quick)
         site.change(to: ["a"])
         site.fence("b")
@@ -191,7 +193,7 @@ import XMLTree
         #expect(site.runs.count == 1)
     }
 
-    @Test func aDeviceThatFailedIsNotTriedAgainForANodeThatIsHeard() throws {
+    @Test func failedFencingIsNotRetriedAfterTheTargetRejoins() throws {
         var site = Site(["a", "b"], quick)
         site.change(to: ["a"])
         site.fence("b")
@@ -201,7 +203,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.spared])
     }
 
-    @Test func runningFencingAlsoAppliesWhenTheNodeIsLostAgain() throws {
+    @Test func fencingInProgressIsReusedWhenTheTargetRejoinsAndIsLostAgain() throws {
         var site = Site(["a", "b", "c"], quick)
         site.change(to: ["a", "c"])
         site.fence("b")
@@ -219,7 +221,7 @@ import XMLTree
         #expect(site.fencers["a"]?.nodesKnownToBeDown == ["b"])
     }
 
-    @Test func aRequestThatComesTooLateIsVoid() throws {
+    @Test func requestDeliveredAfterTheTargetRebootedAndRejoinedIsCancelled() throws {
         var site = Site(["a", "b"], quick)
         site.change(to: ["a"])
         let request = FencingRequest(
@@ -233,7 +235,7 @@ import XMLTree
     }
 }
 
-@Suite struct FencingPaceTests {
+@Suite struct FencingBackoffTests {
     private let limit = 10
 
     /// Lets the only attempt fail, and tells how long the next one has to wait.
@@ -247,7 +249,7 @@ import XMLTree
         try #require(site.fencers["a"]).backoff.wait(for: "b", .reboot, limit: limit, at: site.now)
     }
 
-    @Test func pausesGrowAndNeverBecomeForEver() throws {
+    @Test func retryDelayGrowsWithEachFailureAndIsCappedAt30Seconds() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b", "pcmk_reboot_retries": "1"])))
         for number in 1...20 {
             let expected = number < limit ? min(number, 10) : 30
@@ -257,7 +259,7 @@ import XMLTree
         }
     }
 
-    @Test func onlyHelpfulChangesResetTheBackoffAndNoneSkipsTheFirstSecond() throws {
+    @Test func onlyFenceDeviceChangesResetTheRetryDelayToOneSecond() throws {
         let first = device("d", ["pcmk_host_list": "b", "pcmk_reboot_retries": "1"])
         var site = Site(["a"], devices(first))
         for number in 1...5 { #expect(try fail(&site, number) == .seconds(number)) }
@@ -271,7 +273,7 @@ import XMLTree
     }
 
     /// A remote node is never a member, so membership cannot confirm that fencing succeeded.
-    @Test func whatIsFencedAgainAndAgainWaitsToo() throws {
+    @Test func repeatedSuccessfulFencingOfOneNodeIsAlsoDelayed() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         for number in 1...3 {
             site.tell(
@@ -288,7 +290,7 @@ import XMLTree
         #expect(try wait(site) == .zero)
     }
 
-    @Test func aSuccessorKeepsTheBackoff() throws {
+    @Test func newCoordinatorKeepsTheRetryDelay() throws {
         var site = Site(
             ["a", "c"], devices(device("d", ["pcmk_host_list": "b", "pcmk_reboot_retries": "1"], banned: ["a"])))
         for number in 1...3 {

@@ -9,8 +9,7 @@ import XMLTree
         .checkRequested(DeviceCheck(device: device, target: target, executor: "b", origin: "a", number: 1))
     }
 
-    @Test("the member that is named asks the device how the node stands, and nothing is switched")
-    func devicesAreAsked() throws {
+    @Test func deviceCheckQueriesPowerStatusFromTheChosenNodeWithoutFencing() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "a,c", "ip": "1"])))
         site.tell(check(of: "a"))
         #expect(site.runs.map(\.input) == [["action=status", "nodename=a", "plug=a", "ip=1"]])
@@ -32,8 +31,7 @@ import XMLTree
         #expect(site.outcomes.isEmpty && site.steps.isEmpty)
     }
 
-    @Test("whether the node was gone when its device answered is known")
-    func goneOrNot() throws {
+    @Test func fencingResultRecordsWhetherTheTargetLeftTheMembership() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "b,c"])))
         site.fence("b", purpose: .order)
         try site.endRun(.exited(0))
@@ -47,7 +45,7 @@ import XMLTree
         #expect(site.outcomes.map(\.wasTargetGone) == [false, true, true])
     }
 
-    @Test func aProofHoldsForTheDevicesThatWereTried() {
+    @Test func fencingTestStaysValidUntilTheTestedDeviceIsReconfigured() {
         var configuration = devices(
             device("d", ["pcmk_host_list": "a", "ip": "1"]), device("e", ["pcmk_host_list": "b", "ip": "2"]))
         #expect(configuration.testStatus(of: "c") == .impossible)

@@ -184,7 +184,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
 }
 
 @Suite struct FencingTests {
-    @Test func aNodeIsFencedByTheDeviceThatListsIt() throws {
+    @Test func nodeIsFencedByTheDeviceThatHasItInItsHostList() throws {
         var site = Site(
             ["a"],
             devices(device("other", ["pcmk_host_list": "x,y"]), device("d", ["pcmk_host_list": "c b", "ip": "1"])))
@@ -198,7 +198,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
     }
 
     @Test(arguments: [FencingRequest.Purpose.safety, .order])
-    func onlyAnOrderGivesADeviceAMomentBeforeItIsTriedAgain(purpose: FencingRequest.Purpose) throws {
+    func failedFenceAgentIsRetriedAfterDelayOnlyForAdministratorRequests(purpose: FencingRequest.Purpose) throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.fence("b", purpose: purpose)
         try site.endRun(.exited(1), error: "busy")
@@ -208,13 +208,13 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.result) == [.failed(reason: "busy")])
     }
 
-    @Test func nothingCountsAsFencedWithoutADevice() {
+    @Test func fencingFailsWhenNoDeviceCoversTheTarget() {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "x"])))
         site.fence("b")
         #expect(site.outcomes.map(\.result) == [.noDevice])
     }
 
-    @Test func whoLacksTheAgentLeavesItToTheOthers() throws {
+    @Test func anotherNodeIsTriedWhenTheFenceAgentIsNotInstalled() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "c"])))
         site.fence("c")
         try site.endRun(.notStarted(.missing("/usr/sbin/fence_x")))
@@ -223,13 +223,13 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.lackedDevice) == [true])
     }
 
-    @Test func theMapNamesThePort() throws {
+    @Test func hostMapAndRebootActionParametersSetTheAgentsPlugAndAction() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_map": "b:2;c:3", "pcmk_reboot_action": "cycle"])))
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=cycle", "nodename=b", "plug=2"]])
     }
 
-    @Test func aDeviceWithoutRebootIsSwitchedOff() throws {
+    @Test func rebootFallsBackToOffWhenTheAgentDoesNotSupportReboot() throws {
         let metadata =
             "<resource-agent name='x'><actions><action name='off'/><action name='on'/></actions></resource-agent>"
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])), metadata: metadata)
@@ -237,7 +237,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.runs.map(\.input) == [["action=off", "nodename=b"]])
     }
 
-    @Test func aDynamicListIsAskedForFirst() throws {
+    @Test func deviceWithoutHostListIsAskedForItsTargetsBeforeFencing() throws {
         var site = Site(["a"], devices(device("d", [:])))
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=list"]])
@@ -249,7 +249,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.lackedDevice) == [false, true])
     }
 
-    @Test func statusTellsWhetherTheDeviceKnowsTheNode() throws {
+    @Test func hostCheckStatusRunsTheStatusActionBeforeFencing() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_check": "status"])))
         site.fence("b")
         #expect(site.runs.map { $0.input[0] } == ["action=status"])
@@ -257,7 +257,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.runs.map { $0.input[0] } == ["action=reboot"])
     }
 
-    @Test func aFailureIsTriedAgainThenElsewhereThenOnAnotherDevice() throws {
+    @Test func failedFencingIsRetriedThenMovedToAnotherNodeThenAnotherDevice() throws {
         var site = Site(
             ["a", "b"],
             devices(
@@ -276,7 +276,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.first?.devices == ["d", "e"])
     }
 
-    @Test func aNodeThatDoesNotAnswerIsPassedOver() throws {
+    @Test func fencingTimesOutWhenTheOnlyEligibleExecutorDoesNotRespond() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "c"], banned: ["a"])))
         site.fence("c")
         #expect(site.steps.map(\.executor) == ["b"])
@@ -286,7 +286,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.result) == [.timedOut])
     }
 
-    @Test func whenTheExecutingNodeLeavesAnotherTakesOver() throws {
+    @Test func anotherNodeTakesOverWhenTheExecutingNodeLeaves() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "c"])))
         site.tell(.devicesStarted(["d": ["b"]]))
         site.fence("c")
@@ -297,7 +297,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
-    @Test func theTargetFencesItselfOnlyWhenNoOtherNodeCan() throws {
+    @Test func targetFencesItselfOnlyAfterAllOtherNodesHaveFailedToFenceIt() throws {
         var site = Site(["a", "b", "c"], devices(device("d", ["pcmk_host_list": "a", "pcmk_reboot_retries": "1"])))
         site.fence("a")
         try site.endRun(.exited(1))
@@ -305,7 +305,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.steps.map(\.executor) == ["b", "c", "a"])
     }
 
-    @Test func identicalRequestsRunOnce() throws {
+    @Test func identicalRequestsAreMergedIntoOneFencingAction() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.fence("b", id: "r1")
         site.fence("b", id: "r2")
@@ -313,7 +313,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.requests) == [[.init("r1"), .init("r2")]])
     }
 
-    @Test func aControllerIsContentWithAnyEndOfTheNode() throws {
+    @Test func controllersRebootRequestIsSatisfiedByPowerOffInProgress() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.fence("b", .off, id: "operator", purpose: .order)
         site.fence("b", .reboot, id: "controller")
@@ -322,7 +322,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.runs.isEmpty)
     }
 
-    @Test func delaysComeBeforeTheAgent() throws {
+    @Test func requestedDelayAndDelayBaseElapseBeforeTheFenceAgentRuns() throws {
         let base = ["pcmk_host_list": "b,c", "pcmk_delay_base": "b:5s;c:0"]
         var site = Site(["a"], devices(device("d", base)))
         site.fence("b", delay: .seconds(3))
@@ -337,7 +337,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.runs.count == 1)
     }
 
-    @Test func theRandomPartStaysInItsRange() throws {
+    @Test func randomDelayStaysBetweenDelayBaseAndDelayMax() throws {
         for seed in 0..<20 as Range<UInt64> {
             var fencer = Fencer(settings: FencerSettings(nodeName: "a"), generator: SeededGenerator(seed: seed))
             let configuration = devices(
@@ -357,7 +357,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         }
     }
 
-    @Test func aDeviceTakesOneActionAtATime() throws {
+    @Test func deviceRunsOneActionAtOnceUnlessItsActionLimitIsRaised() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b,c"])))
         site.fence("b", id: "r1")
         site.fence("c", id: "r2")
@@ -370,7 +370,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(free.runs.count == 2)
     }
 
-    @Test func fencingDoesNotWaitForAMonitor() throws {
+    @Test func fencingPreemptsTheRunningDeviceMonitor() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.send(
             "a",
@@ -386,7 +386,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.operations[AgentRunID(9)]?.ending == .exited(0))
     }
 
-    @Test func aManualConfirmationEndsWhatIsUnderWay() throws {
+    @Test func manualConfirmationCompletesTheFencingInProgress() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.fence("b")
         let word = FencingRequest(id: .init("m"), target: "b", action: .off, origin: "a", client: "operator")
@@ -397,7 +397,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.count == 1)
     }
 
-    @Test func historyIsBoundedAndHasNoDoubles() {
+    @Test func fencingHistoryIsBoundedAndHasNoDuplicates() {
         var fencer = Fencer(
             settings: FencerSettings(nodeName: "a", historyLimit: 2), generator: SeededGenerator(seed: 1))
         for number in [1, 1, 2, 3] {

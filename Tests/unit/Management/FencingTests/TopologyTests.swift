@@ -9,7 +9,7 @@ import XMLTree
     private let e = device("e", ["pcmk_host_list": "c", "pcmk_reboot_retries": "1", "pcmk_on_retries": "1"])
     private let f = device("f", ["pcmk_host_list": "c", "pcmk_reboot_retries": "1"])
 
-    @Test func severalDevicesAreAllOffBeforeOneIsOn() throws {
+    @Test func rebootPowersOffAllDevicesOfTheLevelBeforePoweringAnyOn() throws {
         var site = Site(
             ["a"], devices(d, e, levels: [TopologyLevel(index: 1, target: .node("c"), devices: ["d", "e"])]))
         site.fence("c")
@@ -24,7 +24,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
-    @Test func theNextLevelFollowsAFailedOne() throws {
+    @Test func nextLevelIsTriedWhenOneLevelFails() throws {
         let levels = [
             TopologyLevel(index: 2, target: .node("c"), devices: ["f"]),
             TopologyLevel(index: 1, target: .node("c"), devices: ["d", "e"]),
@@ -37,7 +37,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
-    @Test func namesComeBeforePatternsBeforeAttributes() {
+    @Test func levelTargetsMatchByNodeNameThenPatternThenAttribute() {
         let byPattern = TopologyLevel(index: 1, target: .pattern("^c"), devices: ["e"])
         let byAttribute = TopologyLevel(index: 1, target: .attribute(name: "rack", value: "1"), devices: ["f"])
         var configuration = devices(
@@ -51,13 +51,13 @@ import XMLTree
         }
     }
 
-    @Test func aPatternThatIsNoExpressionMatchesNothing() {
+    @Test func levelWithInvalidTargetPatternMatchesNoNode() {
         var site = Site(["a"], devices(d, levels: [TopologyLevel(index: 1, target: .pattern("(("), devices: ["x"])]))
         site.fence("c")
         #expect(site.steps.map(\.device) == ["d"])
     }
 
-    @Test func aLevelWithAnUnknownDeviceIsPassedOver() {
+    @Test func levelWithAnUnknownDeviceIsSkipped() {
         let levels = [
             TopologyLevel(index: 1, target: .node("c"), devices: ["gone"]),
             TopologyLevel(index: 2, target: .node("c"), devices: ["d"]),
@@ -67,7 +67,7 @@ import XMLTree
         #expect(site.steps.map(\.device) == ["d"])
     }
 
-    @Test func theConfigurationIsReadFromTheCIB() throws {
+    @Test func devicesLevelsAndNodeAttributesAreReadFromTheCIB() throws {
         let text = """
             <configuration><nodes><node id="1" uname="c"><instance_attributes id="n"><nvpair id="n1" name="rack" value="1"/>
             </instance_attributes></node></nodes>
@@ -101,7 +101,7 @@ import XMLTree
         DeviceOperation(device: "d", operation: name, isProbe: isProbe, timeout: .seconds(20))
     }
 
-    @Test func aDeviceIsStartedWhenItsMonitorSucceeded() throws {
+    @Test func fenceDeviceCountsAsStartedAfterItsMonitorActionSucceeds() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         let ask = { (site: inout Site, number: UInt64, operation: DeviceOperation) in
             site.send("a", .deviceOperationRequested(AgentRunID(number), operation))
@@ -119,7 +119,7 @@ import XMLTree
         #expect(site.fencers["a"]?.devicesStartedHere == [])
     }
 
-    @Test func aStopDoesNotWaitForAMonitor() throws {
+    @Test func fenceDeviceStopTerminatesTheRunningMonitor() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.send("a", .deviceOperationRequested(AgentRunID(1), operation("start")))
         try site.endRun(.exited(0))
@@ -134,7 +134,7 @@ import XMLTree
         #expect(site.fencers["a"]?.devicesStartedHere == [])
     }
 
-    @Test func aDeviceThatDoesNotAnswerIsNotStarted() throws {
+    @Test func fenceDeviceStartFailsWhenItsMonitorActionFails() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b", "pcmk_monitor_retries": "1"])))
         site.send("a", .deviceOperationRequested(AgentRunID(1), operation("start")))
         try site.endRun(.exited(1), error: "connection refused")
@@ -143,13 +143,13 @@ import XMLTree
     }
 
     @Test(arguments: ["action", "pcmk_reboot_cmd"])
-    func oldNamesOfTheRebootActionApply(name: String) {
+    func legacyParameterNamesOverrideTheRebootAction(name: String) {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b", name: "off"])))
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=off", "nodename=b", "plug=b"]])
     }
 
-    @Test func secretsAndOddValuesCannotSmuggleOptions() throws {
+    @Test func deviceParametersCannotInjectAnotherActionIntoTheFenceAgent() throws {
         var site = Site(
             ["a"], devices(device("d", ["pcmk_host_list": "b", "passwd": "x\naction=on", "action": "on"])))
         site.fence("b")

@@ -12,7 +12,7 @@ import XMLTree
         return gate
     }
 
-    @Test func everyDeviceThatGuardsSomethingLetsTheNodeIn() throws {
+    @Test func unfencingRunsEveryDeviceThatProvidesUnfencing() throws {
         let power = device("power", ["pcmk_host_check": "none"])
         var site = Site(["a", "b"], devices(power, gate("disks"), gate("ports")))
         site.fence("b", .on, purpose: .order)
@@ -24,7 +24,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
-    @Test func withLevelsTheOtherDevicesLetItInToo() throws {
+    @Test func unfencingAlsoRunsDevicesOutsideTheTopologyLevels() throws {
         let level = TopologyLevel(index: 1, target: .node("b"), devices: ["ports"])
         var site = Site(["a", "b"], devices(gate("disks"), gate("ports"), levels: [level]))
         site.fence("b", .on, purpose: .order)
@@ -34,7 +34,7 @@ import XMLTree
     }
 
     /// It may have lost the others only, and run on.
-    @Test func aNodeThatWasKeptOutIsNotLetInBeforeItIsBack() throws {
+    @Test func topologyRebootDoesNotUnfenceTheTarget() throws {
         let power = device("power", ["pcmk_host_check": "none"])
         let level = TopologyLevel(index: 1, target: .node("b"), devices: ["power", "disks"])
         var site = Site(["a"], devices(power, gate("disks"), levels: [level]))
@@ -50,7 +50,7 @@ import XMLTree
         """
 
     /// Elsewhere it would register that machine's way to the disk under the node's key.
-    @Test func aReservationIsMadeByTheNodeItself() throws {
+    @Test func onTargetUnfencingRunsOnlyOnTheTargetNode() throws {
         var configuration = devices(gate("disks"))
         configuration.nodes = [.init(name: "a", number: 1), .init(name: "b", number: 2)]
         var site = Site(["a", "b"], configuration, metadata: Self.reservations)

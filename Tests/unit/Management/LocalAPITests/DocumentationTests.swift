@@ -26,7 +26,7 @@ import Testing
         return places
     }
 
-    @Test func everyDocumentedPlaceExists() throws {
+    @Test func everyDocumentedEndpointExists() throws {
         let places = try documentedPlaces()
         #expect(places.count == 27)
         for (method, path) in places {

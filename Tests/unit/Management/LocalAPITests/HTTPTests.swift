@@ -22,7 +22,7 @@ import Testing
         answers.split(separator: "\r\n").filter { $0.contains("HTTP/1.1 ") }.map { $0.drop { $0 != "H" } }
     }
 
-    @Test func requestsThatComeTogetherAreAnsweredInTheirOrder() throws {
+    @Test func pipelinedRequestsAreAnsweredInOrder() throws {
         let server = try makeServer()
         defer { server.stop() }
         let fencing = "POST /v1/fencing/forget HTTP/1.1\r\nHost: x\r\n"
@@ -37,7 +37,7 @@ import Testing
             ])
     }
 
-    @Test func aHeadIsAllThatHEADGets() throws {
+    @Test func headRequestGetsHeadersWithoutBody() throws {
         let server = try makeServer()
         defer { server.stop() }
         for (place, field) in [("status", "Content-Length: 3"), ("events", "Transfer-Encoding: chunked")] {
@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func anOldClientIsUnderstood() throws {
+    @Test func http10ConnectionIsClosedUnlessKeepAliveIsRequested() throws {
         let server = try makeServer()
         defer { server.stop() }
         let answer = server.exchange(Array("GET /v1/status HTTP/1.0\r\n\r\nGET /v1/status HTTP/1.0\r\n\r\n".utf8))
@@ -57,7 +57,7 @@ import Testing
         #expect(heads(server.exchange(Array((kept + kept).utf8))).count == 2)
     }
 
-    @Test func aClientThatAsksFirstIsToldToGoOn() throws {
+    @Test func expectHeaderGets100ContinueOrAnErrorStatus() throws {
         let server = try makeServer { $0.bodyLimit = 10 }
         defer { server.stop() }
         func expecting(_ expectation: String, length: Int) -> [Substring] {
@@ -70,7 +70,7 @@ import Testing
     }
 
     /// The response waits for a client that is still sending an unwanted body.
-    @Test func aRefusalReachesAClientThatIsStillSending() throws {
+    @Test func status413ReachesTheClientWhileItIsStillSendingTheBody() throws {
         let server = try makeServer { $0.bodyLimit = 1000 }
         defer { server.stop() }
         let head = "POST /v1/cib/changes HTTP/1.1\r\nHost: x\r\nContent-Length: 5000000\r\n\r\n"
@@ -79,7 +79,7 @@ import Testing
     }
 
     /// The client does not slow down other clients, and receives everything when it finally reads.
-    @Test func aClientMayReadItsAnswerLate() throws {
+    @Test func slowReaderGetsItsFullResponseAndDoesNotBlockOtherClients() throws {
         let server = try makeServer()
         defer { server.stop() }
         let slow = try #require(server.connected())
@@ -92,7 +92,7 @@ import Testing
         #expect(count > 2 << 20)
     }
 
-    @Test func aReaderOfEventsThatDoesNotReadIsLetGo() throws {
+    @Test func eventSubscriberThatStopsReadingIsDisconnected() throws {
         let server = try makeServer { $0.eventBacklogLimit = 10 }
         defer { server.stop() }
         let reader = try #require(server.connected())

@@ -19,7 +19,7 @@ private let status = NodeStatus(
     cibVersion: CIBVersion(adminEpoch: 0, epoch: 5, updates: 3))
 
 @Suite(.serialized) struct LocalServerTests {
-    @Test func clientAndServerUnderstandEachOther() throws {
+    @Test func requestsAndResponsesRoundTripBetweenClientAndServer() throws {
         let asked = Mutex<[ClientRequest]>([])
         let server = try TestServer { request, identity in
             asked.withLock { $0.append(request) }
@@ -55,7 +55,7 @@ private let status = NodeStatus(
     }
 
     /// A client that asks as soon as the socket is there is answered, however long the starting thread still waits.
-    @Test func theFirstClientIsAnswered() async throws {
+    @Test func clientThatConnectsAsSoonAsTheSocketExistsIsAnswered() async throws {
         for _ in 0..<50 {
             var first: Task<Bool, Never>?
             let server = try TestServer(beforeStart: { path in
@@ -79,7 +79,7 @@ private let status = NodeStatus(
         }
     }
 
-    @Test func eventsReachTheirReaders() throws {
+    @Test func publishedEventsReachSubscribersInOrder() throws {
         let server = try TestServer { _, _ in .status(status) }
         defer { server.stop() }
         var events = try server.client.events()
@@ -95,7 +95,7 @@ private let status = NodeStatus(
     }
 
     /// Root asks in the name of a user whom rules restrict; after a change of the configuration they no longer permit the stream.
-    @Test func accessRulesDecideAboutTheEventStream() throws {
+    @Test func eventStreamRequiresACLPermissionAndClosesWhenItIsRevoked() throws {
         let isPermitted = Mutex(false)
         let server = try TestServer { request, identity in
             #expect(request == .followEvents && identity.subject?.user == "guest" && identity.user == "guest")
@@ -121,7 +121,7 @@ private let status = NodeStatus(
     @Test(
         arguments: [(ClientFailure.Code.forbidden, 403), (.invalid, 413), (nil, 422)] as [(ClientFailure.Code?, Int)],
         [true, false])
-    func accessRulesAreAskedBeforeABodyIsParsed(outcome: (code: ClientFailure.Code?, status: Int), isChunked: Bool)
+    func aclsAreCheckedBeforeTheRequestBodyIsParsed(outcome: (code: ClientFailure.Code?, status: Int), isChunked: Bool)
         throws
     {
         let server = try TestServer { request, _ in
@@ -137,7 +137,7 @@ private let status = NodeStatus(
     }
 
     /// Groups cost a look into the account database: only access rules ask for them.
-    @Test func groupsAreLookedUpOnlyWhenTheyAreWanted() throws {
+    @Test func userGroupsAreLookedUpOnlyWhenRequired() throws {
         let areWanted = Mutex(false)
         let asked = Mutex<[Bool]>([])
         let server = try TestServer { request, identity in
@@ -152,7 +152,7 @@ private let status = NodeStatus(
         #expect(asked.withLock { $0 } == [false, false, true, true])
     }
 
-    @Test func randomBytesGetABadRequest() throws {
+    @Test func randomBytesGetClientErrorStatusAndTheServerKeepsWorking() throws {
         let server = try TestServer { _, _ in .done }
         defer { server.stop() }
         var generator = SeededGenerator(seed: 7)
@@ -166,7 +166,7 @@ private let status = NodeStatus(
         try server.client.send(.shutDown)
     }
 
-    @Test func aBodyIsBounded() throws {
+    @Test func bodyOverTheSizeLimitGetsStatus413() throws {
         let server = try TestServer({ $0.bodyLimit = 1000 }) { _, _ in .done }
         defer { server.stop() }
         let body = String(repeating: "x", count: 5000)
@@ -175,7 +175,7 @@ private let status = NodeStatus(
         #expect(answer.hasPrefix("HTTP/1.1 413 "))
     }
 
-    @Test func aClientThatLeavesIsForgotten() throws {
+    @Test func serverKeepsWorkingAfterRespondingToDisconnectedClient() throws {
         let server = try TestServer { request, _ in request == .status ? nil : .done }
         defer { server.stop() }
         let descriptor = try #require(server.connected())
@@ -187,7 +187,7 @@ private let status = NodeStatus(
         try server.client.send(.shutDown)
     }
 
-    @Test func tooManyConnectionsAreClosed() throws {
+    @Test func connectionsOverTheLimitAreClosed() throws {
         let server = try TestServer({ $0.connectionLimit = 2 }) { _, _ in .done }
         let held = [server.connected(), server.connected()].compactMap { $0 }
         defer { server.stop() }
@@ -196,7 +196,7 @@ private let status = NodeStatus(
         for descriptor in held { close(descriptor) }
     }
 
-    @Test func aPlaceThatCannotBeIsSaid() {
+    @Test func startErrorNamesTheSocketPathThatCannotBeCreated() {
         let server = LocalServer(settings: .init(socketPath: "/nonexistent/lockstep.sock")) { _, _, _ in }
         #expect { try server.start() } throws: { "\($0)".contains("/nonexistent/lockstep.sock") }
     }

@@ -21,7 +21,7 @@ import XMLTree
 
     /// Whole, compressed, and in parts, as programs since 3.0.1 want it.
     @Test(arguments: [(1 << 20, false, 1), (1 << 16, false, 1), (1 << 20, true, 2)])
-    func whatIsWrittenCanBeReadInAnyForm(limit: Int, inParts: Bool, count: Int) throws {
+    func plainCompressedAndMultipartMessagesRoundTrip(limit: Int, inParts: Bool, count: Int) throws {
         var writing = IPCMessageWriter()
         let enclosing = [XMLElement("cib-reply", ["cib_rc": "0"]), XMLElement("cib_calldata")]
         let messages = writing.messages(
@@ -33,7 +33,7 @@ import XMLTree
         #expect(content["cib_rc"] == "0" && content.child("cib_calldata")?.children == [Self.root])
     }
 
-    @Test func largeMessagesWaitForTheAccessRules() throws {
+    @Test func largeMessageAndItsSuccessorsAreHeldUntilTheACLCheckPasses() throws {
         var writing = IPCMessageWriter()
         let compressed = try #require(
             writing.messages(.element(Self.root), number: 1, flags: 0, limit: 1 << 16, inParts: false).first)
@@ -49,13 +49,13 @@ import XMLTree
         #expect(gate.handle(message, textSize: size) == .open)
     }
 
-    @Test func whatIsTooLargeEvenCompressedIsNotWritten() {
+    @Test func messageTooLargeEvenWhenCompressedIsNotWritten() {
         var writing = IPCMessageWriter()
         let messages = writing.messages(.element(Self.root), number: 1, flags: 0, limit: 200, inParts: false)
         #expect(messages.isEmpty)
     }
 
-    @Test func whatIsLargeIsWrittenOnce() {
+    @Test func writingTheCIBUpdatesTheEstimatedMessageSize() {
         var writing = IPCMessageWriter()
         let before = writing.documentMessageSize
         _ = writing.messages(.document(Self.root, inside: []), number: 1, flags: 0, limit: 1 << 20, inParts: false)
@@ -64,7 +64,7 @@ import XMLTree
 
     /// Headers that lie, texts that end early, compressed data that is none, parts without a beginning: refused, and nothing else
     /// happens.
-    @Test(arguments: UInt64(1)...4) func anyBytesAreReadOrRefused(seed: UInt64) {
+    @Test(arguments: UInt64(1)...4) func corruptedMessagesAreParsedOrRejectedWithoutCrashing(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         var writing = IPCMessageWriter()
         let small = XMLElement("cib", children: Array(Self.root.children.prefix(50)))

@@ -68,7 +68,7 @@ import XMLTree
         if generator.chance(0.05) { element.name = other.name }
     }
 
-    @Test(arguments: UInt64(1)...4) func causeNoHarm(seed: UInt64) throws {
+    @Test(arguments: UInt64(1)...4) func fuzzedMessagesDoNotCrashTheDaemonOrBlockOtherClients(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         let messages = try Self.honest.map { try XMLElement(parsing: Array($0.utf8)) }
         let start = "<configuration><nodes><node id='2' uname='n2'/></nodes></configuration><status/>"

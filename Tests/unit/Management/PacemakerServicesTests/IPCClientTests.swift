@@ -16,7 +16,7 @@ import XMLTree
         </instance_attributes></transient_attributes></node_state></status>
         """
 
-    @Test func theWholeDocumentIsReadAndPartsOfIt() throws {
+    @Test func readOnlyCIBConnectionAnswersFullAndXPathQueriesAndRejectsWrites() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .configurationToRead)
         let all = try conversation.answer("<cib_command cib_op='cib_query' cib_callid='2' cib_callopt='4352'/>", to: 1)
@@ -62,7 +62,7 @@ import XMLTree
         #expect(conversation.told[1]?.count == 4)
     }
 
-    @Test func whatExistsAlreadyIsNamed() throws {
+    @Test func creatingAnExistingElementReturnsEEXISTWithTheElementType() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .configuration)
         let reply = try conversation.answer(
@@ -74,7 +74,7 @@ import XMLTree
         #expect(reply?.child("cib_calldata")?.child("failed")?.children.first?["object_type"] == "node")
     }
 
-    @Test func fenceDevicesAndLevelsAreRegistered() throws {
+    @Test func fenceDeviceAndLevelCommandsBecomeRegistrationRequests() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .fencing)
         func say(_ operation: String, _ content: String) throws -> String? {
@@ -94,7 +94,7 @@ import XMLTree
             ])
     }
 
-    @Test func failuresOfOneOperationAreForgottenAlone() throws {
+    @Test func clearFailureForOneOperationRemovesOnlyItsFailCount() throws {
         let pairs = ["fail-count-r#start_0", "fail-count-r#monitor_10000"].map {
             "<nvpair id='\($0)' name='\($0)' value='2'/>"
         }
@@ -113,7 +113,7 @@ import XMLTree
             ])
     }
 
-    @Test func aPatternBeyondTheLimitsIsRefused() throws {
+    @Test func attributeUpdateWithTooComplexRegexIsRejected() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .attributes)
         #expect(
@@ -121,21 +121,21 @@ import XMLTree
         #expect(conversation.requests.isEmpty)
     }
 
-    @Test func onlyRootAndHaclusterHaveSchedulesComputed() throws {
+    @Test func schedulerRequestFromUnprivilegedUserIsDenied() throws {
         var conversation = try IPCHarness()
         conversation.connect(1, to: .scheduler, as: "guest")
         #expect(try conversation.answer("<m crm_task='pe_calc'/>", to: 1)?["status"] == "4")
         #expect(conversation.work.isEmpty)
     }
 
-    @Test func aLargeMessageIsCheckedBeforeItIsRead() throws {
+    @Test func largeMessageIsCheckedAgainstTheSizeLimitBeforeParsing() throws {
         var conversation = try IPCHarness()
         conversation.connect(1, to: .configuration, as: "guest")
         conversation.receive(.largeMessageArrived(bytes: 1 << 20, by: 1))
         #expect(conversation.requests == [.checkSize(bytes: 1 << 20)] && conversation.permitted == [1])
     }
 
-    @Test func attributesAreCountedAndFoundByPattern() throws {
+    @Test func attributesCanBeIncrementedUpdatedByRegexAndQueried() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .attributes)
         try conversation.say("<op task='update' attr_name='ping' attr_value='value+=3'/>", by: 1)
@@ -150,7 +150,7 @@ import XMLTree
         #expect(values?.children.map { $0["attr_value"] } == ["4"])
     }
 
-    @Test func aDelayThatIsNotSaidChangesNothing() throws {
+    @Test func updateBothWithoutDampeningValueChangesNothing() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .attributes)
         let reply = try conversation.answer("<op task='update-both' attr_name='ping' attr_value='5'/>", to: 1)
@@ -159,7 +159,7 @@ import XMLTree
         #expect(conversation.requests.count == 1)
     }
 
-    @Test func nodesAreListedAndTheDesignatedControllerIsFound() throws {
+    @Test func controllerListsNodesAndAnswersPingForTheDC() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .controller)
         try conversation.say("<m crm_task='hello'/>", by: 1, waits: false)
@@ -175,7 +175,7 @@ import XMLTree
     }
 
     /// A client may send anything. It gets one response to each message that expects one, and other clients are unaffected.
-    @Test(arguments: UInt64(1)...8) func whateverAProgramSaysItIsAnsweredOnce(seed: UInt64) throws {
+    @Test(arguments: UInt64(1)...8) func everyRandomMessageGetsExactlyOneResponse(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var conversation = try IPCHarness(Self.nodes)
         let services = PacemakerService.allCases

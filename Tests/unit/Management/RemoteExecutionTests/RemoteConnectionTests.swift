@@ -52,7 +52,7 @@ import XMLTree
             ])
     }
 
-    @Test func whatIsRefusedIsTriedAgainUntilTheTimeIsOver() {
+    @Test func refusedConnectionIsRetriedUntilTheStartTimesOut() {
         var connection = RemoteConnection(node: "r1")
         let effects = connection.receive(.operationRequested(AgentRunID(1), request("start")))
         #expect(effects.contains(.arm(.operation(AgentRunID(1)), after: .seconds(17))))
@@ -72,7 +72,7 @@ import XMLTree
         #expect(connection.receive(.timerFired(.attempt)) == [])
     }
 
-    @Test func anOperationEndsWithItsOwnResultOnly() throws {
+    @Test func remoteOperationCompletesOnlyOnItsMatchingResult() throws {
         var connection = try connected()
         let run = AgentRunID(7)
         let commands = sent(connection.receive(.executionRequested(run, request("start", resource: "web"))))
@@ -88,7 +88,7 @@ import XMLTree
         #expect(connection.receive(.socketChanged(.received(socket(1), result(label)))) == [])
     }
 
-    @Test func whatRunsWhenTheLineIsLostHasFailed() throws {
+    @Test func connectionLossFailsRunningOperationsAndTheNextMonitor() throws {
         var connection = try connected()
         _ = connection.receive(.executionRequested(AgentRunID(7), request("start", resource: "web")))
         let effects = connection.receive(.socketChanged(.closed(socket(1), reason: "reset")))
@@ -102,7 +102,7 @@ import XMLTree
         #expect(stop.first == .left(.lost) && stop.last == .settled(isConnected: false))
     }
 
-    @Test func whoHandsOverHasNotLostTheNode() throws {
+    @Test func migratedConnectionIsReportedAsHandedOverNotLost() throws {
         var connection = try connected()
         _ = connection.receive(.operationRequested(AgentRunID(2), request("migrate_to")))
         let news = XMLElement("lrmd_notify", ["lrmd_op": "lrmd_rsc_new_client"])
@@ -112,7 +112,7 @@ import XMLTree
         #expect(effects.last == .operated(AgentRunID(3), DelegatedOutcome(.done, .ok)))
     }
 
-    @Test func noMessageOfTheDaemonTraps() throws {
+    @Test func randomMessagesFromTheRemoteDaemonDoNotCrashTheConnection() throws {
         var connection = try connected()
         let names = ["lrmd_reply", "lrmd_notify", "lrmd_ipc_proxy", "x"]
         let values = ["", "-1", "99999999999999999999", "c.18446744073709551616", "lrmd_rsc_exec", "register"]

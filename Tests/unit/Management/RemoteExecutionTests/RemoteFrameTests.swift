@@ -4,13 +4,13 @@ import Testing
 @Suite struct RemoteFrameTests {
     private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 
-    @Test func aHeaderHasARecordOfItsOwn() {
+    @Test func frameHeaderIsSentInItsOwnTLSRecord() {
         let records = RemoteFrame.records(of: [UInt8](repeating: 65, count: 40_000), number: 1)
         #expect(records.map(\.count) == [40, 16_384, 16_384, 7233])
         #expect(records[0].prefix(8) == [0xBD, 0xDB, 0xDA, 0xBA, 1, 0, 0, 0])
     }
 
-    @Test func messagesComeOutWholeHoweverTheyAreCut() throws {
+    @Test func messagesAreReassembledRegardlessOfHowTheStreamIsSplit() throws {
         let stream = ["<a/>", "", "<b c='d'/>"].enumerated().flatMap {
             RemoteFrame.records(of: bytes($1), number: UInt64($0)).flatMap { $0 }
         }
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func aSenderOfTheOtherByteOrderIsUnderstood() throws {
+    @Test func bigEndianFrameIsParsed() throws {
         func big(_ value: UInt32) -> [UInt8] { withUnsafeBytes(of: value.bigEndian) { Array($0) } }
         let header = big(0xBADA_DBBD) + big(1) + big(0) + big(0) + big(0) + big(0) + big(44) + big(40) + big(0) + big(4)
         var reader = RemoteFrameReader()
@@ -33,7 +33,7 @@ import Testing
         #expect(try reader.next()?.bytes == bytes("<a/>"))
     }
 
-    @Test func nonsenseIsRefused() {
+    @Test func frameWithInvalidHeaderIsRejected() {
         let good = RemoteFrame.records(of: bytes("<a/>"), number: 1).flatMap { $0 }
         // Each number of the header in turn is as large as can be.
         for position in [0, 24, 28, 32, 36] {

@@ -35,7 +35,7 @@ import TransitionGraph
         return TransitionRun(id: 1, graph: graph(actions, [9: [1], 2: [9], 3: [2]]))
     }
 
-    @Test func whatWasToFollowAStartStillDoes() {
+    @Test func actionsOrderedAfterInFlightStartStayOrderedInTheNextTransition() {
         #expect(Set(former.operations(after: .init(1)).map(\.operationKey)) == ["shop_start_0", "mail_start_0"])
         #expect(former.operations(after: .init(3)).isEmpty)
         // For the new schedule the database runs already: the shop would start at once.
@@ -46,14 +46,14 @@ import TransitionGraph
         #expect(inputs(next) == [[5], [], []])
     }
 
-    @Test func aNewOrderIsStronger() {
+    @Test func orderingInTheNewTransitionOverridesTheOppositeEarlierOrdering() {
         var next = graph([action(4, "shop"), action(5, "database")], [5: [4]])
         next.keepOrder(after: [.init(action: .init(5), later: former.operations(after: .init(1)))])
         #expect(inputs(next) == [[], [4]])
     }
 
     /// A database was refreshed: the shop on the other node, which needs it, was to be restarted at once.
-    @Test func whatNeedsAForgottenResourceRunsUntilThatWasLookedFor() {
+    @Test func restartOfDependentResourceWaitsForTheProbeOfItsDependency() {
         let probe = action(1, "database", "monitor")
         let shop = [action(3, "shop", "stop"), action(4, "shop")]
         var plan = graph([probe, action(2, "database")] + shop, [2: [1], 4: [2, 3]])
@@ -69,7 +69,7 @@ import TransitionGraph
 
     /// A node is back from maintenance, where the database may still be promoted.
     @Test(arguments: [("database", "database"), ("database:0", "database:1")])
-    func aPromotionWaitsUntilItsServiceWasLookedForEverywhere(probed: String, promoted: String) {
+    func promotionWaitsForProbesOfTheSameResource(probed: String, promoted: String) {
         let probes = [action(1, "storage", "monitor"), action(2, probed, "monitor")]
         var plan = graph(probes + [action(3, promoted, "promote")], [2: [1]])
         plan.holdPromotionsForProbes()
@@ -77,7 +77,7 @@ import TransitionGraph
     }
 
     /// The graph lacks both probe orderings. If the controller added them, it would start only the probes.
-    @Test func theControllerAddsNoOrderingWhileNothingIsInFlight() throws {
+    @Test func controllerAddsNoOrderingWhileNoActionIsInFlight() throws {
         let probes = [action(1, "database", "monitor"), action(2, "queue", "monitor")]
         let changes = [
             action(3, "database"), action(4, "shop", "stop"), action(5, "shop"), action(6, "queue", "promote"),
@@ -99,7 +99,7 @@ import TransitionGraph
         #expect(started == [1, 2, 4, 6])
     }
 
-    @Test func aPromotionDoesNotWaitForAProbeThatFollowsOne() {
+    @Test func promotionDoesNotWaitForProbesThatAreOrderedAfterPromotions() {
         let promotions = [action(1, "storage", "promote"), action(2, "database", "promote")]
         let probes = [action(3, "storage", "monitor"), action(4, "database", "monitor")]
         var plan = graph(promotions + probes, [3: [2], 4: [1]])

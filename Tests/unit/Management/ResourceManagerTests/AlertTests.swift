@@ -31,7 +31,7 @@ import Testing
         invocation.environment.first { $0.name == "CRM_alert_" + name || $0.name == name }?.value ?? "-"
     }
 
-    @Test func aNodeTellsOfItsOwnOperations() throws {
+    @Test func resourceAlertRunsOnTheOperationsNodeWithPacemakersVariables() throws {
         let cluster = try pair(plain)
         cluster.behavior = { _, _, operation in operation == "promote" ? (1, .milliseconds(10)) : nil }
         try cluster.addWeb()
@@ -50,7 +50,7 @@ import Testing
         #expect(calls(cluster, "node_sequence") == ["n1 1", "n1 2"])
     }
 
-    @Test func aMonitorThatFailsIsToldAndThenItsEnd() throws {
+    @Test func failedMonitorSendsAlertsForTheFailureCancellationAndRecovery() throws {
         let cluster = try pair(plain)
         try cluster.addWeb()
         cluster.run(.seconds(3))
@@ -64,7 +64,7 @@ import Testing
             ])
     }
 
-    @Test func whoIsThereTellsOfNodesThatComeAndGo() throws {
+    @Test func remainingNodeSendsAlertsWhenItsPeerIsLostAndRejoins() throws {
         let cluster = try pair(plain)
         cluster.crash(2)
         cluster.run(.seconds(1))
@@ -73,7 +73,7 @@ import Testing
         #expect(calls(cluster, "kind", "node", "nodeid", "desc") == ["n1 node n2 2 lost", "n1 node n2 2 member"])
     }
 
-    @Test func allTellOfFencing() throws {
+    @Test func everyNodeSendsFencingAlerts() throws {
         let cluster = try pair(plain)
         cluster.fenceBehavior = { _ in (1, .milliseconds(10)) }
         let request = cluster.request(1, .fence(node: "n2", action: .reboot))
@@ -88,7 +88,7 @@ import Testing
                 "Operation reboot of n2 by the cluster for root@n1: No fence device (ref="))
     }
 
-    @Test func oneNodeTellsOfTheAttributesThatAreSelected() throws {
+    @Test func onlyOneNodeSendsAlertsForSelectedAttributes() throws {
         let cluster = try pair(
             """
             <alert id='a' path='/x'><select><select_attributes><attribute id='s' name='colour'/></select_attributes></select>\
@@ -112,7 +112,7 @@ import Testing
             ])
     }
 
-    @Test func theLastRecipientIsToldFirstAndWhoIsSwitchedOffNever() throws {
+    @Test func alertsRunInReverseOrderAndSkipDisabledAlertsAndRecipients() throws {
         let cluster = try pair(
             """
             <alert id='a' path='/a'><instance_attributes id='i'><nvpair id='i1' name='word' value='all'/></instance_attributes>\
@@ -137,7 +137,7 @@ import Testing
         #expect(cluster.alerts.map(\.invocation.timeout) == [.seconds(30), .seconds(5), .seconds(5)])
     }
 
-    @Test func aHungProgramDelaysNothingAndIsReported() throws {
+    @Test func hungAlertAgentDelaysNoOtherAlertAndItsTimeoutIsLogged() throws {
         let cluster = try pair(plain, "<alert id='h' path='/hangs'/>")
         cluster.alertBehavior = { $0 == "/hangs" ? (.timedOut, .seconds(30)) : (.exited(0), .zero) }
         try cluster.addWeb()
@@ -147,7 +147,7 @@ import Testing
         #expect(cluster.nodes[0].reports.contains("alert h: /hangs was killed after its timeout of 30s"))
     }
 
-    @Test func ofAProgramThatHangsNoMoreThanAHundredRun() throws {
+    @Test func atMost100InstancesOfAnAlertAgentRunAndTheRestAreQueued() throws {
         let cluster = try pair("<alert id='h' path='/hangs'><select><select_attributes/></select></alert>")
         cluster.alertBehavior = { _ in (.timedOut, .seconds(30)) }
         for number in 1...130 {

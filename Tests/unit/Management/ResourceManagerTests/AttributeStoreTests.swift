@@ -43,7 +43,7 @@ import XMLTree
     }
 
     /// Many agents may count at once, each on its node: none of them is lost.
-    @Test(arguments: [false, true]) func whatIsCountedAtOnceAddsUp(isPrivate: Bool) {
+    @Test(arguments: [false, true]) func concurrentIncrementsFromSeveralNodesAreAllApplied(isPrivate: Bool) {
         let cluster = pair()
         var requests: [(place: Int, id: RequestID)] = []
         for _ in 1...10 {
@@ -58,7 +58,7 @@ import XMLTree
         #expect(seen(from: 2, cluster) == "n1=20")
     }
 
-    @Test func theNameOfOneThatWasRemovedStaysKnownToAll() {
+    @Test func deletedAttributeIsStillListedWithoutValueOnAllNodes() {
         let cluster = pair()
         set("5", cluster)
         set(nil, cluster)
@@ -73,7 +73,7 @@ import XMLTree
         for node in [1, 2] { #expect(seen(from: node, cluster) == "n1=6") }
     }
 
-    @Test func whatWasSaidOfAStrangerIsItsOwnOnceItComes() {
+    @Test func attributeSetForUnknownNodeIsWrittenWhenThatNodeJoins() {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.seconds(1))
@@ -92,7 +92,7 @@ import XMLTree
         #expect(seen(from: 1, cluster) == "")
     }
 
-    @Test func aPrivateAttributeIsKnownToAllAndNeverInTheDocument() {
+    @Test func privateAttributeIsReplicatedButNeverWrittenToTheCIB() {
         let cluster = pair()
         let schedules = cluster.scheduleCount
         for value in ["1", "2"] { set(value, cluster) { $0.isPrivate = true } }
@@ -115,7 +115,7 @@ import XMLTree
         #expect(seen(from: 2, cluster) == "n1=")
     }
 
-    @Test func aDelayedAttributeIsRecordedOnceItRests() {
+    @Test func dampenedAttributeIsWrittenOnlyAfterItStopsChanging() {
         let cluster = pair()
         func change(_ value: String) {
             set(value, cluster) { change in
@@ -147,7 +147,7 @@ import XMLTree
         #expect(cluster.scheduleCount == schedules + 1)
     }
 
-    @Test func aChangeOfTheDelayRecordsWhatWaits() {
+    @Test func settingDampeningToZeroWritesThePendingValue() {
         let cluster = pair()
         set("1", cluster) { change in
             change.part = .both
@@ -164,7 +164,7 @@ import XMLTree
         #expect(recorded(cluster) == "2")
     }
 
-    @Test func theNextControllerRecordsWhatTheFormerOneOwed() {
+    @Test func newDCWritesTheDampenedValueLeftPendingByTheOldDC() {
         let cluster = TestCluster(3)
         for node in 1...3 { cluster.start(node) }
         cluster.run(.seconds(1))
@@ -179,7 +179,7 @@ import XMLTree
         #expect(states.contains("name=\"a\" value=\"1\""))
     }
 
-    @Test func aMemberThatWasCutOffKeepsItsOwn() {
+    @Test func privateAttributesSurvivePartitionAndMerge() {
         let cluster = pair()
         set("1", on: 1, cluster) { $0.isPrivate = true }
         set("2", on: 2, cluster) { $0.isPrivate = true }
@@ -191,7 +191,7 @@ import XMLTree
         #expect(seen(from: 2, cluster) == "n1=1 n2=2")
     }
 
-    @Test func anAttributeOfTheDocumentStaysOne() {
+    @Test func attributeAlreadyInTheCIBCannotBecomePrivate() {
         let cluster = pair()
         set("1", cluster)
         set("2", cluster) { $0.isPrivate = true }
@@ -202,7 +202,7 @@ import XMLTree
         #expect(cluster.scheduleCount == schedules)
     }
 
-    @Test func aSetOfItsOwnHoldsAnAttribute() {
+    @Test func attributeInNamedSetIsUpdatedAndDeletedInThatSet() {
         let cluster = pair()
         for node in [1, 2] { set("1", on: node, cluster) { $0.set = "site" } }
         set("2", cluster)
@@ -215,7 +215,7 @@ import XMLTree
     }
 
     /// What the scheduler counts with when it places resources.
-    @Test func whatANodeCanBearHasItsOwnPlace() {
+    @Test func utilizationAttributeIsWrittenToTheUtilizationElement() {
         let cluster = pair()
         set("8", cluster) { $0.isUtilization = true }
         #expect(cluster[1].document.status.compact().contains("<utilization id=\"status-1-utilization\"><nvpair"))

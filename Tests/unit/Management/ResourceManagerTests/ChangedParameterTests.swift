@@ -34,7 +34,7 @@ import XMLTree
         return cluster
     }
 
-    @Test func aReloadKeepsTheServiceRunning() throws {
+    @Test func changingReloadableParameterReloadsWithoutRestart() throws {
         let cluster = try pair()
         let before = cluster.operations.count
         try change(cluster, to: "blue")
@@ -42,7 +42,7 @@ import XMLTree
         #expect(cluster[2].status.activity == .idle)
     }
 
-    @Test func anAgentThatOnlySaysItReloadsCostsARestartInPlaceAndNoFailure() throws {
+    @Test func unimplementedReloadRestartsInPlaceWithoutRecordingFailure() throws {
         let cluster = try pair()
         cluster.behavior = { _, _, operation in operation == "reload" ? (3, .milliseconds(10)) : nil }
         let before = cluster.operations.count
@@ -55,7 +55,7 @@ import XMLTree
         #expect(cluster.nodes[0].reports.contains { $0.contains("does not implement it") })
     }
 
-    @Test func theFormerAgentEndsTheServiceAndTheNewOneIsAskedBeforeItStarts() throws {
+    @Test func changingTheAgentTypeStopsWithTheOldAgentThenProbesAndStartsWithTheNew() throws {
         let cluster = try pair()
         var calls: [String] = []
         cluster.observer = { effect in
@@ -75,7 +75,7 @@ import XMLTree
     }
 
     /// A changed parameter may have fixed the failure, so failures are cleared and the resource is retried immediately.
-    @Test func aChangedParameterEndsABanForFailures() throws {
+    @Test func parameterChangeLiftsTheMigrationThresholdBan() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.start(2)
@@ -103,7 +103,7 @@ import XMLTree
         #expect(cluster.operations[before...].contains("n1 web start"), "\(cluster.operations[before...])")
     }
 
-    @Test func aDegradedMonitorCausesNothing() throws {
+    @Test func degradedMonitorResultIsLoggedWithoutRecoveryOrFailCount() throws {
         let cluster = try pair()
         let before = cluster.operations.count
         cluster.behavior = { _, _, operation in operation == "monitor" ? (190, .milliseconds(10)) : nil }
@@ -119,7 +119,7 @@ import XMLTree
         #expect(cluster.operations[before...].allSatisfy { $0 == "n1 web monitor" })
     }
 
-    @Test func aMonitorThatAStopEndedIsNotMissedLater() throws {
+    @Test func monitorInterruptedByStopIsNotLaterCountedAsFailed() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.start(2)

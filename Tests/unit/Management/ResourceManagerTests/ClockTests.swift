@@ -10,7 +10,7 @@ import Testing
         cluster.run(.seconds(1))
     }
 
-    @Test func aClockThatIsWrongOrSetIsNoticed() throws {
+    @Test func clockSkewIsReportedInStatusUntilItIsCorrected() throws {
         let cluster = TestCluster(2)
         cluster.clockErrors = [2: 86_400]
         for node in 1...2 { cluster.start(node) }

@@ -43,7 +43,7 @@ func pairWithWeb() throws -> TestCluster {
 }
 
 @Suite struct ColdStartTests {
-    @Test func whatHasNoEffectIsLoggedOnceForAsLongAsItIsThere() throws {
+    @Test func ineffectiveOptionIsLoggedOncePerNode() throws {
         let cluster = try pairWithWeb()
         try cluster.configure(
             1,
@@ -56,7 +56,7 @@ func pairWithWeb() throws -> TestCluster {
         for node in cluster.nodes { #expect(node.reports.count { $0.contains("cluster-ipc-limit") } == 1) }
     }
 
-    @Test func pairIsUpAtOnceWhenBothNodesAreThere() {
+    @Test func twoNodeClusterFormsImmediatelyWhenBothNodesStart() {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.start(2)
@@ -77,7 +77,7 @@ func pairWithWeb() throws -> TestCluster {
     }
 
     /// Its changes last as those of others do, and it says so.
-    @Test func whatTheRingSaysBeforeTheManagerStartsCounts() throws {
+    @Test func changeIsDurableWhenQuorumWasReportedBeforeTheManagerStarted() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.milliseconds(50))
@@ -92,7 +92,7 @@ func pairWithWeb() throws -> TestCluster {
         }
     }
 
-    @Test func aNodeAloneWaitsForItsPeerBeforeItActs() {
+    @Test func loneNodeWaitsForItsPeerBeforeScheduling() {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.milliseconds(900))
@@ -104,7 +104,7 @@ func pairWithWeb() throws -> TestCluster {
     }
 
     /// While it waits another one may lead for a moment, which has the cluster's document.
-    @Test func aNodeWaitsOnceMoreWhenItLeadsAgain() throws {
+    @Test func startupWaitRestartsWhenTheNodeBecomesDCAgain() throws {
         let cluster = TestCluster(3)
         cluster.start(2)
         cluster.run(.milliseconds(300))
@@ -120,7 +120,7 @@ func pairWithWeb() throws -> TestCluster {
         #expect(cluster.scheduleCount > 0)
     }
 
-    @Test func aChangeBeforeTheNodeHasJoinedIsAnsweredAfterwards() throws {
+    @Test func changeRequestedBeforeTheNodeJoinsIsAppliedAfterItJoins() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         let change = cluster.request(
@@ -135,7 +135,7 @@ func pairWithWeb() throws -> TestCluster {
         #expect(cluster[2].document.section(.resources)?.child("primitive")?.id == "web")
     }
 
-    @Test func aResourceIsProbedEverywhereAndStartedOnce() throws {
+    @Test func newResourceIsProbedOnEveryNodeAndStartedOnce() throws {
         let cluster = try pairWithWeb()
         #expect(cluster.operations.filter { $0.hasSuffix("start") } == ["n1 web start"])
         #expect(cluster.operations.prefix(2).sorted() == ["n1 web monitor", "n2 web monitor"])
@@ -146,7 +146,7 @@ func pairWithWeb() throws -> TestCluster {
         #expect(history != nil)
     }
 
-    @Test func aNodeThatIsAddedToTheConfigurationIsInTheDocumentBeforeItComes() throws {
+    @Test func newlyConfiguredNodeIsAddedToTheCIBBeforeItJoins() throws {
         let cluster = try pairWithWeb()
         let nodes = (1...3).map { NamedNode(id: NodeID($0), name: "n\($0)") }
         func names(_ node: Int) -> [String?] {

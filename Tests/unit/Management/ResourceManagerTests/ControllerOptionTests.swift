@@ -17,7 +17,7 @@ import XMLTree
     }
 
     @Test(arguments: [("2s", true), ("30s", false)])
-    func whoIsMissingAtTheStartIsWaitedFor(wait: String, isFenced: Bool) throws {
+    func nodeMissingAtStartupIsFencedOnlyAfterDCDeadtime(wait: String, isFenced: Bool) throws {
         let cluster = TestCluster(3)
         let document = try document("dc-deadtime", wait)
         for node in 1...2 { cluster.start(node, document: document) }
@@ -25,7 +25,7 @@ import XMLTree
         #expect(cluster.operations.contains { $0.hasSuffix("fences n3") } == isFenced)
     }
 
-    @Test func aBusyMachineHasLessToDo() throws {
+    @Test func nodeOverTheLoadThresholdRunsFewerActions() throws {
         func starts(threshold: String) throws -> Int {
             let cluster = TestCluster(1)
             cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
@@ -44,7 +44,7 @@ import XMLTree
     }
 
     @Test(arguments: [("0", 2, 16), ("0", 12, 24), ("5", 12, 5)])
-    func aLargeMachineHasMoreToDo(limit: String, processors: Int, expected: Int) throws {
+    func actionLimitScalesWithCPUCountUnlessNodeActionLimitIsSet(limit: String, processors: Int, expected: Int) throws {
         let cluster = TestCluster(2)
         cluster.processors[2] = processors
         cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
@@ -61,7 +61,7 @@ import XMLTree
         #expect(starts.count { $0.contains("n2") } == expected)
     }
 
-    @Test func fencingThatFailsIsTriedLessOften() throws {
+    @Test func failingFencingIsRetriedLessOftenAfterMaxAttempts() throws {
         func attempts(most: String) throws -> Int {
             let cluster = TestCluster(3)
             cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }

@@ -42,7 +42,7 @@ import Testing
         return last
     }
 
-    @Test func nothingIsKnownBeforeAllHaveSpoken() {
+    @Test func noDCIsElectedUntilEveryMemberHasSentItsHello() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let effects = roster.receive(.viewChanged(view([member(1), member(2)], ring: 4)))
         let expected = Hello(
@@ -60,7 +60,7 @@ import Testing
         #expect(roster.controller == NodeID(1))
     }
 
-    @Test func theLongestStandingMemberIsControllerAndStaysIt() {
+    @Test func longestStandingMemberBecomesDCAndStaysDCWhenOthersJoin() {
         var roster = DCElection(own: member(1), incarnation: 1)
         _ = establish(&roster, ring: 8, [(member(1), hello(8)), (member(2), hello(4))])
         #expect(roster.controller == NodeID(2))
@@ -71,7 +71,7 @@ import Testing
         #expect(second?.joined == [NodeID(3)])
     }
 
-    @Test func whenPartitionsMergeOneOfTheirControllersWins() {
+    @Test func olderOfTwoDCsWinsWhenPartitionsMerge() {
         var roster = DCElection(own: member(1), incarnation: 1)
         _ = establish(
             &roster, ring: 20,
@@ -83,7 +83,7 @@ import Testing
     }
 
     /// A node that came without memory, and was alone for a moment, has an old ring and calls itself controller.
-    @Test func whoBringsNoMemoryLeadsNothing() {
+    @Test func nodeWithoutTheBestCIBCannotBecomeDC() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let hellos = [
             (member(1), hello(20)), (member(2), hello(12, isController: true)),
@@ -95,7 +95,7 @@ import Testing
         #expect(roster.controller == NodeID(1))
     }
 
-    @Test func aRestartedDaemonIsLostAndJoins() {
+    @Test func restartedDaemonIsReportedAsBothLostAndJoined() {
         var roster = DCElection(own: member(1), incarnation: 1)
         _ = establish(&roster, ring: 4, [(member(1), hello(4)), (member(2), hello(4, incarnation: 7))])
         let again = establish(
@@ -104,7 +104,7 @@ import Testing
         #expect(again?.lost == [NodeID(2)])
     }
 
-    @Test func ofTwoProcessesOfANodeTheNewerIncarnationCounts() {
+    @Test func newerIncarnationWinsWhenOneNodeHasTwoDaemonProcesses() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let both = establish(
             &roster, ring: 4,

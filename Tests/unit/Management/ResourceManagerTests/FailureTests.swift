@@ -6,7 +6,7 @@ import Testing
 import XMLTree
 
 @Suite struct FailureTests {
-    @Test func aStartThatFailsBansTheNodeAndMovesOn() throws {
+    @Test func failedStartSetsFailCountToInfinityAndMovesTheResource() throws {
         let cluster = TestCluster(2)
         cluster.behavior = { node, _, operation in
             node == "n1" && operation == "start" ? (1, .milliseconds(10)) : nil
@@ -24,7 +24,7 @@ import XMLTree
         #expect(cluster.operations.suffix(3) == ["n1 web stop", "n2 web start", "n2 web monitor"])
     }
 
-    @Test func aMonitorThatFailsIsCountedAndTheResourceRecovered() throws {
+    @Test func failedMonitorIncrementsFailCountAndRestartsTheResource() throws {
         let cluster = try pairWithWeb()
         let before = cluster.operations.count
         cluster.lose("web", on: 1)
@@ -46,7 +46,7 @@ import XMLTree
         #expect(again?["value"] == "2")
     }
 
-    @Test func whatItsAgentPrintedIsInTheNodesLog() throws {
+    @Test func outputOfFailedAgentIsLoggedOnItsNode() throws {
         let cluster = try pairWithWeb()
         cluster.agentsPrint = "cannot connect to the database\n"
         cluster.lose("web", on: 1)
@@ -54,7 +54,7 @@ import XMLTree
         #expect(cluster.nodes[0].reports.contains("web_monitor_10000 printed: cannot connect to the database"))
     }
 
-    @Test func aFailureIsForgottenWhenTheParametersChange() throws {
+    @Test func parameterChangeClearsTheResourcesFailures() throws {
         let cluster = try pairWithWeb()
         cluster.lose("web", on: 1)
         cluster.run(.seconds(11))
@@ -74,7 +74,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test func cleanupForgetsFailuresAndProbesAgain() throws {
+    @Test func cleanupClearsFailCountsAndLetsTheResourceStart() throws {
         let cluster = TestCluster(2)
         var isBroken = true
         cluster.behavior = { node, _, operation in
@@ -108,7 +108,7 @@ import XMLTree
     }
 
     /// Its monitor has said that it does not run: taken for running, it would never come back.
-    @Test func whatWasFoundMissingIsStartedAfterACleanup() throws {
+    @Test func cleanupStartsFailedBlockedResourceWhenProbesAreDisabled() throws {
         let cluster = try pairThatLooksForNothing()
         try cluster.configure(
             1, #"<meta_attributes id="all"><nvpair id="all-fail" name="on-fail" value="block"/></meta_attributes>"#,
@@ -123,7 +123,9 @@ import XMLTree
     }
 
     /// Forgotten altogether, what runs would be started a second time, perhaps on another node.
-    @Test(arguments: [true, false]) func whatNobodyWouldLookForIsNotForgotten(onlyFailures: Bool) throws {
+    @Test(arguments: [true, false]) func cleanupOrRefreshDoesNotRestartRunningResourceWhenProbesAreDisabled(
+        onlyFailures: Bool
+    ) throws {
         let cluster = try pairThatLooksForNothing()
         cluster.lose("web", on: 1)
         cluster.run(.seconds(11))
@@ -136,7 +138,7 @@ import XMLTree
         #expect(!status.contains("fail-count") && !status.contains("web_last_failure"))
     }
 
-    @Test func nobodyLooksAgainForACountThatSomebodySet() throws {
+    @Test func cleanupOfManuallySetFailCountTriggersNoProbe() throws {
         let cluster = try pairWithWeb()
         let name = "fail-count-web#monitor_10000"
         cluster.request(1, .setAttribute(NodeAttributeChange(node: "n1", name: name, value: "1", lifetime: .reboot)))
@@ -148,7 +150,7 @@ import XMLTree
         #expect(cluster.operations.count == before)
     }
 
-    @Test func anIgnoredFailureCounts() throws {
+    @Test func monitorFailureWithOnFailIgnoreStillIncrementsFailCount() throws {
         let cluster = try pairWithWeb()
         let ignoring = try XMLElement(
             parsing: """
@@ -164,7 +166,7 @@ import XMLTree
         #expect(count?["value"] == "1")
     }
 
-    @Test func cleanupOfSomethingUnknownIsRefused() throws {
+    @Test func cleanupOfUnknownResourceIsRejected() throws {
         let cluster = try pairWithWeb()
         let request = cluster.request(1, .cleanup(resource: "nothing", node: nil))
         guard case .refused(let failure) = cluster.response(1, request) else {
@@ -175,7 +177,7 @@ import XMLTree
         #expect(failure.message.contains("nothing"))
     }
 
-    @Test func anUnrelatedFailureIsRecoveredWhileASlowStartGoesOn() throws {
+    @Test func failedResourceIsRecoveredDuringSlowStartOfAnUnrelatedResource() throws {
         let cluster = try pairWithWeb()
         cluster.behavior = { _, resource, operation in
             resource == "slow" && operation == "start" ? (0, .seconds(60)) : nil
@@ -196,7 +198,7 @@ import XMLTree
         #expect(cluster[1].status.pendingActions.isEmpty)
     }
 
-    @Test func anActionWithoutAResultTimesOut() throws {
+    @Test func startThatNeverReturnsTimesOutAndCountsAsFailed() throws {
         let cluster = try pairWithWeb()
         cluster.behavior = { _, resource, operation in
             resource == "lost" && operation == "start" ? (0, .seconds(10_000)) : nil

@@ -24,7 +24,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 }
 
 @Suite struct FencingTests {
-    @Test func aLostNodeIsFencedBeforeItsResourceIsRecovered() throws {
+    @Test func lostNodeIsFencedBeforeItsResourceIsRecovered() throws {
         let cluster = try fencedCluster(2)
         #expect(cluster.nodes[0].active == ["web"])
         cluster.crash(1)
@@ -42,8 +42,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[2].status.activity == .idle)
     }
 
-    @Test("each node is unfenced once, before anything starts on it, and the device's parameters are remembered")
-    func unfencing() throws {
+    @Test func eachNodeIsUnfencedOnceAndItsDeviceDigestsAreRecorded() throws {
         let cluster = TestCluster(2)
         for node in 1...2 { cluster.start(node) }
         cluster.run(.milliseconds(100))
@@ -66,7 +65,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         }
     }
 
-    @Test func aNodeThatIsLostWhileItShutsDownIsFenced() throws {
+    @Test func nodeLostDuringShutdownIsFenced() throws {
         let cluster = try fencedCluster(2)
         cluster.behavior = { _, _, operation in operation == "stop" ? (0, .seconds(5)) : nil }
         cluster.shutDown(1)
@@ -80,7 +79,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     }
 
     /// Found by the simulator: the CIB recorded only that the node was shutting down, and its resource was started twice.
-    @Test func aNodeThatIsLostWhileItShutsDownIsFencedAlthoughNoControllerHasActedYet() throws {
+    @Test func nodeLostDuringShutdownIsFencedEvenBeforeAnyDCHasActed() throws {
         let cluster = try fencedCluster(3)
         for node in [3, 2, 1] { cluster.killDaemon(node) }
         for node in [2, 1] { cluster.start(node) }
@@ -94,7 +93,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.nodes.count { $0.active.contains("web") } == 1)
     }
 
-    @Test func aNodeThatIsLostBeforeItsJoiningIsWrittenIsFenced() throws {
+    @Test func nodeLostBeforeItsJoinIsRecordedInTheCIBIsFenced() throws {
         let cluster = try fencedCluster(2)
         cluster.shutDown(2)
         cluster.run(.seconds(2))
@@ -107,7 +106,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[1].status.activity == .idle)
     }
 
-    @Test func nothingIsRecoveredWhileFencingFailsAndItIsTriedAgain() throws {
+    @Test func recoveryWaitsUntilFailedFencingSucceedsOnRetry() throws {
         let cluster = try fencedCluster(2)
         var attempts = 0
         cluster.fenceBehavior = { _ in
@@ -124,7 +123,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     }
 
     /// A device that is broken for long, while the configuration changes all the time: no attempt without a pause, and none the last.
-    @Test func fencingIsNeverGivenUp() throws {
+    @Test func failingFencingIsRetriedIndefinitelyWithDelays() throws {
         let cluster = try fencedCluster(2)
         var attempts: [Instant] = []
         var isBroken = true
@@ -150,7 +149,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[2].status.fencing.isEmpty)
     }
 
-    @Test func anOperatorsWordEndsTheWait() throws {
+    @Test func manualFencingConfirmationUnblocksRecovery() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         cluster.crash(1)
@@ -162,9 +161,8 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     }
 
     @Test(
-        "the designated controller is fenced once: its successor knows, and the operator gets an answer",
         arguments: [2, 3])
-    func theControllerIsFencedOnce(count: Int) throws {
+    func dcIsFencedOnlyOnceAndTheRequesterGetsTheResult(count: Int) throws {
         let cluster = try fencedCluster(count)
         #expect(cluster[1].status.controller == "n1")
         let request = cluster.request(2, .fence(node: "n1", action: .reboot))
@@ -174,8 +172,8 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.nodes.dropFirst().count { $0.active == ["web"] } == 1)
     }
 
-    @Test("a device that is slower than the news of the node's end is waited for, not called again", arguments: [2, 3])
-    func aFencingThatOutlivesTheController(count: Int) throws {
+    @Test(arguments: [2, 3])
+    func newDCWaitsForSlowFencingOfTheOldDCInsteadOfRepeatingIt(count: Int) throws {
         let cluster = try fencedCluster(count)
         cluster.behavior = { node, resource, operation in
             node == "n1" && resource == "web" && operation == "stop" ? (1, .milliseconds(10)) : nil
@@ -191,7 +189,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func aNodeThatReturnsQuicklyDoesNotTakeTheNewsOfItsOldFencingForNew() throws {
+    @Test func quicklyRebootedNodeStaysMemberWhenItsFencingResultArrivesLate() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehavior = { _ in (0, .seconds(3)) }
         cluster.crash(2)
@@ -206,7 +204,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.operations.count { $0.hasSuffix("fences n2") } == 1)
     }
 
-    @Test func anOperatorFencesFromANodeThatIsNotController() throws {
+    @Test func administratorCanFenceTheDCFromAnotherNode() throws {
         let cluster = try fencedCluster(3)
         let request = cluster.request(3, .fence(node: "n1", action: .off))
         cluster.run(.seconds(1))
@@ -217,8 +215,8 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[2].document == cluster[3].document)
     }
 
-    @Test("a node that fences itself as a test finds the result recorded", arguments: [true, false])
-    func aTrialIsRemembered(isFencingTest: Bool) throws {
+    @Test(arguments: [true, false])
+    func selfFencingIsRecordedAsVerifiedOnlyWhenRequestedAsTest(isFencingTest: Bool) throws {
         let cluster = try fencedCluster(2)
         cluster.request(1, .fence(node: "n1", action: .reboot, isFencingTest: isFencingTest))
         cluster.run(.seconds(3))
@@ -229,7 +227,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(isFencingTest)
     }
 
-    @Test func aNodeThatRejoinsBeforeItsDeviceAnswersCountsAsTested() throws {
+    @Test func fencingTestPassesWhenTheNodeRejoinsBeforeTheDeviceResponds() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehavior = { _ in (0, .seconds(3)) }
         cluster.request(1, .fence(node: "n2", action: .reboot, isFencingTest: true))
@@ -242,7 +240,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         guard case .verified = fencing.testStatus(of: "n2") else { return #expect(Bool(false)) }
     }
 
-    @Test func aRegisteredDeviceFencesLikeAConfiguredOne() throws {
+    @Test func deviceRegisteredOutsideTheCIBCanFenceNodes() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.seconds(1))
@@ -262,7 +260,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(!cluster[2].document.root.compact().contains("fence_test"))
     }
 
-    @Test func fencingAnUnknownNodeIsRefused() throws {
+    @Test func fencingUnknownNodeOrConfirmingLiveMemberIsRejected() throws {
         let cluster = try fencedCluster(2)
         let request = cluster.request(1, .fence(node: "n9", action: .reboot))
         #expect(cluster.response(1, request)?.isRefusal == true)
@@ -270,7 +268,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.response(1, confirmation)?.isRefusal == true)
     }
 
-    @Test func aFencedNodeThatComesBackIsAMemberAgain() throws {
+    @Test func fencedNodeRejoinsAndItsResourceFailsBack() throws {
         let cluster = try fencedCluster(2)
         cluster.crash(1)
         cluster.run(.seconds(1))
@@ -285,7 +283,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[1].status.controller == "n2")
     }
 
-    @Test func aStopThatFailsIsAnsweredByFencing() throws {
+    @Test func failedStopFencesTheNode() throws {
         let cluster = try fencedCluster(2)
         cluster.behavior = { node, resource, operation in
             node == "n1" && resource == "web" && operation == "stop" ? (1, .milliseconds(10)) : nil

@@ -7,7 +7,7 @@ import XMLTree
 
 @Suite struct FrozenDiskTests {
     /// The standby of a node that joins is a change of the configuration, for which the next schedule waits.
-    @Test func schedulesDoNotWaitForTheControllersOwnChanges() throws {
+    @Test func schedulingContinuesWhileTheDCsDiskIsHung() throws {
         let cluster = try pairWithWeb()
         cluster.nodes[0].isDiskFrozen = true
         cluster.crash(2)
@@ -19,7 +19,7 @@ import XMLTree
         #expect(cluster[1].status.activity == .idle && cluster.operations.contains("n2 web monitor"))
     }
 
-    @Test func aClientIsToldWhichDiskLacksItsChangeAlsoWhenItRepeatsIt() throws {
+    @Test func responseNamesTheNodeWithTheHungDiskEvenForRepeatedChange() throws {
         let cluster = try pairWithWeb()
         cluster.nodes[1].isDiskFrozen = true
         for _ in 1...2 {

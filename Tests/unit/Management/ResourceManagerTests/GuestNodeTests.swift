@@ -25,7 +25,7 @@ import XMLTree
         return cluster
     }
 
-    @Test func aServiceRunsInAMachineAndComesBackWithIt() throws {
+    @Test func resourceOnGuestNodeIsRestartedAfterTheVMRecovers() throws {
         let address = "10.0.0.50"
         let cluster = try cluster(
             [
@@ -47,7 +47,7 @@ import XMLTree
     }
 
     @Test(arguments: [true, false])
-    func aContainerThatIsStoppedFromOutsideComesBackWithoutItsAttributes(isPrivate: Bool) throws {
+    func externallyStoppedContainerIsRestartedWithoutItsTransientAttributes(isPrivate: Bool) throws {
         let cluster = try cluster(
             [
                 """
@@ -65,7 +65,7 @@ import XMLTree
         #expect(cluster.queriedAttribute(of: "web-0", on: 2) == nil)
     }
 
-    @Test func aBundleRunsItsResourceInEachContainer() throws {
+    @Test func bundleStartsItsPrimitiveInEveryReplica() throws {
         let cluster = try cluster(
             [
                 """

@@ -23,21 +23,21 @@ import Testing
         return acquaintance
     }
 
-    @Test func aPartnerThatVanishesAtOnceIsWaitedFor() {
+    @Test func nodeWaitsWhenItsPeerLeavesTheRingBeforeTheFirstCIBSync() {
         var acquaintance = afterAMeeting()
         #expect(!acquaintance.mustWait(in: view(1, 2), with: [Self.own]), "the partner may run no resource manager")
         acquaintance.observe(view(1), [Self.own])
         #expect(acquaintance.mustWait(in: view(1), with: [Self.own]))
     }
 
-    @Test func soIsOneWhoseManagerStopsAtOnce() {
+    @Test func nodeWaitsWhenItsPeersManagerStopsBeforeTheFirstCIBSync() {
         var acquaintance = afterAMeeting()
         acquaintance.observe(view(1, 2), [Self.own, Self.partner])
         #expect(!acquaintance.mustWait(in: view(1, 2), with: [Self.own, Self.partner]))
         #expect(acquaintance.mustWait(in: view(1, 2), with: [Self.own]))
     }
 
-    @Test func afterTheComparisonItGoesOnAlone() {
+    @Test func nodeContinuesAloneAfterTheFirstCIBSync() {
         var acquaintance = afterAMeeting()
         acquaintance.endWait()
         acquaintance.observe(view(1), [Self.own])
@@ -45,7 +45,7 @@ import Testing
     }
 
     /// Without `wait_for_all`, or after it was cancelled, resources that were allowed to run on a lone node keep running when a peer joins and leaves.
-    @Test func whoActedAloneGoesOn() {
+    @Test func nodeThatWasQuorateAloneDoesNotWaitAfterItsPeerJoinsAndLeaves() {
         var acquaintance = InitialSyncGate()
         acquaintance.observe(view(1), [Self.own])
         acquaintance.observe(view(1, 2), [Self.own, Self.partner])
@@ -54,7 +54,7 @@ import Testing
     }
 
     /// Those who are left of three have a node in common with those who changed something.
-    @Test func aMajorityNeedsNoPartner() {
+    @Test func majorityOfThreeNodesDoesNotWaitForTheMissingPeer() {
         var acquaintance = InitialSyncGate()
         acquaintance.observe(view(1, 2, 3, of: 3), [Self.own])
         #expect(!acquaintance.mustWait(in: view(1, 2, of: 3), with: [Self.own]))

@@ -7,7 +7,7 @@ import TransitionGraph
 import XMLTree
 
 @Suite struct LifeCycleTests {
-    @Test func aNodeCanJoinInStandbyAndOutOfIt() throws {
+    @Test func nodeThatJoinsInStandbyRunsNoResourcesUntilStandbyIsCleared() throws {
         let cluster = try pairWithWeb()
         cluster.crash(1)
         cluster.run(.seconds(2))
@@ -33,7 +33,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test func whoComesBackHearsWhatRunsByNow() throws {
+    @Test func rejoiningNodeReportsWhichResourcesAreRunningWhere() throws {
         let cluster = try pairWithWeb()
         cluster.crash(2)
         cluster.start(2)
@@ -42,8 +42,7 @@ import XMLTree
         #expect(adoptions.last?.fields.last?.value == .list(["web on n1"]))
     }
 
-    @Test("who does not decide sees the progress of a transition, too")
-    func progress() throws {
+    @Test func nonDCNodeSeesTheProgressOfTheTransition() throws {
         let cluster = try pairWithWeb()
         var steps: Set<Int> = []
         cluster.behavior = { _, _, _ in (0, .milliseconds(100)) }
@@ -55,7 +54,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"] && steps.count > 1, "\(steps)")
     }
 
-    @Test func aCleanShutdownMovesResourcesAwayFirst() throws {
+    @Test func cleanShutdownMovesResourcesBeforeTheNodeLeaves() throws {
         let cluster = try pairWithWeb()
         cluster.shutDown(1)
         cluster.run(.seconds(2))
@@ -73,7 +72,7 @@ import XMLTree
         #expect(cluster[2].status.controller == "n2")
     }
 
-    @Test func whoIsStoppedRightAfterItsDaemonDiedStopsWhatRanOn() throws {
+    @Test func shutdownRightAfterDaemonCrashStopsTheResourcesLeftRunning() throws {
         let cluster = try pairWithWeb()
         cluster.killDaemon(1)
         cluster.start(1)
@@ -83,7 +82,7 @@ import XMLTree
         #expect(cluster.nodes[0].active.isEmpty && cluster.nodes[1].active == ["web"])
     }
 
-    @Test func noNodeIsLetGoWhileAnOperationOfAnEarlierTransitionRunsThere() throws {
+    @Test func shutdownWaitsForOperationsFromAnEarlierTransition() throws {
         let cluster = try pairWithWeb()
         cluster.behavior = { _, _, operation in operation == "stop" ? (0, .seconds(1)) : nil }
         cluster.shutDown(1)
@@ -100,7 +99,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["b", "web"])
     }
 
-    @Test func theLastNodeStopsItsResourcesAndLeaves() throws {
+    @Test func lastNodeStopsItsResourcesAndShutsDown() throws {
         let cluster = try pairWithWeb()
         cluster.shutDown(2)
         cluster.run(.seconds(2))
@@ -111,7 +110,7 @@ import XMLTree
         #expect(cluster.nodes[0].active.isEmpty)
     }
 
-    @Test func aDeletedResourceIsStoppedAndItsHistoryForgottenWithoutItsAgent() throws {
+    @Test func deletedResourceIsStoppedAndItsHistoryIsRemoved() throws {
         let cluster = try pairWithWeb()
         let operationsBefore = cluster.operations.count
         let operations: [CIBOperation] = [
@@ -125,7 +124,7 @@ import XMLTree
         cluster[2].document.status.forEachDescendant { #expect($0.name != "lrm_resource" || $0.id != "web") }
     }
 
-    @Test func aWholeClusterThatShutsDownAtOnceEnds() throws {
+    @Test func simultaneousShutdownOfAllNodesStopsResourcesWithoutMovingThem() throws {
         let cluster = try pairWithWeb()
         cluster.shutDown(1)
         cluster.shutDown(2)
@@ -135,7 +134,7 @@ import XMLTree
         #expect(!cluster.operations.contains("n2 web start"))
     }
 
-    @Test func aNodeOutsideTheGroupStopsAtOnce() {
+    @Test func nodeThatHasNotJoinedYetCanShutDown() {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.shutDown(1)
@@ -143,7 +142,7 @@ import XMLTree
         #expect(cluster.nodes[0].exit == .shutDown)
     }
 
-    @Test func standbyMovesTheResourceAndTheChangeIsAnsweredWhenStable() throws {
+    @Test func standbyMovesTheResourceAndIsWrittenToEveryDisk() throws {
         let cluster = try pairWithWeb()
         let request = cluster.request(
             2, .setAttribute(NodeAttributeChange(node: "n1", name: "standby", value: "on", lifetime: .forever)))
@@ -155,7 +154,7 @@ import XMLTree
         #expect(cluster.nodes.allSatisfy { $0.disk?.version.epoch == cluster[1].document.version.epoch })
     }
 
-    @Test func aTransientAttributeIsSetAndRemoved() throws {
+    @Test func transientAttributeCanBeSetAndDeleted() throws {
         let cluster = try pairWithWeb()
         let schedules = cluster.scheduleCount
         let change = NodeAttributeChange(node: "n2", name: "ping#x", value: "100", lifetime: .reboot)
@@ -170,7 +169,7 @@ import XMLTree
         #expect(cluster[2].status.activity == .idle)
     }
 
-    @Test func aRestartedDaemonIsProbedAndItsServicesAdopted() throws {
+    @Test func restartedDaemonProbesAndKeepsItsRunningResources() throws {
         let cluster = try pairWithWeb()
         cluster.scheduler = { cib, now in
             // Without fencing: what matters here is what happens when the daemon is back.
@@ -191,7 +190,7 @@ import XMLTree
     }
 
     /// A resource found on one node may be running on the other too. With `multiple-active=block`, it is then left unchanged.
-    @Test func whatIsFoundRunningIsLookedForEverywhereBeforeAnythingFollows() throws {
+    @Test func newResourceIsProbedOnAllNodesBeforeAnyOtherAction() throws {
         let cluster = TestCluster(2)
         for node in 1...2 { cluster.start(node) }
         cluster.run(.milliseconds(100))
@@ -203,7 +202,7 @@ import XMLTree
         #expect(cluster.operations.sorted() == ["n1 web monitor", "n2 web monitor"])
     }
 
-    @Test func theNextControllerGoesOnWhereTheLostOneStopped() throws {
+    @Test func newDCDoesNotRepeatTheStartLeftInFlightByTheLostDC() throws {
         let cluster = TestCluster(3)
         for node in 1...3 { cluster.start(node) }
         cluster.run(.milliseconds(50))
@@ -227,7 +226,7 @@ import XMLTree
     }
 
     /// The DC never received the requests that the other node made while it was isolated.
-    @Test func aNodeThatWasAloneSeesTheClusterComeToRest() throws {
+    @Test func allNodesReportIdleAfterAnIsolatedNodeRejoins() throws {
         let cluster = TestCluster(2)
         for node in 1...2 { cluster.start(node) }
         cluster.run(.milliseconds(100))
@@ -246,7 +245,7 @@ import XMLTree
         #expect([1, 2].map { cluster[$0].status.activity } == [.idle, .idle])
     }
 
-    @Test func aNodeThatJoinsLaterDoesNotBecomeController() throws {
+    @Test func nodeThatJoinsLaterDoesNotBecomeDC() throws {
         let cluster = TestCluster(2)
         cluster.start(2)
         cluster.run(.milliseconds(100))

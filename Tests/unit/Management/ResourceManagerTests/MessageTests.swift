@@ -22,7 +22,7 @@ import Testing
     /// Nodes in the field speak these bytes. If this fails, do not record them again: add a protocol version
     /// (docs/development/protocol.md).
     @Test(arguments: Array(ClusterMessage.versions))
-    func theFormatOfEveryVersionIsUnchanged(version: ProtocolVersion) throws {
+    func wireFormatOfEveryProtocolVersionMatchesTheRecordedSamples(version: ProtocolVersion) throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
             path: "Samples/protocol-\(version).txt")
         let samples = MessageSamples.samples(for: version)
@@ -43,7 +43,7 @@ import Testing
     }
 
     /// A kind is known if decoding gets past its number.
-    @Test func everyKindOfMessageHasASample() {
+    @Test func everyMessageTypeHasTestSample() {
         let sampled = Set(MessageSamples.all.map { Array(bytes($0).prefix(2)) })
         for route in [1, 2] as [UInt8] {
             for kind in UInt8.min...UInt8.max where !sampled.contains([route, kind]) {
@@ -53,21 +53,21 @@ import Testing
         }
     }
 
-    @Test func aHelloCarriesOnlyFencingMessages() {
+    @Test func helloWithEmbeddedNonFencingMessageIsRejected() {
         var hello = MessageSamples.fullHello
         #expect(hello.fencing.operations.count == 1)
         hello.fencing.messages = [.hello(hello)]
         #expect(throws: DecodingFailure.self) { try decode(bytes(.manager(.hello(hello)))[...]) }
     }
 
-    @Test func everyTruncationIsRefused() {
+    @Test func truncatedMessagesAndTrailingBytesAreRejected() {
         for bytes in MessageSamples.all.map({ bytes($0) }) {
             for length in 0..<bytes.count { #expect(throws: DecodingFailure.self) { try decode(bytes[..<length]) } }
             #expect(throws: DecodingFailure.self) { try decode((bytes + [0])[...]) }
         }
     }
 
-    @Test func damagedMessagesAreRefusedOrReadButNeverTrap() {
+    @Test func decodingCorruptedMessagesNeverCrashes() {
         var generator = SeededGenerator(seed: 4)
         let samples = MessageSamples.all.map { bytes($0) }
         for _ in 0..<20_000 {

@@ -9,7 +9,7 @@ import XMLTree
 
 /// Members that send large messages, are unresponsive, run another version, or do not run Lockstep at all.
 @Suite struct MixedClusterTests {
-    @Test func aNodeRejoinsWhenNoMessageFitsInOneMulticast() throws {
+    @Test func nodeRejoinsWhenMessagesMustBeFragmented() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.payloadLimit = 100 } }
         var largest = 0
         cluster.observer = {
@@ -27,7 +27,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"])
     }
 
-    @Test func aChangeOverTheLimitIsRefusedAndTheNextOneIsApplied() throws {
+    @Test func changeOverTheMessageSizeLimitIsRejectedAndTheNextIsApplied() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.messageLimit = 30_000 } }
         func set(_ value: String) -> ClientResponse? {
             let pair = XMLElement("nvpair", ["id": "note", "name": "a_note", "value": value])
@@ -41,7 +41,7 @@ import XMLTree
     }
 
     @Test(arguments: [1, 2])
-    func aHungResourceManagerIsFencedAndTheStatusSaysWhy(hung: Int) throws {
+    func nodeWithHungResourceManagerIsFencedAndStatusShowsWhy(hung: Int) throws {
         let cluster = try fencedCluster(2)
         let other = 3 - hung
         cluster.hang(hung)
@@ -56,7 +56,7 @@ import XMLTree
         #expect(cluster[other].status.excludedNodes.isEmpty)
     }
 
-    @Test func aMemberThatWakesUpAfterItsExclusionExits() throws {
+    @Test func hungMemberExitsWhenItResumesAfterBeingExcluded() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         cluster.hang(1)
@@ -66,7 +66,7 @@ import XMLTree
         #expect(cluster.nodes[0].exit?.description.contains("n1 is treated as failed") == true)
     }
 
-    @Test func aRollingUpgradeRestartsNothing() throws {
+    @Test func rollingUpgradeRestartsNoResources() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.versions = 1...1 } }
         cluster.replication = { $1.versions = 1...2 }
         cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
@@ -79,7 +79,7 @@ import XMLTree
         #expect(cluster.operations.filter { $0.hasSuffix("web start") || $0.hasSuffix("web stop") } == ["n1 web start"])
     }
 
-    @Test func anIncompatibleNodeStaysOutAndTheOtherKeepsWorking() throws {
+    @Test func nodeWithIncompatibleProtocolExitsAndItsPeerKeepsWorking() throws {
         let cluster = try fencedCluster(2)
         cluster.shutDown(2)
         cluster.run()
@@ -111,7 +111,7 @@ import XMLTree
         return cluster
     }
 
-    @Test func pacemakerInTheRingBlocksFencingAndStartsUntilItIsGone() throws {
+    @Test func pacemakerNodeInTheRingBlocksFencingAndStartsUntilItLeaves() throws {
         let cluster = try besidePacemaker()
         let order = cluster.request(1, .fence(node: "n3", action: .off))
         cluster.run()
@@ -126,7 +126,7 @@ import XMLTree
         #expect(cluster.nodes.contains { $0.active == ["web"] })
     }
 
-    @Test func besidePacemakerAFailedResourceIsNotRestartedAndANodeCanShutDown() throws {
+    @Test func pacemakerNodeInTheRingBlocksRecoveryButNotShutdown() throws {
         let cluster = try fencedCluster(3)
         cluster.shutDown(3)
         cluster.run()

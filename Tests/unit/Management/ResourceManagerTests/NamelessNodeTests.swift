@@ -11,7 +11,7 @@ import XMLTree
         cluster[1].document.section(.nodes)?.children.compactMap { $0["uname"] } ?? []
     }
 
-    @Test func aNodeTellsItsName() {
+    @Test func nodeWithoutNameInCorosyncConfAnnouncesItsOwnName() {
         let cluster = TestCluster(2)
         cluster.isNameless = true
         cluster.start(1)
@@ -22,7 +22,7 @@ import XMLTree
         #expect(cluster[2].status.members == ["n1", "n2"])
     }
 
-    @Test func andTheClusterRemembersIt() {
+    @Test func announcedNodeNameSurvivesClusterRestartAndNodeListReload() {
         let cluster = TestCluster(2)
         cluster.isNameless = true
         cluster.start(1)

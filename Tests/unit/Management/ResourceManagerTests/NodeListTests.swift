@@ -24,7 +24,7 @@ import XMLTree
         return cluster.response(1, id)
     }
 
-    @Test func allMembersTryBeforeAnyChanges() {
+    @Test func nodeListChangesOnlyAfterDryRunSucceedsOnAllMembers() {
         let cluster = pair()
         var orders: [String] = []
         cluster.nodeListRefusal = { node, order in
@@ -46,7 +46,7 @@ import XMLTree
         #expect(orders == ["1 true", "2 true"])
     }
 
-    @Test func aFailedMemberDelaysNoOtherMember() {
+    @Test func addingNodeSucceedsWhenOneMemberCrashesDuringTheDryRun() {
         let cluster = pair()
         cluster.nodeListRefusal = { node, order in
             if node == 2, order.isDryRun { cluster.crash(2) }
@@ -55,7 +55,7 @@ import XMLTree
         #expect(ask(Self.addition, cluster) == .done)
     }
 
-    @Test func whoHasArrivedAndDiedIsNotWaitedFor() {
+    @Test func newNodeThatJoinedAndCrashedIsReportedAsOfflineNotAsJustAdded() {
         let cluster = TestCluster(3)
         for node in 1...2 { cluster.start(node) }
         cluster.run(.seconds(3))
@@ -75,7 +75,7 @@ import XMLTree
     }
 
     /// A node that was never seen is fenced where startup-fencing is on. Not one that just comes.
-    @Test func theNewNodeIsNotFenced() throws {
+    @Test func newlyAddedNodeIsNotFencedBeforeItJoins() throws {
         let cluster = pair()
         try cluster.configure(
             1,
@@ -91,7 +91,7 @@ import XMLTree
         #expect(try cluster[1].document.query(xpath: "//node[@uname='n3']").count == 1)
     }
 
-    @Test func whoIsAwayWouldNotLearnOfIt() {
+    @Test func offlineNodeBlocksAddingNodesButCanItselfBeRemoved() {
         let cluster = pair()
         cluster.crash(2)
         cluster.run(.seconds(5))
@@ -105,7 +105,7 @@ import XMLTree
     }
 
     /// Two nodes that join at the same time are added one at a time.
-    @Test func whoIsOnItsWayIsWaitedFor() {
+    @Test func addingAnotherNodeIsRejectedUntilThePreviousOneHasJoined() {
         let cluster = pair()
         #expect(ask(Self.addition, cluster) == .done)
         let fourth = NamedNode(id: NodeID(4), name: "n4")
@@ -124,7 +124,7 @@ import XMLTree
     }
 
     @Test(arguments: [WitnessStanding.undecided, .won, .lost, .peerDown, .peerAssumedDown])
-    func withAWitnessOnlyANodeThatIsDownIsRemoved(standing: WitnessStanding) {
+    func withWitnessOnlyNodesConsideredDownCanBeRemoved(standing: WitnessStanding) {
         let cluster = pair()
         cluster.loneWitnessStanding = standing
         cluster.crash(2)
@@ -133,7 +133,7 @@ import XMLTree
         #expect((ask(.changeFiles(removal), cluster) == .done) == standing.isPeerDown)
     }
 
-    @Test func aNodeThatRunsIsNotRemoved() {
+    @Test func removingRunningNodeIsRejected() {
         let cluster = pair()
         let second = NamedNode(id: NodeID(2), name: "n2")
         guard case .refused(let failure) = ask(.changeFiles(ClusterFileChange(.remove(second), basis: 1)), cluster)
@@ -144,7 +144,7 @@ import XMLTree
         #expect(failure.message.contains("must be stopped"))
     }
 
-    @Test func itIsForRootAlone() {
+    @Test func nonRootUserCannotChangeTheNodeList() {
         let cluster = pair()
         let member = ACLSubject(user: "alice", groups: ["haclient"])
         guard case .refused(let failure) = cluster.response(1, cluster.request(1, Self.addition, by: member)) else {

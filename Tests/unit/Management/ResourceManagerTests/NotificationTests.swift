@@ -26,7 +26,7 @@ import XMLTree
     private let notify = "<nvpair id=\"c-m-n\" name=\"notify\" value=\"true\"/>"
 
     /// Agents of databases set their promotion score while they start; that asks for another schedule.
-    @Test func aStartIsAnnouncedAlthoughTheScheduleChangedMeanwhile() throws {
+    @Test func postStartNotificationIsSentEvenIfTheTransitionIsReplaced() throws {
         let cluster = try pair(clone("clone", notify))
         cluster.behavior = { _, _, operation in operation == "start" ? (0, .milliseconds(300)) : nil }
         cluster.run(.milliseconds(200))
@@ -43,7 +43,7 @@ import XMLTree
     }
 
     /// What a configuration of 2013 says is done as if it had been said today.
-    @Test func aMasterOfAnOlderLanguageIsPromoted() throws {
+    @Test func legacyMasterResourceIsPromoted() throws {
         let cluster = try pair(clone("master", notify))
         cluster.run(.seconds(1))
         cluster.request(
@@ -52,7 +52,7 @@ import XMLTree
         #expect(cluster.operations.filter { $0.hasSuffix("promote") } == ["n2 db promote"])
     }
 
-    @Test func aPromotedInstanceThatIsDemotedAndPromotedAgainIsWatchedAgain() throws {
+    @Test func monitorResumesAfterOnFailDemoteAndRepromotion() throws {
         let cluster = try pair(
             clone(
                 "clone", "<nvpair id=\"c-m-p\" name=\"promotable\" value=\"true\"/>",

@@ -48,7 +48,7 @@ import XMLTree
         cluster.run(.seconds(3))
     }
 
-    @Test func whatWasRemovedMeanwhileIsStopped() throws {
+    @Test func resourceDeletedDuringPartitionIsStoppedAfterTheMerge() throws {
         let cluster = try parted()
         cluster.request(
             2,
@@ -63,7 +63,7 @@ import XMLTree
         #expect(cluster[1].document == cluster[2].document)
     }
 
-    @Test func attributesStay() throws {
+    @Test func transientAttributesOfIsolatedNodeAreRestoredAfterTheMerge() throws {
         let cluster = try parted()
         #expect(cluster[2].document.transientAttribute("pingd", of: NodeID(1)) == nil)
         cluster.healPartition()
@@ -72,7 +72,7 @@ import XMLTree
     }
 
     /// Found by the simulator: the resource stayed stopped while the CIB showed it as running.
-    @Test func whoIsBackAtOnceIsProbedAlthoughTheControllerGoesBeforeItWrites() throws {
+    @Test func rebootedNodeIsProbedEvenIfTheDCDiesBeforeRecordingItsJoin() throws {
         let cluster = try ledByTheSecond()
         cluster.request(
             3, .setAttribute(NodeAttributeChange(node: "n3", name: "pingd", value: "5", lifetime: .reboot)))
@@ -86,7 +86,7 @@ import XMLTree
     }
 
     /// The node's CIB at that point shows `web` as running on it.
-    @Test func whatWasStoppedMeanwhileIsToldToASecondControllerToo() throws {
+    @Test func resourceStoppedDuringPartitionRestartsEvenIfTheDCDiesDuringTheMerge() throws {
         let cluster = try ledByTheSecond()
         cluster.run(.seconds(1))
         cluster.cut(1)
@@ -97,7 +97,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test func whatEndsBetweenIsRecordedAgain() {
+    @Test func resultAcknowledgedDuringTheMergeIsRecordedAgain() {
         var history = LocalHistory()
         history.acknowledged(history.note([.bump], of: "a"))
         #expect(history.markRecorded().isEmpty)
@@ -108,7 +108,7 @@ import XMLTree
     }
 
     /// A start that had just begun when the nodes met was forgotten, and the service started on another node too.
-    @Test func whatIsUnderWayAtTheMeetingIsRecordedAgain() {
+    @Test func resultStillUnacknowledgedWhenTheMergeBeginsIsRecordedAgain() {
         var history = LocalHistory()
         let number = history.note([.bump], of: "a")
         #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)

@@ -10,7 +10,7 @@ import XMLTree
 /// changes. No resource may ever run on two nodes. At the end, all nodes must agree and all resources must be running.
 @Suite struct RandomScenarioTests {
     @Test(arguments: 1...8)
-    func isSafeAndComesToRest(seed: Int) throws {
+    func clusterNeverRunsResourcesTwiceAndConvergesAfterRandomFaults(seed: Int) throws {
         let cluster = try history(seed: seed)
         let count = cluster.nodes.count
         #expect(cluster.violations.isEmpty)

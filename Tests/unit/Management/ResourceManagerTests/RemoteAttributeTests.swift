@@ -67,16 +67,16 @@ extension TestCluster {
     }
 
     private func host(_ cluster: TestCluster) throws -> Int {
-        try #require(cluster.remotes[address]?.lines.last?.member)
+        try #require(cluster.remotes[address]?.connections.last?.member)
     }
 
     private func crash(_ member: Int, _ cluster: TestCluster) {
-        cluster.crashRemoteLines(of: member, address)
+        cluster.crashRemoteConnections(of: member, address)
         cluster.crash(member)
     }
 
     @Test(arguments: Kind.allCases, [true, false])
-    func attributesSurviveTheLossOfEachMemberInTurn(kind: Kind, isFenced: Bool) throws {
+    func attributesSurviveTheLossOfEachConnectionHostInTurn(kind: Kind, isFenced: Bool) throws {
         let cluster = try cluster(kind, isFenced: isFenced)
         for _ in 1...2 {
             let host = try host(cluster)
@@ -91,15 +91,15 @@ extension TestCluster {
     }
 
     @Test(arguments: Kind.allCases)
-    func attributesSurviveABrokenConnection(kind: Kind) throws {
+    func attributesSurviveConnectionReset(kind: Kind) throws {
         let cluster = try cluster(kind, isFenced: false)
         cluster.resetConnections(to: address)
         cluster.run(.seconds(5))
-        #expect(cluster.remotes[address]?.lines.count == 1)
+        #expect(cluster.remotes[address]?.connections.count == 1)
         expect("5", kind, cluster)
     }
 
-    @Test func failuresDoNotSurviveABrokenConnection() throws {
+    @Test func failCountsAreClearedByConnectionReset() throws {
         let cluster = try TestCluster.withRemoteNode()
         cluster.setAttribute("INFINITY", of: "r1") { $0.name = "fail-count-mail#stop_0" }
         cluster.resetConnections(to: address)
@@ -108,7 +108,7 @@ extension TestCluster {
     }
 
     @Test(arguments: Kind.allCases)
-    func aRestartThatNoMemberSawErasesAttributes(kind: Kind) throws {
+    func unobservedRestartOfTheRemoteNodeErasesItsAttributes(kind: Kind) throws {
         let cluster = try cluster(kind)
         let host = try host(cluster)
         crash(host, cluster)
@@ -123,18 +123,18 @@ extension TestCluster {
 
     /// The daemon keeps running here, as it does if the fence device only cuts the node off from its storage.
     @Test(arguments: Kind.allCases)
-    func fencingErasesAttributes(kind: Kind) throws {
+    func fencingTheRemoteNodeErasesItsAttributes(kind: Kind) throws {
         let cluster = try cluster(kind)
         set("6", kind, cluster)
         cluster.resetConnections(to: address)
         cluster.run(.seconds(5))
         #expect(cluster.operations.contains { $0.hasSuffix(" fences r1") })
-        #expect(cluster.remotes[address]?.lines.count == 1)
+        #expect(cluster.remotes[address]?.connections.count == 1)
         expect(nil, kind, cluster)
     }
 
     @Test(arguments: Kind.allCases)
-    func aCleanStopErasesAttributes(kind: Kind) throws {
+    func cleanStopOfTheConnectionErasesAttributes(kind: Kind) throws {
         let cluster = try cluster(kind)
         for node in ["n1", "n2"] {
             try cluster.configure(
@@ -144,7 +144,7 @@ extension TestCluster {
         expect(nil, kind, cluster)
     }
 
-    @Test func aDampenedValueWaitsAndIsWrittenByTheNextDC() throws {
+    @Test func pendingDampenedValueIsWrittenByTheNextDC() throws {
         let cluster = try cluster(.dampened)
         set("6", .dampened, cluster)
         #expect(cluster.queriedAttribute(of: "r1", on: 2) == "6" && cluster.recordedAttribute(of: "r1", on: 2) == "5")
@@ -155,7 +155,7 @@ extension TestCluster {
 
     /// The other partition has quorum, so its CIB wins. Maintenance mode keeps it from connecting.
     @Test(arguments: Kind.allCases, [1, 3])
-    func theValuesOfTheHostWinWhenPartitionsMerge(kind: Kind, host: Int) throws {
+    func connectionHostsValuesWinWhenPartitionsMerge(kind: Kind, host: Int) throws {
         let cluster = try cluster(kind, isFenced: false, members: 3)
         try cluster.configure(
             1,
@@ -178,7 +178,7 @@ extension TestCluster {
         expect("6", kind, cluster)
     }
 
-    @Test func withAnOlderMemberPrivateAttributesAreWrittenToTheCIB() throws {
+    @Test func privateAttributesAreWrittenToTheCIBIfAnyMemberUsesProtocolVersion1() throws {
         let cluster = try TestCluster.withRemoteNode()
         crash(2, cluster)
         cluster.replication = { $1.versions = 1...1 }

@@ -17,11 +17,11 @@ import XMLTree
         cluster[2].document.status.children.first { $0.id == "r1" }
     }
     private func host(_ cluster: TestCluster) throws -> Int {
-        try #require(cluster.remotes[address]?.lines.last?.member)
+        try #require(cluster.remotes[address]?.connections.last?.member)
     }
     private func starts(_ cluster: TestCluster) -> Int { cluster.operations.count { $0 == "r1 web start" } }
 
-    @Test func aServiceRunsAndIsWatchedThere() throws {
+    @Test func resourceOnRemoteNodeIsStartedMonitoredAndRecovered() throws {
         let cluster = try cluster()
         #expect(active(cluster) == ["web"])
         #expect(state(cluster)?["remote_node"] == "true" && state(cluster)?["in_ccm"] == "true")
@@ -33,7 +33,7 @@ import XMLTree
         #expect(sets.flatMap(\.children).contains { $0["name"] == "fail-count-web#monitor_10000" })
     }
 
-    @Test func theConnectionMovesAndTheServiceStays() throws {
+    @Test func movingTheConnectionDoesNotRestartRemoteResources() throws {
         let cluster = try cluster()
         let host = try host(cluster)
         try cluster.configure(
@@ -48,10 +48,10 @@ import XMLTree
         #expect(starts(cluster) == 2)
     }
 
-    @Test func theConnectionOutlivesItsHost() throws {
+    @Test func connectionFailsOverWithoutRestartingResourcesWhenItsHostCrashes() throws {
         let cluster = try cluster()
         let host = try host(cluster)
-        cluster.crashRemoteLines(of: host, address)
+        cluster.crashRemoteConnections(of: host, address)
         cluster.crash(host)
         cluster.run(.seconds(5))
         #expect(try self.host(cluster) == 3 - host)
@@ -60,18 +60,18 @@ import XMLTree
     }
 
     @Test(arguments: ["10s", ""])
-    func aLostDaemonIsNoticedAtOnceAndConnectedAgain(monitor: String) throws {
+    func connectionIsRestoredWithoutRestartingResourcesAfterRemoteDaemonCrash(monitor: String) throws {
         let cluster = try cluster(monitor: monitor)
         cluster.crashRemote(address, machine: false)
         cluster.run(.seconds(3))
-        #expect(cluster.remotes[address]?.lines.isEmpty == true)
+        #expect(cluster.remotes[address]?.connections.isEmpty == true)
         cluster.remotes[address]?.isUp = true
         cluster.run(.seconds(3))
-        #expect(cluster.remotes[address]?.lines.count == 1)
+        #expect(cluster.remotes[address]?.connections.count == 1)
         #expect(starts(cluster) == 1 && active(cluster) == ["web"])
     }
 
-    @Test func whoStaysAwayIsTriedTwiceAndThenLeftAlone() throws {
+    @Test func unreachableRemoteNodeIsNoLongerRetriedAndItsResourceMoves() throws {
         let cluster = try cluster()
         cluster.crashRemote(address)
         cluster.run(.seconds(60))
@@ -82,7 +82,7 @@ import XMLTree
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func aDaemonThatEndsIsRelievedFirst() throws {
+    @Test func remoteShutdownRequestMovesResourcesAwayAndDisconnects() throws {
         let cluster = try cluster()
         for _ in 0..<3 { cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address) }
         cluster.remotes[address]?.isUp = false
@@ -92,7 +92,7 @@ import XMLTree
                 == 1)
         #expect(active(cluster).isEmpty)
         #expect(cluster.nodes.contains { $0.active == ["web"] })
-        #expect(cluster.remotes[address]?.lines.isEmpty == true)
+        #expect(cluster.remotes[address]?.connections.isEmpty == true)
         #expect(cluster.remotes[address]?.told.first?["lrmd_ipc_op"] == "shutdown_ack")
     }
 
@@ -105,7 +105,7 @@ import XMLTree
     private func fencings(_ cluster: TestCluster) -> Int { cluster.operations.count { $0.hasSuffix(" fences r1") } }
 
     @Test(arguments: [1, 5, 20, 3000], [0, 4, 15])
-    func aDaemonThatExitsAtOnceIsFencedOnce(fencing: Int, scheduling: Int) throws {
+    func remoteDaemonThatExitsWithoutWaitingIsFencedOnce(fencing: Int, scheduling: Int) throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         cluster.fenceBehavior = { _ in (0, .milliseconds(fencing)) }
         cluster.scheduleDuration = .milliseconds(scheduling)
@@ -116,7 +116,7 @@ import XMLTree
         #expect(fencings(cluster) == 1)
     }
 
-    @Test func theNodeIsConnectedAgainAfterItsReboot() throws {
+    @Test func remoteNodeIsReconnectedAfterItIsFencedAndReboots() throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         stopDaemon(cluster)
         cluster.run(.seconds(5))
@@ -128,7 +128,7 @@ import XMLTree
 
     /// The first transition is replaced while `web` is starting elsewhere, and `mail` has yet to follow it.
     @Test(arguments: [true, false], [true, false])
-    func laterTransitionsDoNotWaitForANodeThatHasShutDown(daemonWaits: Bool, losesDC: Bool) throws {
+    func laterTransitionsDoNotWaitForRemoteNodeThatHasShutDown(daemonWaits: Bool, losesDC: Bool) throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         try cluster.configure(1, "<primitive id='mail' class='ocf' provider='test' type='Service'/>", in: .resources)
         for constraint in [
@@ -156,7 +156,7 @@ import XMLTree
         #expect(active(cluster) == ["mail", "web"])
     }
 
-    @Test func aShutdownRequestDoesNotOutliveTheHostOfTheConnection() throws {
+    @Test func remoteShutdownRequestIsDiscardedWhenTheConnectionHostIsLost() throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         let host = try host(cluster)
         cluster.behavior = { $0 == "r1" && $2 == "stop" ? (0, .seconds(3)) : nil }
@@ -186,7 +186,7 @@ import XMLTree
         return cluster.remotes[address]?.told.dropFirst(before).last
     }
 
-    @Test func anAgentSetsAndReadsAttributesThere() throws {
+    @Test func clientOnRemoteNodeCanSetAndQueryAttributes() throws {
         let cluster = try cluster()
         let set = XMLElement("x", ["task": "update", "attr_name": "colour", "attr_value": "blue"])
         let answer = ask(cluster, "attrd", set)
@@ -197,7 +197,7 @@ import XMLTree
         #expect(node?["attr_host"] == "r1" && node?["attr_value"] == "blue")
     }
 
-    @Test func theConfigurationCanBeReadAndChangedThere() throws {
+    @Test func clientOnRemoteNodeCanReadAndModifyTheCIB() throws {
         let cluster = try cluster()
         let query = XMLElement(
             "x", ["cib_op": "cib_query", "cib_section": "//nvpair[@name='server']", "cib_callopt": "2"])
@@ -215,7 +215,7 @@ import XMLTree
     }
 
     /// The programs there say that they are root's.
-    @Test func accessRulesSeeAUserWithTheNameOfTheNode() throws {
+    @Test func aclsTreatRemoteClientsAsTheUserNamedAfterTheRemoteNode() throws {
         let cluster = try cluster()
         try cluster.configure(
             1,
@@ -240,7 +240,7 @@ import XMLTree
         #expect(ask(cluster, "cib_rw", large)?["lrmd_ipc_op"] == "destroy")
     }
 
-    @Test func whatIsNotAnsweredIsEnded() throws {
+    @Test func remoteClientSessionToTheSchedulerIsClosed() throws {
         let cluster = try cluster()
         let answer = ask(cluster, "pengine", XMLElement("x", ["crm_task": "pe_calc"]))
         #expect(answer?["lrmd_ipc_op"] == "destroy")

@@ -35,7 +35,7 @@ import XMLTree
         return .setAttribute(change)
     }
 
-    @Test func longNamesAndValuesAreRefused() {
+    @Test func overlongNamesAndValuesAreRejected() {
         for request in [
             attribute(large, nil), attribute("a", large + large), .fence(node: large, action: .off),
             .forgetFencing(node: large),
@@ -47,7 +47,7 @@ import XMLTree
     }
 
     @Test(arguments: [("n1", true), ("n1", false), ("unknown", false)])
-    func attributesHaveATotalLimit(node: String, isPrivate: Bool) {
+    func totalSizeOfNodeAttributesIsLimited(node: String, isPrivate: Bool) {
         let message = (0..<200).lazy.compactMap {
             refusal(attribute("a\($0)", large, node: node, isPrivate: isPrivate))
         }.first { _ in true }
@@ -56,18 +56,18 @@ import XMLTree
         #expect(refusal(attribute("b", "1", node: node, isPrivate: isPrivate)) == nil)
     }
 
-    @Test func registeredDevicesHaveATotalLimit() {
+    @Test func totalSizeOfRegisteredFenceDevicesIsLimited() {
         let messages = (0..<18).map {
             refusal(.registerFencing(.fenceDevice("f\($0)", agent: "a", parameters: [("p", large)])))
         }
         #expect(messages.first == .some(nil) && messages[17]?.contains("limit") == true)
     }
 
-    @Test func aChangeIsRehearsedBeforeItIsSent() {
+    @Test func invalidCIBChangeIsRejectedBeforeItIsSentToOtherNodes() {
         #expect(refusal(.changeCIB([.create(XMLElement("a"), in: .section(.resources))], expectedVersion: nil)) != nil)
     }
 
-    @Test func aChangeMayBuildOnOneThatIsUnderWay() {
+    @Test func cibChangeMayDependOnAnEarlierChangeStillInFlight() {
         let ids = [
             CIBOperation.create(XMLElement("cluster_property_set", ["id": "o"])),
             .create(XMLElement("nvpair", ["id": "p", "name": "a", "value": "1"]), in: .xpath("//*[@id='o']")),

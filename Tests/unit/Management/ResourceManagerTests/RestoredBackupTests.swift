@@ -29,7 +29,7 @@ import XMLTree
         }
     }
 
-    @Test func itsStatusIsNotBelieved() throws {
+    @Test func statusSectionOfRestoredBackupIsIgnored() throws {
         let (cluster, backup) = try movedPair()
         let before = cluster.operations.count
         replace(backup, cluster)
@@ -40,7 +40,7 @@ import XMLTree
         #expect(cluster[1].document.transientAttribute("standby", of: NodeID(1)) == "on")
     }
 
-    @Test func oneWithoutStatusChangesNothing() throws {
+    @Test func restoringBackupWithEmptyStatusKeepsNodesOnlineAndResourcesRunning() throws {
         let (cluster, original) = try movedPair()
         var backup = original
         backup.children.removeAll { $0.name == "status" }
@@ -51,7 +51,7 @@ import XMLTree
         #expect(cluster.nodes.map(\.active) == [[], ["web"]])
     }
 
-    @Test func aNodeOfAnotherClusterRenamesNothing() throws {
+    @Test func restoringBackupWithSwappedNodeNamesRenamesNoNode() throws {
         let (cluster, original) = try movedPair()
         var backup = original
         let other = backup.compact().replacing("\"n1\"", with: "\"x\"").replacing("\"n2\"", with: "\"n1\"")
@@ -64,7 +64,7 @@ import XMLTree
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func whatItDoesNotKnowIsStopped() throws {
+    @Test func resourcesMissingFromTheRestoredBackupAreStopped() throws {
         let (cluster, original) = try movedPair()
         var backup = original
         let resources = try #require(backup.children[0].childIndex("resources"))
@@ -74,7 +74,7 @@ import XMLTree
         #expect(cluster.nodes.allSatisfy { $0.active.isEmpty })
     }
 
-    @Test func aFilesStatusCountsNothing() throws {
+    @Test func statusInTheCIBFileIsIgnoredAtStartupAndResourcesAreProbed() throws {
         let (former, backup) = try movedPair()
         #expect(former.nodes[0].active.isEmpty)
         let cluster = TestCluster(2)

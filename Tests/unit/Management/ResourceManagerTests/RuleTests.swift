@@ -18,7 +18,7 @@ import XMLTree
 
     /// The cluster's clock begins in November 2023.
     @Test(arguments: [("2099-01-01", 1), ("2020-01-01", 2)])
-    func aSetOfOptionsCountsWhileItsRuleHolds(start: String, attempts: Int) throws {
+    func clusterOptionSetAppliesOnlyWhileItsDateRuleMatches(start: String, attempts: Int) throws {
         let cluster = TestCluster(1)
         cluster.start(1)
         cluster.run(.seconds(2))
@@ -33,7 +33,7 @@ import XMLTree
         #expect(cluster.operations.filter { $0 == "n1 web start" }.count == attempts)
     }
 
-    @Test func aRuleKeepsAFenceDeviceFromANode() throws {
+    @Test func locationRuleRestrictsWhichNodesUseTheFenceDevice() throws {
         let cluster = TestCluster(3)
         for node in 1...3 { cluster.start(node) }
         cluster.run(.seconds(1))

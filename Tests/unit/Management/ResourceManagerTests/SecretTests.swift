@@ -15,7 +15,7 @@ import Testing
         #expect(cluster.response(node, id) == .done)
     }
 
-    @Test func allMembersHaveTheSame() {
+    @Test func secretUpdatesAndDeletionsReachAllMembersIncludingLateJoiners() {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.seconds(2))
@@ -34,7 +34,7 @@ import Testing
         #expect(values(cluster) == [[nil], [nil]])
     }
 
-    @Test func theyAreForRootAlone() {
+    @Test func nonRootUserCannotSetOrSyncSecrets() {
         let cluster = TestCluster(1)
         cluster.start(1)
         cluster.run(.seconds(2))
@@ -49,7 +49,7 @@ import Testing
         #expect(values(cluster) == [[]])
     }
 
-    @Test func agentsGetThemInTheirPlaces() {
+    @Test func secretPlaceholdersAreReplacedInAgentEnvironmentAndInput() {
         var call = AgentInvocation(
             executables: [], environment: [.init("OCF_RESKEY_passwd", "lrm://"), .init("OCF_RESKEY_user", "me")],
             standardInput: Array("action=off\npasswd=lrm://\nurl=x=lrm://y\n".utf8), timeout: .seconds(1))
@@ -64,7 +64,7 @@ import Testing
         #expect(other.reveal { _ in nil } == nil)
     }
 
-    @Test func nothingPrintsThem() {
+    @Test func secretValueNeverAppearsInStringDescriptions() {
         let secret = Secret(resource: "d", parameter: "p", value: "open-sesame", changed: WallTime(seconds: 1))
         #expect(
             !"\(secret) \([secret]) \(ResourceManagerNode.Effect.storeSecret(secret, isCopy: true, for: nil))".contains(

@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test(arguments: ["suicide", "fence"])
-    func whoLosesQuorumHasItselfFenced(policy: String) throws {
+    func nodeThatLosesQuorumFencesItselfWhenNoQuorumPolicyIsFence(policy: String) throws {
         let cluster = try cluster(3, option: "no-quorum-policy", policy)
         // The others do not get through to the device.
         var callers: [String] = []
@@ -37,7 +37,7 @@ import Testing
         #expect(cluster.nodes[0].manager == nil)
     }
 
-    @Test func whoNeverHadQuorumIsLeftAlone() throws {
+    @Test func nodeThatNeverHadQuorumDoesNotFenceItself() throws {
         let cluster = try cluster(3, option: "no-quorum-policy", "suicide")
         for node in 1...3 { cluster.crash(node) }
         cluster.run(.seconds(1))
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test(arguments: [("panic", true), ("stop", false)])
-    func whoLivesOnAfterItsFencingDoesAsConfigured(reaction: String, resetsMachine: Bool) throws {
+    func nodeThatSurvivesItsOwnFencingFollowsFencingReaction(reaction: String, resetsMachine: Bool) throws {
         let cluster = try cluster(2, option: "fencing-reaction", reaction)
         cluster.fencingCutsOff = true
         cluster.request(2, .fence(node: "n1", action: .reboot))

@@ -29,7 +29,7 @@ import XMLTree
         return state?.child("lrm")?.child("lrm_resources")?.children.first { $0.id == "web" }?["shutdown-lock"]
     }
 
-    @Test func theResourceComesBackWithItsNode() throws {
+    @Test func lockedResourceStaysStoppedAndRestartsWhenItsNodeReturns() throws {
         let cluster = try clusterWithoutFirstNode()
         #expect(cluster.nodes[0].active.isEmpty && cluster.nodes[1].active.isEmpty)
         #expect(lock(cluster)?.hasPrefix("17") == true)
@@ -45,7 +45,7 @@ import XMLTree
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func onceBackItGoesWhereItIsWantedMore() throws {
+    @Test func lockedResourceStartsOnItsReturningNodeThenMovesToThePreferredNode() throws {
         let cluster = try clusterWithoutFirstNode()
         try cluster.configure(
             2, "<rsc_location id=\"away\" rsc=\"web\" node=\"n2\" score=\"500\"/>", in: .constraints)
@@ -59,7 +59,7 @@ import XMLTree
 
     /// If the configuration changes or the lock expires while the node is starting, the resources that run there stay known.
     @Test(arguments: ["0", "8s"])
-    func whatStartsIsNotForgotten(_ limit: String) throws {
+    func lockIsKeptWhileTheResourceIsStartingOnItsReturningNode(_ limit: String) throws {
         let cluster = try clusterWithoutFirstNode(limit: limit)
         cluster.behavior = { _, _, operation in operation == "start" ? (0, .seconds(6)) : nil }
         let before = cluster.operations.count
@@ -76,7 +76,7 @@ import XMLTree
         #expect(lock(cluster) == "0" && cluster.violations.isEmpty)
     }
 
-    @Test func whoIsLostLocksNothing() throws {
+    @Test func crashedNodeDoesNotLockItsResources() throws {
         let cluster = try clusterWithoutFirstNode()
         cluster.start(1)
         cluster.run(.seconds(5))
@@ -92,7 +92,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"])
     }
 
-    @Test func aRefreshOfThatNodeFreesIt() throws {
+    @Test func refreshReleasesTheLockOnlyWhenItNamesTheLockedNode() throws {
         let cluster = try clusterWithoutFirstNode()
         cluster.request(2, .refresh(resource: "web", node: nil))
         cluster.run(.seconds(2))
@@ -102,7 +102,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"])
     }
 
-    @Test func theLimitFreesIt() throws {
+    @Test func lockExpiresAfterShutdownLockLimit() throws {
         let cluster = try clusterWithoutFirstNode(limit: "1min")
         cluster.run(.seconds(40))
         #expect(cluster.nodes[1].active.isEmpty)

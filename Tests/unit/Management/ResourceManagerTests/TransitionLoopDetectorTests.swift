@@ -56,8 +56,7 @@ import TransitionGraph
         return controller
     }
 
-    @Test("a plan that has no effect is made ever more slowly, and the log says so")
-    func slowsDown() {
+    @Test func repeatedIdenticalTransitionsBackOffExponentiallyAndLogWarnings() {
         var controller = activeController()
         for _ in 1...4 {
             let effects = step(&controller, plan("a"))
@@ -73,15 +72,13 @@ import TransitionGraph
         }
     }
 
-    @Test("plans that come in turns are noticed too")
-    func noticesCycles() {
+    @Test func alternatingTransitionsAreDetectedAsLoop() {
         var controller = activeController()
         let effects = (1...8).flatMap { step(&controller, plan($0 % 2 == 0 ? "a" : "b")) }
         #expect(pauses(effects) == [.seconds(1)])
     }
 
-    @Test("news ends the waiting at once")
-    func newsCounts() {
+    @Test func urgentEventCancelsAndResetsTheBackoff() {
         var controller = activeController()
         for _ in 1...5 { _ = step(&controller, plan("a")) }
         let effects = step(&controller, plan("a"), isNews: true)
@@ -90,8 +87,7 @@ import TransitionGraph
         #expect(pauses(step(&controller, plan("a"))) == [])
     }
 
-    @Test("different plans, and plans that come to an end, do not count")
-    func progressIsNoRepetition() {
+    @Test func distinctOrConvergingTransitionsCauseNoBackoff() {
         var controller = activeController()
         for number in 1...20 { #expect(pauses(step(&controller, plan("r\(number)"))) == []) }
         for _ in 1...10 {
@@ -100,8 +96,7 @@ import TransitionGraph
         }
     }
 
-    @Test("what fails again and again is recovered ever more slowly, a new failure at once")
-    func pacesFailures() {
+    @Test func recoveryFromRepeatedFailureBacksOffButNewFailureIsRecoveredImmediately() {
         var repetition = TransitionLoopDetector()
         var now = Instant.origin
         /// Whether the failure is news, and how long its recovery waits.

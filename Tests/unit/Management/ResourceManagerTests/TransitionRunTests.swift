@@ -32,7 +32,7 @@ import XMLTree
         return taken
     }
 
-    @Test func anActionIsReadyWhenAllItsInputsAreDone() {
+    @Test func actionIsReadyWhenAllItsInputsAreDone() {
         var run = TransitionRun(id: 1, graph: graph([[], [], [1, 2], [3]]))
         #expect(take(&run) == [1, 2])
         run.confirm(.init(1))
@@ -48,7 +48,7 @@ import XMLTree
     }
 
     /// In a switch of many services each would else be away for as long as the first monitors of all those before it take.
-    @Test func aStartGoesBeforeAMonitorThatHasWaitedLonger() {
+    @Test func startRunsBeforeRecurringMonitorThatWasQueuedEarlier() {
         var graph = graph([[], [], []])
         graph.actions[0].operation = "monitor"
         graph.actions[0].attributes = [.init("CRM_meta_interval", "10000")]
@@ -57,7 +57,7 @@ import XMLTree
     }
 
     /// 2 and 3 tell that 1 is over, and 4 needs what 1 was to do.
-    @Test func aFailureIsToldOfAndNothingElseFollows() {
+    @Test func onlyNotificationsRunAfterTheirActionFails() {
         var graph = graph([[], [1], [2], [2]])
         for index in 1...2 { graph.synapses[index].priority = 1_000_000 }
         var run = TransitionRun(id: 1, graph: graph)
@@ -70,7 +70,7 @@ import XMLTree
         #expect(take(&run) == [] && run.isFinished)
     }
 
-    @Test func aFailureHoldsBackWhatDependsOnIt() {
+    @Test func failedActionBlocksItsDependents() {
         var run = TransitionRun(id: 1, graph: graph([[], [1], []]))
         #expect(take(&run) == [1, 3])
         run.fail(.init(1))
@@ -80,7 +80,7 @@ import XMLTree
         #expect(run.states == [.failed, .waiting, .done])
     }
 
-    @Test func whoWaitsForAnotherGraphKeepsHisTurn() {
+    @Test func actionsBlockedByAnotherTransitionRunInOrderOnceReleased() {
         var run = TransitionRun(id: 1, graph: graph([[], [], []]))
         let limits = ActionLimits(run: run, options: ClusterOptions(), loads: NodeLoads(), memberCount: 2)
         let taken = run.takeNext(within: limits, obstacle: { $0.id.rawValue < 3 ? 7 : nil })
@@ -93,7 +93,7 @@ import XMLTree
         #expect(take(&run) == [1, 2])
     }
 
-    @Test func anInputThatTheGraphDoesNotHoldIsNeverDone() {
+    @Test func actionWithAnInputMissingFromTheGraphNeverRuns() {
         var run = TransitionRun(id: 1, graph: graph([[99]]))
         #expect(take(&run).isEmpty)
         #expect(run.isFinished)
@@ -101,7 +101,7 @@ import XMLTree
         #expect(take(&run).isEmpty)
     }
 
-    @Test func limitsHoldForClusterAndNode() {
+    @Test func batchLimitAndNodeActionLimitCapConcurrentActions() {
         var run = TransitionRun(
             id: 1, graph: graph(Array(repeating: [], count: 100), settings: [.init("batch-limit", "5")]))
         #expect(take(&run) == [1, 2, 3, 4, 5])
@@ -116,7 +116,7 @@ import XMLTree
         #expect(take(&unlimited) == [2 * limit + 1])
     }
 
-    @Test func aNodeLeavesWhenItHasNothingToDo() {
+    @Test func nodeShutdownWaitsForAllOtherActionsOnThatNode() {
         var plan = graph([[], [], []])
         plan.actions[1].operation = "do_shutdown"
         plan.actions[1].kind = .cluster
@@ -129,7 +129,7 @@ import XMLTree
         #expect(take(&run) == [2])
     }
 
-    @Test func whoCarriesTheGraphOutLeavesLast() {
+    @Test func dcShutdownRunsAfterAllOtherActions() {
         var plan = graph([[], [], [1]])
         plan.actions[1].operation = "do_shutdown"
         plan.actions[1].kind = .cluster
@@ -142,7 +142,7 @@ import XMLTree
         #expect(take(&run) == [2])
     }
 
-    @Test func aBusyMachineGetsFewerActions() {
+    @Test func higherNodeLoadLowersTheActionLimit() {
         func count(_ loads: [String: LoadLevel], members: Int) -> Int {
             var run = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
             return take(&run, loads: loads, memberCount: members).count
@@ -154,14 +154,14 @@ import XMLTree
     }
 
     @Test(arguments: [(1.9, LoadLevel.negligible), (2, .noticeable), (2.6, .moderate), (3.3, .high)])
-    func loadIsMeasuredByTheThreshold(average: Double, level: LoadLevel) {
+    func loadLevelDependsOnLoadAverageCPUCountAndThreshold(average: Double, level: LoadLevel) {
         #expect(LoadLevel(average: average, processors: 2, threshold: 0.8) == level)
         #expect(LoadLevel(average: average * 0.3, processors: 1, threshold: 0.8) == level)
     }
 }
 
-@Suite struct ControllerTableTests {
-    @Test func resourcesThatNameEachOtherAreOneComponent() throws {
+@Suite struct ControllerBookkeepingTests {
+    @Test func resourcesLinkedByConstraintsOrParentsFormOneDependencyComponent() throws {
         let configuration = try XMLElement(
             parsing: """
                 <configuration><resources><primitive id="a"/><primitive id="b"/><primitive id="c"/>
@@ -180,7 +180,7 @@ import XMLTree
         #expect(dependencies.component(of: "deleted") != dependencies.component(of: "web"))
     }
 
-    @Test func theBootstrapSetWinsOverOthers() throws {
+    @Test func cibBootstrapOptionsOverrideOtherPropertySets() throws {
         let document = try CIBDocument(
             XMLElement(
                 parsing: """
@@ -197,7 +197,7 @@ import XMLTree
         #expect(options.fencingMaxAttempts == 10)
     }
 
-    @Test func failCountsGrowToInfinityAndNoFurther() throws {
+    @Test func failCountIncrementsPerFailureAndSaturatesAtInfinity() throws {
         var document = CIBDocument()
         func fail(_ operation: String, _ interval: Duration, isFatal: Bool = true, ignored: Bool = false) throws {
             let report = ActionReport(

@@ -30,7 +30,7 @@ import XMLTree
         cluster.nodes.dropFirst().contains { $0.active.contains("web") }
     }
 
-    @Test func aLostNodeIsOffAfterThatTime() throws {
+    @Test func lostNodeCountsAsFencedAfterTheWatchdogTimeout() throws {
         let cluster = try cluster(3)
         cluster.crash(1)
         cluster.run(.seconds(11))
@@ -40,7 +40,7 @@ import XMLTree
         #expect(cluster.nodes[1].events.contains { $0.name == "fencing-succeeded" })
     }
 
-    @Test func whoIsHeardAgainInTimeIsNot() throws {
+    @Test func nodeThatRejoinsBeforeTheWatchdogTimeoutIsNotFenced() throws {
         let cluster = try cluster(3)
         cluster.cut(1)
         cluster.run(.seconds(4))
@@ -52,7 +52,7 @@ import XMLTree
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func whoCannotStopAServiceIsToldToResetItself() throws {
+    @Test func failedStopMakesTheNodeResetItself() throws {
         let cluster = try cluster(3)
         cluster.behavior = { node, resource, operation in
             node == "n1" && resource == "web" && operation == "stop" ? (1, .milliseconds(10)) : nil
@@ -70,7 +70,7 @@ import XMLTree
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func theWaitStartsAgainWhenTheNodeWasBackMeanwhile() throws {
+    @Test func watchdogWaitRestartsWhenTheNodeRejoinsAndIsLostAgain() throws {
         let cluster = try cluster(3)
         cluster.cut(1)
         cluster.run(.seconds(4))
@@ -83,7 +83,7 @@ import XMLTree
         #expect(cluster.nodes[1].events.contains { $0.name == "fencing-succeeded" })
     }
 
-    @Test func aWaitThatLostItsMajorityProvesNothing() throws {
+    @Test func watchdogFencingDoesNotSucceedIfTheMajorityIsLostWhileWaiting() throws {
         let cluster = try cluster(3)
         cluster.crash(1)
         cluster.run(.seconds(4))
@@ -93,7 +93,7 @@ import XMLTree
     }
 
     @Test(arguments: [("9s", true), ("9999ms", true), ("10s", false), ("-1", false), ("0", false)])
-    func aTimeoutThatIsTooShortIsRefused(value: String, isRefused: Bool) throws {
+    func stonithWatchdogTimeoutBelowTheMinimumIsRejected(value: String, isRefused: Bool) throws {
         let cluster = try cluster(3)
         let pair = XMLElement("nvpair", ["id": "o-1", "value": value])
         let id = cluster.request(2, .changeCIB([.modify(pair, in: .section(.clusterOptions))], expectedVersion: nil))
@@ -106,7 +106,7 @@ import XMLTree
     }
 
     /// As when a quorum device is added to a running cluster, and taken away again.
-    @Test func longerTimeoutsInCorosyncConfLengthenTheWait() throws {
+    @Test func longerTimeoutsInCorosyncConfExtendTheWatchdogWait() throws {
         let cluster = try cluster(3)
         for wait in [70, 11] {
             let limits = WatchdogLimits(
@@ -120,7 +120,7 @@ import XMLTree
         #expect(runsElsewhere(cluster))
     }
 
-    @Test func aRemoteNodeHasNoWatchdogUnlessItIsListed() {
+    @Test func remoteNodeCannotBeWatchdogFencedByDefault() {
         var fencing = FencingConfiguration(nodes: [.init(name: "n1", number: 1), .init(name: "far")])
         fencing.watchdogResetWait = .seconds(10)
         #expect(fencing.canFence("n1", from: ["n2"], hasMajority: true))
@@ -128,7 +128,7 @@ import XMLTree
     }
 
     /// Half of the votes may be on the other side as well.
-    @Test func onePairedNodeNeverCountsOnIt() throws {
+    @Test func twoNodeClusterDoesNotRecoverResourcesByWatchdogFencing() throws {
         let cluster = try cluster(2)
         cluster.crash(1)
         cluster.run(.seconds(60))

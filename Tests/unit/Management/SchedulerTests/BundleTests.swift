@@ -26,8 +26,7 @@ import XMLTree
                 options: SchedulerOptions(collectsScores: true, collectsUtilization: true)))
     }
 
-    @Test("in an opt-in cluster a connection has a score on the nodes of containers: that it may never be there")
-    func connectionsInOptInClusters() throws {
+    @Test func optInClusterBansBundleConnectionsFromOtherBundleNodes() throws {
         let option = #"<nvpair id="o2" name="symmetric-cluster" value="false"/>"#
         func scores(_ output: SchedulerOutput) -> [String] {
             output.scores.map(\.text).filter { $0.contains(" b-1 allocation score on b-0: -INFINITY") }
@@ -36,8 +35,7 @@ import XMLTree
         #expect(try scores(decide(options: "")).isEmpty)
     }
 
-    @Test("the nodes in containers have no capacities to show")
-    func capacities() throws {
+    @Test func bundleNodesAreOmittedFromTheCapacityOutput() throws {
         let output = try decide(options: "")
         let shown = output.scores.map(\.text).filter { $0.contains(" capacity:") }
         #expect(shown == ["Original: n1 capacity:", "Remaining: n1 capacity:"])
@@ -45,8 +43,7 @@ import XMLTree
 
     private let address = #"<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>"#
 
-    @Test("what is allowed everywhere by a rule is not probed in containers")
-    func probesInContainers() throws {
+    @Test func resourceAllowedEverywhereByRuleIsNotProbedOnBundleNodes() throws {
         let output = try decide(
             options: "", resources: address,
             constraints: """
@@ -57,8 +54,7 @@ import XMLTree
         #expect(probes.map(\.node) == ["n1"])
     }
 
-    @Test("in a circle of colocations a bundle is placed within itself, and gone through again by each part")
-    func circles() throws {
+    @Test func bundleInColocationCycleIsAssignedAgainForEachAddressAndConnection() throws {
         let output = try decide(
             options: "", resources: address,
             constraints: """
@@ -69,8 +65,7 @@ import XMLTree
         #expect(output.scores.filter { $0.text.contains("bundle_assign: b allocation score on n1") }.count == 6)
     }
 
-    @Test("what runs in a bundle can be colocated with the bundle itself")
-    func contentWithItsBundle() throws {
+    @Test func colocatingBundledPrimitiveWithItsOwnBundleStillProducesScores() throws {
         let output = try decide(
             options: "", constraints: #"<rsc_colocation id="c" rsc="p" with-rsc="b" score="INFINITY"/>"#)
         #expect(!output.scores.isEmpty)

@@ -27,8 +27,7 @@ import XMLTree
         output.scores.map(\.text).filter { $0.hasSuffix(end) }
     }
 
-    @Test("of two values of a node attribute in one set the first counts")
-    func firstValue() throws {
+    @Test func firstOfDuplicateNodeAttributesInOneSetWins() throws {
         let output = try decide(
             resources: #"<primitive id="a" class="ocf" provider="pacemaker" type="Dummy"/>"#,
             transient: """
@@ -38,8 +37,7 @@ import XMLTree
         #expect(!scores(output, "a allocation score on n1: 0").isEmpty)
     }
 
-    @Test("a constraint with a lifetime holds until that is over, and the end is a reason for another schedule")
-    func lifetimes() throws {
+    @Test func constraintAppliesUntilItsLifetimeEndsAndSchedulesRecheck() throws {
         // The schedule is of 14 November 2023.
         for (end, first) in [("2023-11-30", "n2"), ("2023-11-01", "n1")] {
             let lifetime = """
@@ -53,8 +51,7 @@ import XMLTree
         }
     }
 
-    @Test("in a set that is kept apart, a clone named by what it clones is kept apart from those after it too")
-    func apartByContent() throws {
+    @Test func antiColocationSetGivesDifferentScoresForTheCloneAndForItsPrimitive() throws {
         let resources = """
             <clone id="c"><primitive id="p" class="ocf" provider="pacemaker" type="Dummy"/></clone>
             <primitive id="a" class="ocf" provider="pacemaker" type="Dummy"/>

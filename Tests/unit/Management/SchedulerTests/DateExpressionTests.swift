@@ -24,7 +24,9 @@ private func evaluation(_ text: String) throws -> (DateEvaluation, Int64?) {
             ("operation='lt'", .malformed, nil), ("operation='odd' start='2026'", .malformed, nil),
             ("start='2026-03-04' end='late'", .malformed, nil),
         ] as [(String, DateEvaluation, Int64?)])
-    func ranges(_ attributes: String, _ judgement: DateEvaluation, _ change: Int64?) throws {
+    func dateRangeYieldsTheExpectedResultAndNextChangeTime(
+        _ attributes: String, _ judgement: DateEvaluation, _ change: Int64?
+    ) throws {
         let result = try evaluation("<date_expression id='d' \(attributes)/>")
         #expect(result.0 == judgement && result.1 == change)
     }
@@ -36,7 +38,7 @@ private func evaluation(_ text: String) throws -> (DateEvaluation, Int64?) {
         ("yeardays='63'", .within), ("weeks='10' weekyears='2026'", .within), ("seconds='1-'", .before),
         ("minutes='x'", .malformed), ("minutes='-'", .malformed), ("minutes=''", .malformed),
     ])
-    func specifications(_ fields: String, _ judgement: DateEvaluation) throws {
+    func dateSpecFieldsAreComparedWithLocalTime(_ fields: String, _ judgement: DateEvaluation) throws {
         let text = "<date_expression id='d' operation='date_spec'><date_spec id='s' \(fields)/></date_expression>"
         #expect(try evaluation(text).0 == judgement)
     }
@@ -45,7 +47,7 @@ private func evaluation(_ text: String) throws -> (DateEvaluation, Int64?) {
         ("days='1'", DateEvaluation.within), ("hours='11'", .after), ("weeks='x'", .malformed),
         ("years='9999999999'", .malformed),
     ])
-    func durations(_ fields: String, _ judgement: DateEvaluation) throws {
+    func durationDeterminesTheEndOfTheDateRange(_ fields: String, _ judgement: DateEvaluation) throws {
         let text =
             "<date_expression id='d' operation='in_range' start='2026-03-04'><duration id='u' \(fields)/></date_expression>"
         #expect(try evaluation(text).0 == judgement)
@@ -54,7 +56,7 @@ private func evaluation(_ text: String) throws -> (DateEvaluation, Int64?) {
 
 /// Fuzzes rule evaluation and the parsing of times, numbers and scores with arbitrary input.
 @Suite struct RuleFuzzTests {
-    @Test func anyRuleIsEvaluated() {
+    @Test func randomRulesAndValuesAreEvaluatedWithoutCrashing() {
         var random = SeededGenerator(seed: 11)
         func pick(_ words: [String]) -> String { words[Int(random.next() % UInt64(words.count))] }
         let texts = [

@@ -52,8 +52,8 @@ import XMLTree
         return try XMLElement(parsing: text)
     }
 
-    @Test("sums and walks come to the same scores and actions", arguments: [false, true])
-    func sums(inGroups: Bool) throws {
+    @Test(arguments: [false, true])
+    func directSumAndFullTraversalGiveTheSameColocationScoresAndActions(inGroups: Bool) throws {
         for shape in Self.shapes {
             for colocations in Self.colocations {
                 for preferences in Self.preferences {

@@ -32,8 +32,7 @@ import XMLTree
         <rsc_order id="o1" first="one" then="two"/><rsc_order id="o2" first="two" then="one"/>
         """
 
-    @Test("orderings that contradict each other are named, and the other resources start")
-    func contradictions() throws {
+    @Test func orderingCycleIsReportedAndUnrelatedResourcesStillStart() throws {
         let output = try schedule(contradiction)
         #expect(output.graph.actions.contains { $0.operationKey == "three_start_0" })
         #expect(!output.graph.actions.contains { $0.operationKey == "one_start_0" || $0.operationKey == "two_start_0" })
@@ -42,15 +41,14 @@ import XMLTree
             output.notices.contains { $0.message.contains("one_start_0") && $0.message.contains("two_start_0") })
     }
 
-    @Test("a caller that compares gets the graph with what can never run")
-    func keeps() throws {
+    @Test func pacemakerCompatibleModeKeepsActionsBlockedByAnOrderingCycle() throws {
         let output = try schedule(contradiction, keeping: true)
         #expect(output.graph.actions.contains { $0.operationKey == "one_start_0" })
         #expect(!output.graph.stalledSynapses().isEmpty)
     }
 
-    @Test("times at the ends of their range", arguments: ["9223372036854775807", "-9223372036854775808", "x", ""])
-    func times(text: String) throws {
+    @Test(arguments: ["9223372036854775807", "-9223372036854775808", "x", ""])
+    func extremeOrInvalidTimestampsDoNotCrashTheScheduler(text: String) throws {
         let output = try schedule(
             "",
             state: """
@@ -66,8 +64,7 @@ import XMLTree
         #expect(!output.placement.isEmpty)
     }
 
-    @Test("the second resource with an id and the second node with a name are ignored, and said")
-    func duplicates() throws {
+    @Test func duplicateResourceIDAndNodeNameAreIgnoredAndReported() throws {
         let primitive = "<primitive id='web' class='ocf' provider='pacemaker' type='Dummy'/>"
         let text = """
             <cib><configuration><crm_config/><nodes><node id='1' uname='a'/><node id='2' uname='a'/></nodes>

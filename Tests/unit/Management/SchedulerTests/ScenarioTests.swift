@@ -29,16 +29,16 @@ struct Scenario: CustomTestStringConvertible {
 }
 
 @Suite struct ScenarioTests {
-    @Test("each scenario gives its summary and its graph", arguments: Scenario.all)
-    func gives(scenario: Scenario) throws {
+    @Test(arguments: Scenario.all)
+    func scenarioProducesItsExpectedSummaryAndGraph(scenario: Scenario) throws {
         let output = schedule(try scenario.input())
         #expect(output.summary.text == (try scenario.text("expected.summary.txt")))
         let expected = try TransitionGraph(xml: XMLElement(parsing: Array(scenario.text("expected.graph.xml").utf8)))
         #expect(describe(output.graph) == describe(expected))
     }
 
-    @Test("the same input gives the same output", arguments: Scenario.all)
-    func repeats(scenario: Scenario) throws {
+    @Test(arguments: Scenario.all)
+    func sameInputProducesTheSameOutput(scenario: Scenario) throws {
         let input = try scenario.input()
         let (first, second) = (schedule(input), schedule(input))
         #expect(first.graph == second.graph)
@@ -46,14 +46,14 @@ struct Scenario: CustomTestStringConvertible {
         #expect(first.placement == second.placement)
     }
 
-    @Test("a graph survives writing and reading", arguments: Scenario.all)
-    func survives(scenario: Scenario) throws {
+    @Test(arguments: Scenario.all)
+    func transitionGraphRoundTripsThroughXML(scenario: Scenario) throws {
         let graph = schedule(try scenario.input()).graph
         #expect(try TransitionGraph(xml: graph.xml) == graph)
     }
 
-    @Test("a scenario says what it is about", arguments: Scenario.all)
-    func explains(scenario: Scenario) throws {
+    @Test(arguments: Scenario.all)
+    func everyScenarioHasReadmeWithTitle(scenario: Scenario) throws {
         #expect(try scenario.text("README.md").hasPrefix("# "))
     }
 

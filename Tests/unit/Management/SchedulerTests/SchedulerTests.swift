@@ -12,15 +12,14 @@ import XMLTree
     }
 
     @Test(
-        "an empty document gives an empty graph", arguments: ["<cib/>", "<cib><configuration/><status/></cib>", "<x/>"])
-    func acceptsNothing(text: String) throws {
+        arguments: ["<cib/>", "<cib><configuration/><status/></cib>", "<x/>"])
+    func emptyCIBProducesAnEmptyGraph(text: String) throws {
         let result = try output(text)
         #expect(result.graph.actions.isEmpty)
         #expect(result.placement.isEmpty)
     }
 
-    @Test("what cannot be understood is left out with a notice")
-    func reports() throws {
+    @Test func invalidResourcesAreSkippedAndReported() throws {
         let result = try output(
             """
             <cib have-quorum="1"><configuration><crm_config/><nodes><node id="1" uname="alpha"/></nodes><resources>
@@ -33,8 +32,7 @@ import XMLTree
         #expect(result.notices.contains { $0.message.contains("missing") })
     }
 
-    @Test("the digest of parameters does not depend on meta-attributes")
-    func digests() {
+    @Test func parameterDigestIgnoresMetaAttributesExceptTheRecurringTimeout() {
         let plain = OperationDigest.of(attributes: [:])
         #expect(plain == "f2317cad3d54cec5d7d7aa7d0bf35cf8")
         #expect(OperationDigest.of(attributes: ["CRM_meta_timeout": "20000"]) == plain)
@@ -43,8 +41,7 @@ import XMLTree
         #expect(OperationDigest.of(attributes: recurring) == "4811cef7f7f94e3a35a70be7916cb2fd")
     }
 
-    @Test("scores are read as written")
-    func parsesScores() {
+    @Test func scoresAreParsedAndClampedToInfinity() {
         #expect(TextValue.score("INFINITY") == .infinity)
         #expect(TextValue.score("-INFINITY") == .minusInfinity)
         #expect(TextValue.score("20") == Score(20))
@@ -52,8 +49,7 @@ import XMLTree
         #expect(TextValue.score("twenty") == nil)
     }
 
-    @Test("a configuration without fencing starts nothing and says why")
-    func wantsFencing() throws {
+    @Test func missingFenceDeviceBlocksAllStartsAndReportsAnError() throws {
         let result = try output(
             """
             <cib have-quorum="1"><configuration><crm_config/><nodes><node id="1" uname="alpha"/></nodes><resources>

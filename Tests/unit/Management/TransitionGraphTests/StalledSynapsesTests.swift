@@ -18,35 +18,30 @@ import XMLTree
             })
     }
 
-    @Test("a graph in order has nothing that stalls")
-    func sound() {
+    @Test func acyclicGraphHasNoStalledSynapses() {
         #expect(graph([1: [], 2: [1], 3: [1, 2], 4: []]).stalledSynapses() == [])
         #expect(TransitionGraph().stalledSynapses() == [])
     }
 
-    @Test("actions may be numbered as one likes")
-    func farApart() {
+    @Test func sparseAndNegativeActionIDsAreSupported() {
         let far = 9_000_000_000
         let graph = graph([-5: [], 7: [-5], far: [7, far + 1], far + 1: [far]])
         #expect(graph.stalledSynapses() == [2, 3])
         #expect(graph.document() == Array(graph.xml.formatted().utf8))
     }
 
-    @Test("a circle stalls with all that waits for it, and is named once")
-    func cycle() {
+    @Test func cycleStallsItsDependentsAndIsReportedOnce() {
         let graph = graph([1: [], 2: [1, 4], 3: [2], 4: [3], 5: [4], 6: [1]])
         let stalled = graph.stalledSynapses()
         #expect(stalled == [1, 2, 3, 4])
         #expect(graph.obstacles(of: stalled) == [.cycle([ActionID(2), ActionID(4), ActionID(3)])])
     }
 
-    @Test("an action that waits for itself is a circle")
-    func itself() {
+    @Test func actionThatWaitsForItselfIsReportedAsCycle() {
         #expect(graph([1: [1]]).obstacles(of: [0]) == [.cycle([ActionID(1)])])
     }
 
-    @Test("what waits for an action that is nowhere stalls, and the rest of the graph stays")
-    func absent() {
+    @Test func missingInputStallsOnlyItsDependents() {
         var graph = graph([1: [9], 2: [1], 3: []])
         let stalled = graph.stalledSynapses()
         #expect(graph.obstacles(of: stalled) == [.absent(ActionID(9), neededBy: ActionID(1))])
@@ -55,8 +50,7 @@ import XMLTree
         #expect(graph.synapses == [.init(id: 0, actions: [ActionID(3)], inputs: [])])
     }
 
-    @Test("what is reached through a node that is down stalls, and what waits for it")
-    func unreachable() {
+    @Test func actionRoutedThroughOfflineNodeStallsWithItsDependents() {
         var graph = graph([1: [], 2: [1], 3: []])
         graph.actions[0].routerNode = "down"
         graph.actions[2].routerNode = "up"
@@ -67,8 +61,7 @@ import XMLTree
         #expect(graph.synapses(routedThrough: []) == [])
     }
 
-    @Test("an absent action is written and read where that is allowed")
-    func absentInDocument() throws {
+    @Test func graphWithMissingInputActionIsParsedOnlyWhenAllowed() throws {
         var graph = graph([1: [9]])
         graph.absentActions = [
             .init(id: .init(9), kind: .resource, operation: "stop", operationKey: "r9_stop_0", node: "a")

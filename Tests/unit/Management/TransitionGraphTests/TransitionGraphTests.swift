@@ -33,7 +33,7 @@ import XMLTree
 
         """
 
-    @Test func whatWasReadIsWrittenAgain() throws {
+    @Test func graphXMLIsUnchangedAfterParsingAndWriting() throws {
         let graph = try TransitionGraph(xml: XMLElement(parsing: document))
         #expect(graph.actions.map(\.operationKey) == ["web_start_0", "stonith-b-reboot"])
         #expect(graph.synapses.first?.inputs == [TransitionGraph.ActionID(1)])
@@ -49,7 +49,7 @@ import XMLTree
             "which is not in any synapse"
         ),
     ])
-    func malformedGraphsAreRefusedWithAReason(text: String, reason: String) throws {
+    func malformedGraphIsRejectedWithTheReason(text: String, reason: String) throws {
         let element = try XMLElement(parsing: text)
         let failure = #expect(throws: XMLFailure.self) { try TransitionGraph(xml: element) }
         #expect(failure?.message.contains(reason) == true)

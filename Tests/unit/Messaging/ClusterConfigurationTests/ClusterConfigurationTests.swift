@@ -52,7 +52,7 @@ private func problems(_ text: String) -> [String] {
 }
 
 @Suite struct ClusterSettingsTests {
-    @Test func thePairOfTheTutorialsIsReadWithoutAWarning() throws {
+    @Test func typicalTwoNodeConfigurationParsesWithoutWarnings() throws {
         let (settings, warnings) = try ClusterSettings.parse(pairOfTheTutorials, file: "corosync.conf")
         #expect(warnings == [])
         #expect(settings.totem.clusterName == "pair")
@@ -67,7 +67,7 @@ private func problems(_ text: String) -> [String] {
     }
 
     /// corosync.conf(5) and votequorum(5) of 3.1.7, every key once.
-    @Test func everyKeyOfTheManualIsKnownAndWhatHasNoEffectIsNamed() throws {
+    @Test func allManPageKeysAreRecognizedAndIneffectiveKeysCauseWarnings() throws {
         let everything = """
             totem {
                 version: 2
@@ -217,7 +217,7 @@ private func problems(_ text: String) -> [String] {
                 "c:15: warning: unknown key 'tokne' in section 'totem'; did you mean 'token'?"))
     }
 
-    @Test func changesOfARunningNodeComeOnTopOfTheFile() throws {
+    @Test func runtimeOverridesTakePrecedenceOverTheFile() throws {
         func parse(_ changes: [(String, String?)]) throws -> ClusterSettings {
             var live = RuntimeOverrides()
             for (key, value) in changes { live.set(key, to: value) }
@@ -236,7 +236,7 @@ private func problems(_ text: String) -> [String] {
         #expect(throws: ConfigurationFailure.self) { try parse([("totem.token", "1")]) }
     }
 
-    @Test func timeoutsFollowTheTokenAndTheNumberOfNodes() {
+    @Test func timeoutsAreDerivedFromTokenAndNodeCount() {
         var totem = TotemSettings()
         #expect(totem.effectiveToken(nodeCount: 2) == .milliseconds(3000))
         #expect(totem.effectiveToken(nodeCount: 5) == .milliseconds(4950))
@@ -247,7 +247,7 @@ private func problems(_ text: String) -> [String] {
         #expect(totem.effectiveHold(nodeCount: 2) == .milliseconds(561))
     }
 
-    @Test func anUnknownKeyIsReportedWithItsLineAndTheLikelyOne() {
+    @Test func unknownKeyCausesWarningWithLineNumberAndSuggestion() {
         let text = pairOfTheTutorials.replacing("cluster_name: pair", with: "cluster_nam: pair")
         #expect(
             problems(text) == [
@@ -315,7 +315,7 @@ private func problems(_ text: String) -> [String] {
             "c:4: error: expected 'key: value', 'section {' or '}', found 'cluster name'"
         ),
     ])
-    func aMistakeIsAnErrorWithItsLine(original: String, mistake: String, message: String) {
+    func invalidSettingCausesErrorWithLineNumber(original: String, mistake: String, message: String) {
         #expect(problems(pairOfTheTutorials.replacing(original, with: mistake)).contains(message))
         #expect(throws: ConfigurationFailure.self) {
             try ClusterSettings.parse(pairOfTheTutorials.replacing(original, with: mistake), file: "c")
@@ -323,7 +323,7 @@ private func problems(_ text: String) -> [String] {
     }
 
     /// As in corosync 3.1.7, whose users have such files.
-    @Test func whatCorosyncTakesIsTaken() throws {
+    @Test func zeroValuesShortTimeoutsAndRepeatedInterfacesAreAcceptedLikeCorosync() throws {
         func totem(_ line: String, nodes: Int = 2) throws -> TotemSettings {
             let third = "\tnode {\n\t\tring0_addr: 10.0.0.3\n\t\tring1_addr: 10.1.0.3\n\t\tnodeid: 3\n\t}\n}\nquorum {"
             var text = pairOfTheTutorials.replacing("cluster_name: pair", with: line)
@@ -343,7 +343,7 @@ private func problems(_ text: String) -> [String] {
         #expect(twice.map(\.number) == [1] && twice[0].pongCount == 5 && twice[0].priority == 7)
     }
 
-    @Test func usersAndGroupsHaveFilesOfTheirOwn() throws {
+    @Test func separateUidgidFilesAddAllowedUsersAndGroups() throws {
         var settings = try ClusterSettings.parse(pairOfTheTutorials, file: "c").settings
         #expect(try settings.admit("uidgid {\n uid: anna\n}\nuidgid {\n gid: 7\n}\n", file: "d") == [])
         #expect(settings.lockstep.allowedUsers == ["anna"] && settings.lockstep.allowedGroups == ["7"])
@@ -356,17 +356,17 @@ private func problems(_ text: String) -> [String] {
         #expect(settings.lockstep.allowedUsers == ["anna"])
     }
 
-    @Test func bracesMustMatch() {
+    @Test func unbalancedBracesAreAnError() {
         #expect(problems("totem {\nversion: 2\n").contains("c:1: error: section 'totem' has no closing '}'"))
         #expect(problems("}\n").contains("c:1: error: unexpected '}': no section is open"))
         #expect(!problems(String(repeating: "a {\n", count: 100_000)).isEmpty)
     }
 
-    @Test func aCutFileNeverStopsTheReader() {
+    @Test func truncatedFileDoesNotCrashTheParser() {
         for length in 0..<pairOfTheTutorials.count { _ = problems(String(pairOfTheTutorials.prefix(length))) }
     }
 
-    @Test func packetsAreEncryptedAsSoonAsThereIsAKey() {
+    @Test func encryptionIsEnabledByDefaultWhenAuthkeyExists() {
         var crypto = CryptoSettings()
         #expect(crypto.choice(hasKey: false) == nil)
         #expect(crypto.choice(hasKey: true) == .init(model: nil, cipher: .aes256, hash: .sha256))

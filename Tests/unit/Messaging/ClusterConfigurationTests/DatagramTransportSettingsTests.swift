@@ -27,7 +27,7 @@ import Testing
         }
         """
 
-    @Test func datagramsGoToEachNode() throws {
+    @Test func udpuTransportIgnoresMulticastSettingsWithWarnings() throws {
         let (settings, warnings) = try ClusterSettings.parse(file("transport: udpu\n" + interface), file: "c")
         #expect(settings.totem.transport == .udpu)
         #expect(settings.totem.multicastAddress == nil)
@@ -35,7 +35,7 @@ import Testing
         #expect(warnings.map(\.message).filter { $0.contains("no effect") }.count == 3)
     }
 
-    @Test func orToAnAddressThatAllListenTo() throws {
+    @Test func udpTransportUsesConfiguredOrDerivedMulticastAddress() throws {
         func totem(_ lines: String) throws -> TotemSettings {
             try ClusterSettings.parse(file("transport: udp\n" + lines), file: "c").settings.totem
         }
@@ -49,7 +49,7 @@ import Testing
             errors(file("transport: udp\ninterface {\nmcastaddr: 10.0.0.9\n}")).first?.contains("224.0.0.0") == true)
     }
 
-    @Test func anAddressIsANodesNumberWhereTheFileHasNone() throws {
+    @Test func missingNodeIDIsDerivedFromIPv4AddressExceptWithKnet() throws {
         func numbers(_ totem: String) throws -> [UInt32] {
             let text = file(totem, nodes: ["", ""]).replacing("10.0.0.2", with: "bert").replacing("10.0", with: "192.0")
             return try ClusterSettings.parse(text, file: "c") { $0 == "bert" ? ["::1", "192.0.0.2"] : [] }
@@ -60,7 +60,7 @@ import Testing
         #expect(errors(file("", nodes: ["", ""])).allSatisfy { $0.hasPrefix("this node is missing 'nodeid") })
     }
 
-    @Test func whatOnlyKronosnetDoesItDoes() throws {
+    @Test func udpuWithCryptoOrMultipleLinksSwitchesToKnet() throws {
         for extra in ["secauth: on", "crypto_hash: sha1"] {
             let (settings, warnings) = try ClusterSettings.parse(file("transport: udpu\n" + extra), file: "c")
             #expect(settings.totem.transport == .knet)
@@ -77,7 +77,7 @@ import Testing
                 == true)
     }
 
-    @Test func aNodeWithoutANameIsCalledAsItsMachine() throws {
+    @Test func unnamedNodeTakesItsHostNameUnlessTheNameIsInUse() throws {
         var settings = try ClusterSettings.parse(file("", nodes: ["nodeid: 1", "nodeid: 2\nname: bert"]), file: "c")
             .settings
         settings.nameNode(NodeID(1), "bert")

@@ -3,7 +3,7 @@ import Testing
 @testable import ClusterConfiguration
 
 @Suite struct NodeDirectoryTests {
-    @Test func aNodeIsADirectory() {
+    @Test func allPathsAreUnderTheCustomRootDirectory() {
         let directory = NodeDirectory(root: "/tmp/a/")
         #expect(directory.configuration == "/tmp/a/etc/corosync.conf")
         #expect(directory.authKey == "/tmp/a/etc/authkey")
@@ -12,7 +12,7 @@ import Testing
         #expect(directory.directories.allSatisfy { $0.path.hasPrefix("/tmp/a/") })
     }
 
-    @Test func withoutOneTheSystemsPlacesHold() {
+    @Test func standardSystemPathsAreUsedWithoutCustomRoot() {
         #expect(NodeDirectory.system.configuration == "/etc/corosync/corosync.conf")
         #expect(NodeDirectory.system.socket == "/run/lockstep/lockstep.sock")
         #expect(NodeDirectory.system.state == "/var/lib/lockstep")

@@ -40,7 +40,7 @@ import Testing
         try ClusterSettings.parse(text, file: "c").settings
     }
 
-    @Test func theQuorumFollowsTheNumberOfNodes() throws {
+    @Test func twoNodeOptionFollowsTheNodeCount() throws {
         let pair = try add("beta", 2, to: Self.one)
         #expect(try settings(pair).quorum.isTwoNode)
         #expect(try settings(pair).nodes.map(\.name) == ["alpha", "beta"])
@@ -53,47 +53,49 @@ import Testing
         #expect(try settings(again).totem.configVersion == 7)
     }
 
-    @Test func thereAndBackIsTheSameText() throws {
+    @Test func addingThenRemovingNodeChangesOnlyConfigVersion() throws {
         let pair = try add("beta", 2, to: Self.one)
         let back = try change(pair, .remove(NamedNode(id: NodeID(2), name: "beta")))
         #expect(back == Self.one.replacing("config_version: 4", with: "config_version: 6"))
     }
 
     @Test(arguments: ["", "config_version: 1", "config_version: 4"], [UInt32(2), 9])
-    func theIDOfARemovedNodeIsNotUsedAgain(version: String, id: UInt32) throws {
+    func removedNodeIDIsNotReused(version: String, id: UInt32) throws {
         let pair = try add("beta", id, to: Self.one.replacing("config_version: 4", with: version))
         let alone = try change(pair, .remove(NamedNode(id: NodeID(id), name: "beta")))
         #expect(try settings(alone).unusedNodeID > NodeID(id))
     }
 
-    @Test(arguments: [65535, 100_000, 2_026_122_901]) func aNewIDSuitsKronosnet(version: Int) throws {
+    @Test(arguments: [65535, 100_000, 2_026_122_901]) func newNodeIDFitsKronosnetRangeDespiteLargeConfigVersion(
+        version: Int
+    ) throws {
         let text = Self.one.replacing("config_version: 4", with: "config_version: \(version)")
         #expect(try settings(text).unusedNodeID == NodeID(2))
     }
 
-    @Test func theLargestVersionIsRefused() {
+    @Test func editIsRefusedWhenConfigVersionWouldOverflow() {
         let text = Self.one.replacing("config_version: 4", with: "config_version: \(UInt64.max)")
         #expect(throws: ClusterFileFailure.self) { try add("beta", 2, to: text) }
     }
 
-    @Test func aLinkOptionMustBeOnOneLine() {
+    @Test func linkOptionContainingNewlineIsRejected() {
         let options = ["knet_link_priority": "1\nmcastport: 5500"]
         #expect(throws: ClusterFileFailure.self) {
             try ClusterSettings.text(Self.one, file: "", link: 0, addresses: [:], options: options)
         }
     }
 
-    @Test func expectedVotesCountAlong() throws {
+    @Test func addingNodeIncreasesExpectedVotes() throws {
         let text = Self.one.replacing("provider", with: "expected_votes: 1\n  provider")
         #expect(try settings(try add("beta", 2, to: text)).quorum.expectedVotes == 2)
     }
 
-    @Test func theTieBreakerStaysTheSameNode() throws {
+    @Test func addingSecondNodeDoesNotSetTwoNodeWithAutoTieBreaker() throws {
         let text = Self.one.replacing("provider", with: "auto_tie_breaker: 1\n  wait_for_all: 1\n  provider")
         #expect(try settings(try add("beta", 2, to: text)).quorum.isTwoNode == false)
     }
 
-    @Test func whatDoesNotFitIsRefused() throws {
+    @Test func duplicateNodeInvalidRemovalAndStaleEditAreRejected() throws {
         let pair = try add("beta", 2, to: Self.one)
         #expect(throws: ClusterFileFailure.self) { try add("beta", 3, to: pair) }
         #expect(throws: ClusterFileFailure.self) { try add("gamma", 2, to: pair) }
@@ -107,7 +109,7 @@ import Testing
         #expect(throws: ClusterFileFailure.self) { try ClusterSettings.text(pair, file: "c", after: old) }
     }
 
-    @Test func aNodeMovesAndTheClusterGetsAName() throws {
+    @Test func nodeAddressAndClusterNameCanBeChanged() throws {
         let pair = try add("beta", 2, to: Self.one)
         let moved = try change(pair, .setAddresses(NamedNode(id: NodeID(2), name: "beta"), ["10.9.0.2"]))
         #expect(moved == pair.replacing("10.0.0.2", with: "10.9.0.2").replacing("version: 5", with: "version: 6"))
@@ -117,7 +119,9 @@ import Testing
         #expect(try change(named, .setKey([1])) == named)
     }
 
-    @Test(arguments: [false, true]) func aQuorumDeviceReplacesTwoNode(hasExpectedVotes: Bool) throws {
+    @Test(arguments: [false, true]) func addingQuorumDeviceClearsTwoNodeAndRemovingItRestoresTwoNode(
+        hasExpectedVotes: Bool
+    ) throws {
         var pair = try add("beta", 2, to: Self.one)
         if hasExpectedVotes { pair = pair.replacing("    two_node", with: "    expected_votes: 2\n    two_node") }
         let device = ["model: net", "votes: 1", "net {", "host: third", "algorithm: ffsplit", "}"]
@@ -127,7 +131,7 @@ import Testing
         #expect(removed == pair.replacing("version: 5", with: "version: 7"))
     }
 
-    @Test func everyLinkNeedsAnAddress() throws {
+    @Test func newNodeRequiresAnAddressForEveryLink() throws {
         let text = Self.one.replacing(
             "ring0_addr: 10.0.0.1", with: "ring0_addr: 10.0.0.1\n        ring2_addr: 10.0.2.1")
         #expect(throws: ClusterFileFailure.self) { try add("beta", 2, to: text) }

@@ -22,7 +22,7 @@ import Testing
         } catch { return (nil, error.problems.map(\.description)) }
     }
 
-    @Test func featuresThatGoTogetherAreAccepted() {
+    @Test func compatibleQuorumOptionsAreAcceptedWithoutWarnings() {
         let all = """
             wait_for_all: 1
             last_man_standing: 1
@@ -37,7 +37,7 @@ import Testing
         #expect(settings?.lastManStandingWindow == .seconds(20))
     }
 
-    @Test func theTieBreakerGoesBeforeTwoNodeWhichStillWaitsForAll() {
+    @Test func autoTieBreakerOverridesTwoNodeButKeepsWaitForAll() {
         let (settings, problems) = read("two_node: 1\nauto_tie_breaker: 1", votes: [1, 1])
         #expect(settings?.isTwoNode == false)
         #expect(settings?.waitsForAll == true)
@@ -46,7 +46,7 @@ import Testing
         #expect(problems.first?.hasPrefix("c:1: warning: two_node has no effect when auto_tie_breaker is set") == true)
     }
 
-    @Test func anOddNumberNeedsWaitForAllToBreakTies() {
+    @Test func autoTieBreakerWithOddVotesRequiresWaitForAll() {
         let (settings, problems) = read("auto_tie_breaker: 1", votes: [1, 1, 1])
         #expect(settings?.tieBreaker == QuorumSettings.TieBreaker.none)
         #expect(problems.first?.contains("auto_tie_breaker has no effect with an odd number of votes (3)") == true)
@@ -61,7 +61,7 @@ import Testing
         ("expected_votes: 2", [1, 1, 1, 1, 1], "expected_votes 2 is less than the total votes of all nodes (5)"),
         ("", [1, 1], "without 'two_node: 1', a two-node cluster"),
     ])
-    func doubtfulChoicesAreWarnings(quorum: String, votes: [Int], message: String) {
+    func questionableQuorumOptionsCauseWarnings(quorum: String, votes: [Int], message: String) {
         let (settings, problems) = read(quorum, votes: votes)
         #expect(settings != nil)
         #expect(problems.contains { $0.contains("warning: \(message)") })
@@ -78,13 +78,13 @@ import Testing
             "expected_votes 2 must exceed the quorum device's votes (1) by at least 2"
         ),
     ])
-    func unsafeChoicesAreErrors(quorum: String, votes: [Int], message: String) {
+    func unsafeQuorumOptionsCauseErrors(quorum: String, votes: [Int], message: String) {
         let (settings, problems) = read(quorum, votes: votes)
         #expect(settings == nil)
         #expect(problems.contains { $0.contains("error: \(message)") })
     }
 
-    @Test func aQuorumDeviceHasVotes() {
+    @Test func quorumDeviceIsParsedAndItsVotesDefaultToNodeCountMinusOne() {
         let device = "device {\nmodel: net\nvotes: 1\nnet {\nhost: c\nalgorithm: ffsplit\n}\n}"
         let (settings, problems) = read(device, votes: [1, 1])
         #expect(problems == [])
@@ -96,7 +96,7 @@ import Testing
     }
 
     /// A corosync daemon that reads the same file may know more than we do.
-    @Test func onCorosyncItsOwnSectionsAreItsAffair() {
+    @Test func quorumDeviceSectionCausesNoWarningsWhenMessagingIsCorosync() {
         let quorum = "device {\nmodel: net\n}\n}\nlockstep {\nmessaging: corosync"
         let (settings, problems) = read(quorum, votes: [1, 1])
         #expect(settings != nil)

@@ -33,7 +33,7 @@ private func monitor(_ lines: String) -> String {
 
 @Suite struct SelfMonitoringSettingsTests {
     @Test(arguments: [("/dev/watchdog", "/dev/watchdog"), ("off", nil)])
-    func `a device is named, or off`(value: String, device: String?) throws {
+    func watchdogDeviceAcceptsPathOrOff(value: String, device: String?) throws {
         let settings = try ClusterSettings.parse(text("watchdog_device: \(value)"), file: "c").settings
         #expect(settings.resources.watchdogDevice == device)
     }
@@ -67,11 +67,11 @@ private func monitor(_ lines: String) -> String {
             "c:15: warning: 'recovery: watchdog' requires watchdog_device"
         ),
     ])
-    func `a mistake is named with its line`(resources: String, problem: String) {
+    func invalidResourcesSettingIsReportedWithLineNumber(resources: String, problem: String) {
         #expect(problems(resources) == [problem])
     }
 
-    @Test func `the map has what the file says, and what holds otherwise`() throws {
+    @Test func cmapShowsConfiguredValuesOrDefaults() throws {
         func value(_ key: String, _ resources: String) throws -> MapValue? {
             let text = text(resources)
             let settings = try ClusterSettings.parse(text, file: "c").settings

@@ -14,7 +14,7 @@ import Testing
         return try ClusterSettings.text(text, file: "f", after: ClusterFileChange(step, basis: basis))
     }
 
-    @Test func theSectionIsWrittenOnceAndRemovedWithoutTrace() throws {
+    @Test func addingWitnessSectionIsIdempotentAndRemovalRestoresTheFile() throws {
         var witness = WitnessSettings(location: .server(host: "third", port: 99), id: "a")
         (witness.watchdogDevice, witness.watchdogTimeout) = ("/dev/watchdog1", .seconds(5))
         let text = try change(pair, to: witness.lines)
@@ -23,7 +23,7 @@ import Testing
         #expect(try change(text, to: nil) == pair)
     }
 
-    @Test func removingANodeRemovesTheSection() throws {
+    @Test func removingNodeAlsoRemovesTheWitnessSection() throws {
         let text = try change(pair, to: ["id: a", "address: third"])
         let basis = try ClusterSettings.parse(text, file: "f").settings.nodeListDigest
         let removal = ClusterFileChange(.remove(NamedNode(id: NodeID(2), name: "n2")), basis: basis)
@@ -31,11 +31,11 @@ import Testing
     }
 
     @Test(arguments: [["id: a"], ["id: a", "address: w", "}", "logging {"]])
-    func anInvalidSectionIsRefused(lines: [String]) {
+    func invalidWitnessSectionIsRejected(lines: [String]) {
         #expect(throws: ClusterFileFailure.self) { try change(pair, to: lines) }
     }
 
-    @Test func aDescriptionOmitsTheKey() {
+    @Test func changeDescriptionOmitsTheWitnessKey() {
         let change = ClusterFileChange(.setWitness(.init(lines: ["id: a"], key: [217])), basis: 0)
         #expect(!"\(change)".contains("217"))
     }

@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func theFirstRingIsKnownBeforeTheGroup() {
+    @Test func initialQuorumIsReportedBeforeGroupMembership() {
         var early = alignment()
         #expect(run(&early, quorum(4, [1, 2])) == [])
         #expect(run(&early, joins([1], 1, .joined)) == [])
@@ -60,7 +60,7 @@ import Testing
         return alignment
     }
 
-    @Test func aLostNodeIsToldAfterTheOldMessagesAndTheNewQuorum() {
+    @Test func nodeLossIsReportedAfterOldMessagesAndTheNewQuorum() {
         var ahead = settled()
         #expect(run(&ahead, quorum(8, [1, 2]), .delivered(member(3), [1])) == ["m1"])
         #expect(run(&ahead, leaves([1, 2], 3, .nodeDown)) == [])
@@ -71,30 +71,30 @@ import Testing
         #expect(run(&behind, quorum(8, [1, 2])) == ["q8+", "g8(1,2)", "m2"])
     }
 
-    @Test func aRingWithoutAMemberOfTheGroupIsAnnouncedToo() {
+    @Test func newRingWithoutGroupChangeStillReportsQuorum() {
         var alignment = settled()
         #expect(run(&alignment, .ringEntered(ring(8), members: ids([1])), quorum(8, [1])) == ["q8-"])
     }
 
-    @Test func aRingThatIsOverBeforeItsQuorumIsKnownIsNotQuorate() {
+    @Test func ringReplacedBeforeItsQuorumIsKnownIsReportedInquorate() {
         var alignment = settled()
         #expect(run(&alignment, leaves([1, 2], 3, .nodeDown), .ringEntered(ring(8), members: ids([1, 2]))) == [])
         #expect(run(&alignment, joins([1, 2, 3], 3, .nodeUp), .ringEntered(ring(12), members: ids([1, 2, 3]))) == [])
         #expect(run(&alignment, quorum(12, [1, 2, 3])) == ["q8-", "g8(1,2)", "q12+", "g12(1,2,3)"])
     }
 
-    @Test func quorumMayChangeWithinARing() {
+    @Test func quorumChangeWithinTheSameRingIsReported() {
         var alignment = settled()
         #expect(run(&alignment, quorum(4, [1])) == ["q4-"])
         #expect(run(&alignment, joins([1, 2], 2, .joined)) == ["g4(1,2)"])
     }
 
-    @Test func withoutAProviderEveryRingIsQuorate() {
+    @Test func everyRingIsQuorateWithoutQuorumProvider() {
         var alignment = alignment(hasQuorum: false)
         #expect(run(&alignment, .ringEntered(ring(4), members: ids([1])), joins([1], 1, .joined)) == ["q4+", "g4(1)"])
     }
 
-    @Test func manyMessagesPassWithoutDelay() {
+    @Test func messagesAreDeliveredImmediatelyInStableRing() {
         var alignment = settled()
         for number in 0..<5000 {
             #expect(alignment.receive(.delivered(member(1), [UInt8(number % 256)])).count == 1)

@@ -13,8 +13,7 @@ import Testing
         }
     }
 
-    @Test("a link is up with the third answer, its MTU is known, and packets of every size pass")
-    func exchange() {
+    @Test func linkComesUpDiscoversMTUAndCarriesPacketsUpTo64KiB() {
         var wire = SimulatedWire()
         wire.run(.milliseconds(20))
         #expect(reachability(wire, at: 0) == [])
@@ -35,8 +34,7 @@ import Testing
         #expect(wire.send([1], from: 0, to: NodeID(70_000)) == [])
     }
 
-    @Test("duplicates are dropped, and packets of a restarted node are accepted")
-    func replay() {
+    @Test func duplicatesAreDroppedButPacketsFromRestartedNodeAreAccepted() {
         var wire = SimulatedWire()
         wire.run(.seconds(1))
         let fragments = wire.send(large, from: 0) + wire.send([7], from: 0)
@@ -51,16 +49,14 @@ import Testing
         #expect(wire.delivered[1].count == 3)
     }
 
-    @Test("more packets than there are numbers pass")
-    func roundTheNumbers() {
+    @Test func deliveryContinuesAfterSequenceNumbersWrapAround() {
         var wire = SimulatedWire()
         wire.run(.seconds(1))
         for index in 0..<140_000 { wire.send([UInt8(truncatingIfNeeded: index)], from: 0) }
         #expect(wire.delivered[1].count == 140_000)
     }
 
-    @Test("a silent node's link is down after the ping timeout, and up again after three answers")
-    func silentLink() {
+    @Test func linkGoesDownAfterPingTimeoutAndComesUpWhenPongsResume() {
         var wire = SimulatedWire()
         wire.run(.seconds(12))
         wire.run(.milliseconds(290), silent: [1])
@@ -74,9 +70,8 @@ import Testing
     }
 
     @Test(
-        "a node that is silent for less than the limit is reachable all the time, on young and old links, one or two",
         arguments: [1, 12], [UInt8(1), 2])
-    func shortSilence(age: Int, links: UInt8) {
+    func nodeSilentForLessThanTheTimeoutStaysReachable(age: Int, links: UInt8) {
         var wire = SimulatedWire(links: links)
         wire.run(.seconds(age))
         for pause in [400, 700, 900] {
@@ -92,9 +87,9 @@ import Testing
     }
 
     @Test(
-        "a node that is silent for the limit is unreachable, on young and old links, one or two", arguments: [1, 12],
+        arguments: [1, 12],
         [UInt8(1), 2])
-    func longSilence(age: Int, links: UInt8) {
+    func nodeSilentForTheFullTimeoutIsUnreachableUntilItResponds(age: Int, links: UInt8) {
         var wire = SimulatedWire(links: links)
         wire.run(.seconds(age))
         wire.run(.milliseconds(790), silent: [1])
@@ -106,8 +101,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false, true])
     }
 
-    @Test("of two links that are young the next takes over as soon as with old ones")
-    func youngLinksTakeOver() {
+    @Test func failoverIsNotDelayedOnNewlyEstablishedLinks() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))
         wire.cut = [0]
@@ -118,9 +112,8 @@ import Testing
     }
 
     @Test(
-        "a network that loses every fifth packet in each direction makes no member of a ring unreachable",
         arguments: [UInt8(1), 2])
-    func losses(links: UInt8) {
+    func twentyPercentPacketLossDoesNotMakeNodesUnreachable(links: UInt8) {
         var wire = SimulatedWire(links: links)
         wire.run(.seconds(5))
         wire.loss = (0.2, SeededGenerator(seed: 4))
@@ -134,8 +127,7 @@ import Testing
         #expect(reachability(wire, at: 1) == [true])
     }
 
-    @Test("while a node's packets arrive, lost pongs take its only link down only after the extended timeout")
-    func heardThoughNotAnswered() {
+    @Test func lostPongsUseTheExtendedTimeoutWhileOtherPacketsArrive() {
         var wire = SimulatedWire(Self.patient)
         wire.run(.seconds(12))
         wire.deaf = [1]
@@ -147,8 +139,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false])
     }
 
-    @Test("a link over which nothing arrives any more is down one timeout after the last packet, patience or not")
-    func silenceOfThePatientlyWatched() {
+    @Test func completelySilentLinkGoesDownWithoutTheExtendedTimeout() {
         var wire = SimulatedWire(Self.patient)
         wire.run(.seconds(12))
         wire.deaf = [1]
@@ -160,8 +151,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false])
     }
 
-    @Test("a node that answers no pings on any link is unreachable after three timeouts, even if its packets arrive")
-    func unansweredOverTwoLinks() {
+    @Test func nodeAnsweringNoPingsOnAnyLinkIsUnreachableAfterThreeTimeouts() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(12))
         wire.deaf = [1]
@@ -178,8 +168,7 @@ import Testing
         for peer in settings.peers.indices { settings.peers[peer].links[0].lossyPingTimeout = .seconds(3) }
     }
 
-    @Test("a link that has just come up is borne with, as kronosnet does")
-    func patience() {
+    @Test func newLinkGetsLongerPingTimeoutButSilentNodeStillBecomesUnreachable() {
         var wire = SimulatedWire()
         wire.run(.seconds(1))
         wire.run(.milliseconds(2900), silent: [1])
@@ -189,8 +178,7 @@ import Testing
         #expect(!wire.nodes[0].peers[0].links[0].health.isConnected)
     }
 
-    @Test("the time that a node itself has slept is no silence of others")
-    func oversleeping() {
+    @Test func localStallDoesNotMakePeersUnreachable() {
         var wire = SimulatedWire()
         wire.run(.seconds(12))
         wire.now = wire.now + .seconds(30)
@@ -199,8 +187,7 @@ import Testing
         #expect(reachability(wire, at: 1) == [true])
     }
 
-    @Test("a refused packet is a reason to ask; the link of who does not answer is down")
-    func refusal() {
+    @Test func portUnreachableTriggersPingAndLinkGoesDownIfUnanswered() {
         var wire = SimulatedWire()
         wire.run(.seconds(12))
         var effects: [KronosnetProtocol.Effect] = []
@@ -219,8 +206,7 @@ import Testing
         #expect(!wire.nodes[0].peers[0].links[0].health.isConnected)
     }
 
-    @Test("in passive mode the preferred link carries all, and the other one takes over")
-    func passive() {
+    @Test func passiveModeUsesHighestPriorityLinkAndFailsOverAndBack() {
         var wire = SimulatedWire(links: 2) { settings in
             for peer in settings.peers.indices { settings.peers[peer].links[1].priority = 9 }
         }
@@ -239,11 +225,10 @@ import Testing
     }
 
     @Test(
-        "in active mode everything goes over all links and arrives once; in turn otherwise",
         arguments: [
             TotemSettings.LinkMode.active, .roundRobin,
         ])
-    func several(mode: TotemSettings.LinkMode) {
+    func activeModeSendsOnAllLinksAndRoundRobinAlternates(mode: TotemSettings.LinkMode) {
         var wire = SimulatedWire(links: 2) { $0.linkMode = mode }
         wire.run(.seconds(1))
         for _ in 0..<10 { wire.send(large, from: 0) }
@@ -257,8 +242,7 @@ import Testing
         #expect(received == [each, each])
     }
 
-    @Test("an urgent packet arrives exactly once, even if the active link has failed undetected")
-    func urgent() {
+    @Test func urgentPacketArrivesOnceDespiteUndetectedLinkFailure() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))
         wire.send([1], from: 0, isUrgent: true)
@@ -268,8 +252,7 @@ import Testing
         #expect(wire.delivered[1] == [[1], [3]])
     }
 
-    @Test("the narrowest link decides the length of fragments; an interface that becomes narrower is noticed")
-    func narrower() {
+    @Test func fragmentSizeShrinksWhenInterfaceMTUDrops() {
         var wire = SimulatedWire(nodes: 3)
         wire.run(.seconds(1))
         #expect(wire.nodes[0].fragmentLength == 1446)
@@ -284,8 +267,7 @@ import Testing
         #expect(wire.delivered[2] == [large])
     }
 
-    @Test("nodes and links come and go while others stay as they are")
-    func reconfiguring() {
+    @Test func addingAndRemovingPeersAndLinksDoesNotDisturbOtherPeers() {
         var wire = SimulatedWire(nodes: 3, links: 2)
         wire.run(.seconds(1))
         var effects: [KronosnetProtocol.Effect] = []
@@ -305,8 +287,8 @@ import Testing
     }
 
     @Test(
-        "nothing that arrives can stop a node, or be delivered without being sent", arguments: 0..<40 as Range<UInt64>)
-    func hostilePackets(seed: UInt64) {
+        arguments: 0..<40 as Range<UInt64>)
+    func nodeStillReceivesTrafficAfterRandomAndCorruptPackets(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))

@@ -14,12 +14,12 @@ import Testing
         return lossDetector.checkForLoss(at: Self.node, count, now: .origin + .seconds(Int64(second)))
     }
 
-    @Test mutating func pingsOnTheirWayAreNotLost() {
+    @Test mutating func pingsInFlightAreNotCountedAsLost() {
         let changes = (0...30).map { checkForLoss($0, sent: UInt64($0) * 5 + 5, answered: UInt64($0 * 5 + 3 + $0 % 3)) }
         #expect(changes.allSatisfy { $0 == nil })
     }
 
-    @Test mutating func aLostPingOnAWorkingLinkExtendsTheTimeout() {
+    @Test mutating func lostPingOnWorkingLinkTemporarilyExtendsTheTimeout() {
         for second in 0..<10 {
             #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
         }
@@ -29,7 +29,7 @@ import Testing
         #expect(checkForLoss(later, sent: 100, answered: 99) == false)
     }
 
-    @Test mutating func theLastPingsToADeadNodeAreNoLosses() {
+    @Test mutating func unansweredPingsToDeadNodeAreNotCountedAsLoss() {
         for second in 0..<10 {
             #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
         }
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test mutating func aResetOfTheCountersIsNoLoss() {
+    @Test mutating func counterResetIsNotCountedAsLoss() {
         for second in 0..<10 {
             #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5 - 0) == nil)
         }

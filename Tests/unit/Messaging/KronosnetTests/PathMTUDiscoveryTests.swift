@@ -37,8 +37,8 @@ import Testing
         return (discovery.mtu, probes, now - .origin)
     }
 
-    @Test("the interface's MTU is found with two probes", arguments: [CryptoOverhead.plain, sealed])
-    func interface(cryptoOverhead: CryptoOverhead) {
+    @Test(arguments: [CryptoOverhead.plain, sealed])
+    func interfaceMTUIsFoundWithTwoProbes(cryptoOverhead: CryptoOverhead) {
         let found = discover(cryptoOverhead, interface: 1500, width: 1500)
         #expect(found.mtu == cryptoOverhead.contentLength(inDatagram: 1472))
         #expect(found.probes == 2)
@@ -49,9 +49,8 @@ import Testing
     }
 
     @Test(
-        "a path that is narrower than the interface is found, lost probes or not",
         arguments: [CryptoOverhead.plain, sealed])
-    func narrow(cryptoOverhead: CryptoOverhead) {
+    func pathMTUBelowInterfaceMTUIsFoundDespiteLostProbes(cryptoOverhead: CryptoOverhead) {
         for width in [600, 1280, 1400, 1492, 8999] {
             let expected = cryptoOverhead.contentLength(inDatagram: width - 28)
             #expect(discover(cryptoOverhead, interface: 9000, width: width).mtu == expected)
@@ -59,8 +58,7 @@ import Testing
         }
     }
 
-    @Test("a path that lets nothing pass has no MTU, and is tried again")
-    func nothing() {
+    @Test func discoveryFailsAndSchedulesRetryWhenAllProbesAreLost() {
         var discovery = PathMTUDiscovery()
         let path = path(Self.sealed)
         var now = Instant.origin
@@ -77,8 +75,8 @@ import Testing
     }
 
     /// Found by chaos: a document could not be sent until the next search, and the cluster stood still for 30 s.
-    @Test("the largest packet passes after a cut that the link outlasted during a search", arguments: 1...8)
-    func cutDuringSearch(seconds: Int) {
+    @Test(arguments: 1...8)
+    func largestPacketIsDeliveredAfterBriefOutageDuringDiscovery(seconds: Int) {
         var wire = SimulatedWire { $0.peers[0].links[0].pingTimeout = .seconds(10) }
         wire.run(.seconds(30))
         wire.cut = [0]
@@ -89,8 +87,7 @@ import Testing
         #expect(wire.delivered[1].map(\.count) == [WireFormat.contentLimit])
     }
 
-    @Test("an answer to another probe, or none, changes nothing")
-    func strangeAnswers() {
+    @Test func replyThatMatchesNoPendingProbeIsIgnored() {
         var discovery = PathMTUDiscovery()
         let path = path(Self.sealed)
         discovery.answered(size: 1500, path, now: .origin)

@@ -19,8 +19,8 @@ import Testing
         stride(from: 0, to: 9_500, by: 1000).map { Array(packet[$0..<min(9_500, $0 + 1000)]) }
     }
 
-    @Test("fragments in any order, and again, make the packet once", arguments: 0..<200 as Range<UInt64>)
-    func anyOrder(seed: UInt64) {
+    @Test(arguments: 0..<200 as Range<UInt64>)
+    func reorderedAndDuplicatedFragmentsYieldThePacketOnce(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         var reassembly = Reassembly()
         var order = Array(fragments.indices)
@@ -37,8 +37,7 @@ import Testing
         #expect(reassembly.count == 0)
     }
 
-    @Test("fragments that cannot be are dropped")
-    func impossible() {
+    @Test func invalidOrInconsistentFragmentsAreDropped() {
         var reassembly = Reassembly()
         #expect(accept(0, of: 0, [1], &reassembly) == nil)
         #expect(accept(0, of: 3, [1], &reassembly) == nil)
@@ -51,8 +50,7 @@ import Testing
         #expect(accept(2, of: 3, [2], &reassembly) == [1, 2, 3])
     }
 
-    @Test("a packet never grows beyond 64 KiB, and no more than 32 are under way")
-    func bounds() {
+    @Test func reassemblyIsLimitedTo64KiBAnd32PendingPackets() {
         var reassembly = Reassembly()
         let large = [UInt8](repeating: 1, count: 60_000)
         #expect(accept(1, of: 3, large, &reassembly) == nil)

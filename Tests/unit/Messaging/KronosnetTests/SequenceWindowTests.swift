@@ -8,8 +8,7 @@ import Testing
         return !window.contains(number)
     }
 
-    @Test("each number is new once, in whatever order, over the end of the numbers")
-    func order() {
+    @Test func duplicatesAreDetectedInAnyOrderAndAcrossWraparound() {
         var window = SequenceWindow()
         var generator = SystemRandomNumberGenerator()
         let numbers = (0..<200_000).map { UInt16(truncatingIfNeeded: $0 + 60_000) }
@@ -20,8 +19,7 @@ import Testing
         }
     }
 
-    @Test("a number far from the others restarts the window there")
-    func jump() {
+    @Test func distantSequenceNumberResetsTheWindow() {
         var window = SequenceWindow()
         for number in 1...10 as ClosedRange<UInt16> { #expect(isNew(number, &window)) }
         #expect(isNew(30_000, &window))
@@ -29,8 +27,7 @@ import Testing
         #expect(!isNew(5, &window))
     }
 
-    @Test("what the window has left behind counts as new")
-    func forgotten() {
+    @Test func sequenceNumberOlderThanTheWindowCountsAsNew() {
         var window = SequenceWindow()
         #expect(isNew(1, &window))
         #expect(isNew(4096, &window))

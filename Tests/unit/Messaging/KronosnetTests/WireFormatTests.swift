@@ -13,11 +13,10 @@ import Testing
         .ping(ping), .pong(ping), .pathProbe(node: 9, link: 1, size: 1500), .pathReply(node: 9, link: 1, size: 1500),
     ]
 
-    @Test("what is written is read again", arguments: packets)
-    func roundTrip(packet: Packet) throws { #expect(try read(packet.bytes()) == packet) }
+    @Test(arguments: packets)
+    func encodedPacketDecodesUnchanged(packet: Packet) throws { #expect(try read(packet.bytes()) == packet) }
 
-    @Test("fields are where kronosnet has them")
-    func layout() {
+    @Test func headerLayoutMatchesKronosnet() {
         let ping = Packet.ping(Self.ping).bytes()
         #expect(ping.count == 26)
         #expect(Array(ping.prefix(7)) == [1, 0x81, 1, 2, 0, 0, 3])
@@ -27,16 +26,15 @@ import Testing
         #expect(Packet.pathProbe(node: 9, link: 1, size: 0).bytes(length: 400).count == 400)
     }
 
-    @Test("truncated packets are refused, at every length", arguments: packets)
-    func truncated(packet: Packet) {
+    @Test(arguments: packets)
+    func truncatedPacketIsRejectedAtEveryLength(packet: Packet) {
         let bytes = packet.bytes()
         for length in 0..<bytes.count {
             #expect(throws: Packet.Malformation.self) { try read(Array(bytes.prefix(length))) }
         }
     }
 
-    @Test("another version and an unknown kind are refused")
-    func foreign() {
+    @Test func unknownVersionOrPacketTypeIsRejected() {
         var bytes = Packet.ping(Self.ping).bytes()
         bytes[0] = 2
         #expect(throws: Packet.Malformation.otherVersion(2)) { try read(bytes) }
@@ -44,8 +42,7 @@ import Testing
         #expect(throws: Packet.Malformation.unknownKind(0x85)) { try read(bytes) }
     }
 
-    @Test("the room in a datagram is kronosnet's, and what is sealed fits into it")
-    func room() {
+    @Test func payloadCapacityMatchesKronosnetAndEncryptedPacketFitsTheDatagram() {
         let sealed = CryptoOverhead(blockSize: 16, saltSize: 16, digestSize: 32)
         // What corosync-cfgtool shows for Ethernet over IPv4.
         #expect(sealed.contentLength(inDatagram: 1500 - 28) == 1397)

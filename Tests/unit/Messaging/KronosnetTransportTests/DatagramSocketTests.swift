@@ -34,9 +34,9 @@ import Testing
     }
 
     @Test(
-        "fragments arrive one by one and in order, whether the kernel cuts them or not", arguments: [true, false],
+        arguments: [true, false],
         [1, 2, 63, 64, 65, 156])
-    func segments(canSegment: Bool, count: Int) throws {
+    func fragmentsArriveInOrderWithOrWithoutKernelSegmentation(canSegment: Bool, count: Int) throws {
         let (sender, _) = try open()
         let (receiver, destination) = try open()
         sender.canSegment = canSegment
@@ -50,8 +50,7 @@ import Testing
         #expect(Array(received.joined()) == bytes)
     }
 
-    @Test("a datagram that no network carries is too large")
-    func tooLarge() throws {
+    @Test func datagramAboveTheUDPSizeLimitIsReportedAsTooLarge() throws {
         let (sender, _) = try open()
         let (_, destination) = try open()
         let bytes = [UInt8](repeating: 0, count: 65_508)
@@ -59,8 +58,7 @@ import Testing
         #expect(outcome == .tooLarge)
     }
 
-    @Test("a closed port is reported, and later packets are still sent")
-    func refused() throws {
+    @Test func closedPortIsReportedAndLaterPacketsAreStillSent() throws {
         let (sender, _) = try open()
         let (receiver, destination) = try open()
         let nobody = try open().address
@@ -76,8 +74,8 @@ import Testing
         #expect(sender.takeErrors().isEmpty)
     }
 
-    @Test("packets are marked with the code point that is configured", arguments: [(0, 0x10 as Int32), (46, 46 << 2)])
-    func codePoint(codePoint: Int, expected: Int32) throws {
+    @Test(arguments: [(0, 0x10 as Int32), (46, 46 << 2)])
+    func configuredDSCPIsSetOnTheSocket(codePoint: Int, expected: Int32) throws {
         let (socket, _) = try open()
         socket.mark(codePoint)
         var value: Int32 = 0
@@ -86,8 +84,7 @@ import Testing
         #expect(value == expected)
     }
 
-    @Test("IPv4 and IPv6 addresses use the standard notation")
-    func endpoints() throws {
+    @Test func ipv4AndIPv6EndpointsAreFormattedWithTheirPort() throws {
         #expect(try address(port: 5405).endpoint.description == "127.0.0.1:5405")
         let six = try SocketAddress.resolve("fd97::1:2", port: 9, family: .ipv6)
         #expect(six.endpoint.description == "[fd97:0:0:0:0:0:1:2]:9")

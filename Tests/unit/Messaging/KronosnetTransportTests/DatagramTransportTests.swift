@@ -36,8 +36,8 @@ import Testing
         while !isDone(), Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(50)) }
     }
 
-    @Test("packets arrive as they were sent, large ones too; a daemon that is gone is noticed", .timeLimit(.minutes(1)))
-    func exchange() throws {
+    @Test(.timeLimit(.minutes(1)))
+    func udpuDeliversSmallAndLargePacketsAndDetectsStoppedDaemon() throws {
         var (one, two): ([[UInt8]], [[UInt8]]) = ([], [])
         var missing: [NodeID] = []
         let port = 20_000 + Int(getpid()) % 20_000

@@ -25,13 +25,13 @@ import Testing
         return try #require(try TransportSettings(settings, local: local, key: nil).peers.first?.links.first)
     }
 
-    @Test func nodesOfALargeClusterPingEachOtherHalfAsOften() throws {
+    @Test func pingIntervalDoublesInClustersOfMoreThan16Nodes() throws {
         #expect(try link(nodes: 16).pingInterval == .milliseconds(200))
         #expect(try link(nodes: 17).pingInterval == .milliseconds(400))
         #expect(try link(nodes: 17).pingTimeout == .milliseconds(1000))
     }
 
-    @Test func unlessALinkMustTakeOverOrSomebodyHasSaidHowOften() throws {
+    @Test func pingIntervalIsNotDoubledWithMultipleLinksShortTokenOrExplicitSetting() throws {
         #expect(try link(nodes: 17, addresses: 2).pingInterval == .milliseconds(200))
         #expect(try link(nodes: 17, "token: 500").pingInterval == .milliseconds(200))
         #expect(

@@ -99,8 +99,7 @@ import Testing
         }
     }
 
-    @Test("whether an address is this machine's does not depend on who uses its port")
-    func localAddresses() throws {
+    @Test func addressIsRecognizedAsLocalEvenWhenItsPortIsInUse() throws {
         let witness = Witness()
         let configured = try settings(port: freePort())
         let used = try transport(.ours, configured, node: 1, key: nil, receive: witness.take)
@@ -114,8 +113,8 @@ import Testing
         #expect(throws: TransportFailure.self) { try other.checkIsLocal() }
     }
 
-    @Test("who sends with another key is named", .timeLimit(.minutes(1)))
-    func anotherKey() throws {
+    @Test(.timeLimit(.minutes(1)))
+    func peerWithDifferentAuthkeyIsReported() throws {
         let (port, one, two) = (try freePort(), Witness(), Witness())
         let first = try transport(.ours, settings(port: port), node: 1, key: Self.key, receive: one.take)
         let second = try transport(.ours, settings(port: port), node: 2, key: Self.key.reversed(), receive: two.take)
@@ -129,9 +128,8 @@ import Testing
     }
 
     @Test(
-        "encrypted packets reach the node they are for, by either library; a node that ends is noticed",
         .timeLimit(.minutes(1)), arguments: pairings)
-    func exchange(kinds: (Kind, Kind)) throws {
+    func nativeAndLibknetTransportsExchangeEncryptedPacketsAndDetectStoppedPeer(kinds: (Kind, Kind)) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
         // nss on one side and openssl on the other: a key means the same to both.
@@ -168,9 +166,9 @@ import Testing
 
     /// Libknet 1.25 cannot have a digest without a cipher on loopback: its search for the MTU ends in a wild copy.
     @Test(
-        "every cipher and digest means the same to ours and to libknet", .timeLimit(.minutes(1)),
+        .timeLimit(.minutes(1)),
         arguments: [("aes128", "md5"), ("aes192", "sha384"), ("none", "none")])
-    func algorithms(cipher: String, hash: String) throws {
+    func ciphersAndHashesInteroperateWithLibknet(cipher: String, hash: String) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
         let file = try settings(port: port, extra: "crypto_cipher: \(cipher)\ncrypto_hash: \(hash)")
@@ -196,8 +194,8 @@ import Testing
         #expect(first.observeHandle().map(\.key).sorted() == second.observeHandle().map(\.key).sorted())
     }
 
-    @Test("keys change, come and go while packets flow", .timeLimit(.minutes(1)), arguments: Kind.allCases)
-    func otherKeys(kind: Kind) throws {
+    @Test(.timeLimit(.minutes(1)), arguments: Kind.allCases)
+    func authkeyRotationLosesNoPackets(kind: Kind) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
         let file = try settings(port: port)
@@ -238,9 +236,8 @@ import Testing
     }
 
     @Test(
-        "an address and a port change at one node and then at the other while packets flow, and no daemon seems missing",
         .timeLimit(.minutes(1)), arguments: [1, 2] as [UInt32])
-    func otherPlaces(first number: UInt32) throws {
+    func rollingAddressAndPortChangeLosesNoPacketsOrPeers(first number: UInt32) throws {
         let (one, two) = (Witness(), Witness())
         let file = try settings(port: try freePort())
         let first = try transport(.ours, file, node: 1, key: Self.key, receive: one.take)
@@ -277,8 +274,8 @@ import Testing
     }
 
     @Test(
-        "a node with another key, or without one, never becomes reachable", arguments: Kind.allCases, [true, false])
-    func wrongKey(kind: Kind, hasKey: Bool) throws {
+        arguments: Kind.allCases, [true, false])
+    func nodeWithWrongOrMissingAuthkeyNeverBecomesReachable(kind: Kind, hasKey: Bool) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
         let first = try transport(kind, settings(port: port), node: 1, key: Self.key, receive: one.take)
@@ -295,8 +292,8 @@ import Testing
         #expect(two.packets.isEmpty)
     }
 
-    @Test("an address that another process uses is refused with a sentence", arguments: Kind.allCases)
-    func addressInUse(kind: Kind) throws {
+    @Test(arguments: Kind.allCases)
+    func addressAlreadyInUseFailsWithClearMessage(kind: Kind) throws {
         let port = try freePort()
         let first = try transport(kind, settings(port: port), node: 1, key: nil) { _ in }
         defer { first.close() }
@@ -306,8 +303,7 @@ import Testing
         #expect(failure?.description.contains("127.0.0.1 port \(port) is in use") == true)
     }
 
-    @Test("a foreign address, a short key and a node id that kronosnet cannot carry are refused with a sentence")
-    func badSettings() throws {
+    @Test func nonLocalAddressShortKeyAndOversizedNodeIDFailWithClearMessages() throws {
         let file = try settings(port: 5405)
         var local = try #require(file.node(NodeID(1)))
         let short = #expect(throws: TransportFailure.self) {

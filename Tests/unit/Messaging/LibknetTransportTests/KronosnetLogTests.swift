@@ -3,8 +3,7 @@ import Testing
 @testable import LibknetTransport
 
 @Suite struct KronosnetLogTests {
-    @Test("Kronosnet's words for a refused packet are understood, other errors are not taken for it")
-    func words() {
+    @Test func onlyConnectionRefusedFromThePeerItselfIsRecognizedInLibknetLog() {
         #expect(
             KronosnetLog.refusedHost(in: "Received ICMP error from 10.9.0.2: Connection refused 10.9.0.2") == "10.9.0.2"
         )

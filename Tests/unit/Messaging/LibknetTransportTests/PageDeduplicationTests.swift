@@ -17,8 +17,7 @@ struct PageDeduplicationTests {
         return entries.count { $0 >> 63 == 1 && $0 >> 61 & 1 == 0 }
     }
 
-    @Test("a block of equal pages keeps its content and its writability, and gives its memory back")
-    func sharing() throws {
+    @Test func deduplicationFreesIdenticalPagesAndKeepsContentWritable() throws {
         let block = try #require(malloc(Self.size))
         defer { free(block) }
         let words = block.bindMemory(to: UInt64.self, capacity: Self.size / 8)
@@ -34,8 +33,7 @@ struct PageDeduplicationTests {
         #expect(words[middle + (1 << 20) / 8] == (middle % 2 == 0 ? 0xFF : 0))
     }
 
-    @Test("a small block, and one without equal pages, stay as they are")
-    func nothingToShare() throws {
+    @Test func smallBlocksAndBlocksWithoutIdenticalPagesKeepTheirContent() throws {
         for size in [100, 4096, 3 << 20] {
             let block = try #require(malloc(size))
             defer { free(block) }

@@ -47,7 +47,7 @@ extension EventBatch {
         }
     }
 
-    @Test func messagesComeBackInOrderWhateverIsAskedBetweenThem() {
+    @Test func messagesStayInOrderWhenOtherRequestsAreInterleaved() {
         var world = IPCClientHarness()
         let client = joined(&world)
         let requests = [Self.message([1]), Self.message([]), IPCClientHarness.request(4, []), Self.message([2, 2])]
@@ -56,7 +56,7 @@ extension EventBatch {
         #expect(world.responses.count == 1)
     }
 
-    @Test func aMessageThatEndsTooEarlyTakesNoOtherWithIt() {
+    @Test func truncatedMessageDoesNotAffectTheRestOfTheBatch() {
         var world = IPCClientHarness()
         let client = joined(&world)
         let cut = Array(Self.message([7, 7]).dropLast())
@@ -64,7 +64,7 @@ extension EventBatch {
         #expect(payloads(world) == [[1], [2]])
     }
 
-    @Test func afterARequestThatEndsTheConnectionNoneIsObeyed() {
+    @Test func requestsAfterFatalProtocolErrorAreIgnored() {
         var world = IPCClientHarness()
         let client = joined(&world)
         world.feed(.clientRequested(Self.together([Self.message([1]), [1, 2, 3], Self.message([2])]), by: client))

@@ -8,7 +8,7 @@ import Testing
         IPCClientHarness.name(group) + IPCClientHarness.words([process, 0, 0, 0])
     }
 
-    @Test func aHandleJoinsOnceAndItsProcessMayNotBeTheDaemons() {
+    @Test func joinIsRefusedWhenDuplicateOrUsingTheDaemonPID() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         #expect(
@@ -20,7 +20,7 @@ import Testing
         #expect(world.ask(second, 0, Self.join("g", process: 5)) == ServiceError.exist.rawValue)
     }
 
-    @Test func whoIsInNoGroupCannotLeaveOrSendPieces() {
+    @Test func leaveAndPartialMulticastFailBeforeJoining() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         #expect(world.ask(client, 1, Self.join("g", process: 5)) == ServiceError.notExist.rawValue)
@@ -28,7 +28,7 @@ import Testing
         #expect(world.ask(client, 12, piece) == ServiceError.notExist.rawValue)
     }
 
-    @Test func aNameThatIsTooLongIsNamedAsSuch() {
+    @Test func overlongGroupNameReturnsNameTooLong() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         let request =
@@ -36,7 +36,7 @@ import Testing
         #expect(world.ask(client, 0, request) == ServiceError.nameTooLong.rawValue)
     }
 
-    @Test func anIterationEndsAndCannotBeUsedAfterwards() {
+    @Test func iteratorCannotBeUsedAfterItIsFinalized() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         #expect(
@@ -48,7 +48,7 @@ import Testing
         #expect(world.ask(client, 6, number) == ServiceError.library.rawValue)
     }
 
-    @Test func aBufferThatWasNeverSharedCannotBeSent() {
+    @Test func sendingUnregisteredZeroCopyBufferReturnsBadHandle() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         #expect(world.ask(client, 11, IPCClientHarness.words([99, 0])) == ServiceError.badHandle.rawValue)

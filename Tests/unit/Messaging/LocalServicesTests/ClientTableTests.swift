@@ -4,7 +4,7 @@ import Testing
 
 /// Compares the connection table with the standard library's `Dictionary`.
 struct ClientTableTests {
-    @Test func holdsWhatADictionaryHolds() {
+    @Test func randomOperationsGiveTheSameResultsAsDictionary() {
         var table = ClientTable<Int>()
         var dictionary: [ClientID: Int] = [:]
         var state: UInt64 = 1
@@ -28,7 +28,7 @@ struct ClientTableTests {
         for (id, value) in dictionary { #expect(table[id] == value) }
     }
 
-    @Test func growsWithItsConnections() {
+    @Test func tableGrowsToHoldThousandsOfClients() {
         var table = ClientTable<UInt64>()
         for number in 1...10_000 as ClosedRange<UInt64> { table[ClientID(number)] = number }
         for number in 1...5_000 as ClosedRange<UInt64> { table[ClientID(number)] = nil }

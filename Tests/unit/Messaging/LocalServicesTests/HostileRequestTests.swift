@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct HostileRequestTests {
     /// Every service answers rubbish of any size and function, and still answers afterwards.
-    @Test(arguments: LocalServiceKind.allCases) func rubbishIsAnsweredOrDroppedAndNothingTraps(
+    @Test(arguments: LocalServiceKind.allCases) func serviceStillRespondsAfterRandomRequests(
         _ service: LocalServiceKind
     ) {
         var world = IPCClientHarness()
@@ -29,7 +29,7 @@ import Testing
     }
 
     /// A request that is cut anywhere is refused, never half obeyed.
-    @Test func aCutRequestIsRefused() {
+    @Test func truncatedRequestReturnsInvalidParameter() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         let join = IPCClientHarness.name("g") + IPCClientHarness.words([5, 0, 0])
@@ -38,7 +38,7 @@ import Testing
         }
     }
 
-    @Test func lessThanAHeaderEndsTheConnection() {
+    @Test func requestShorterThanItsHeaderDisconnectsTheClient() {
         var world = IPCClientHarness()
         let client = world.connect(.quorum)
         world.feed(.clientRequested(ByteStrings([1, 2, 3]), by: client))

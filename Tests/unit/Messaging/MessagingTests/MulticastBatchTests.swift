@@ -19,7 +19,7 @@ import Totem
         }
     }
 
-    @Test func aRunIsWrittenAsItsMessagesByThemselves() {
+    @Test func batchEncodesToTheSameBytesAsIndividualMessages() {
         let block: [UInt8] = Array(0..<200)
         let payloads = ByteStrings(in: block[...], at: [0..<0, 5..<150, 150..<151])
         let run = CPGMessage.run(group, processID: 7, payloads, source: Self.source)
@@ -31,7 +31,7 @@ import Totem
 
     /// Also when a byte of the message is another: then it is read as what it is, or not in this way.
     @Test(arguments: 0..<40 as Range<UInt64>)
-    func whatFollowsAnotherIsReadAsByItself(seed: UInt64) throws {
+    func batchFastPathDecodesTheSameAsTheFullDecoder(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var (block, ranges) = ([UInt8](), [Range<Int>]())
         for message in messages(&generator) {
@@ -58,7 +58,7 @@ import Totem
         #expect(read > 10)
     }
 
-    @Test func aMessageInTheOtherByteOrderIsReadInFull() {
+    @Test func byteSwappedMessageBypassesTheBatchFastPath() {
         var message = CPGMessage.multicast(group, processID: 7, payload: [1]).encoded(source: Self.source)
         message.replaceSubrange(0..<4, with: [0, 1, 0, 1])
         #expect(CPGMessage.payload(of: message.indices, like: message.indices, in: message[...]) == nil)

@@ -23,7 +23,7 @@ import Testing
         _ = groups.delivered(.join(group, processID: 20, reason: 1), sender: NodeID(2))
     }
 
-    @Test mutating func aJoinCountsWhenItIsDelivered() {
+    @Test mutating func joinTakesEffectOnlyWhenTheJoinMessageIsDelivered() {
         #expect(groups.join(group, processID: 10) == [.multicast(.join(group, processID: 10, reason: 1))])
         #expect(groups.members(of: group) == [])
         #expect(
@@ -31,7 +31,7 @@ import Testing
                 == [changed([member(1, 10)], joined: [.init(member(1, 10), .joined)])])
     }
 
-    @Test mutating func aMessageGoesToEveryLocalMemberInOrder() {
+    @Test mutating func messageIsDeliveredOnlyToLocalProcessesWhoseJoinCompleted() {
         form()
         _ = groups.join(group, processID: 11)
         let message = GroupDelivery(group: group, sender: member(2, 20), payloads: ByteStrings([1]))
@@ -40,13 +40,13 @@ import Testing
                 == [.deliverMessages(processIDs: [10], message)])
     }
 
-    @Test mutating func messagesOfUnknownNodesAreIgnored() {
+    @Test mutating func messageFromProcessOutsideTheGroupIsNotDelivered() {
         form()
         let effects = groups.delivered(.multicast(group, processID: 21, payload: [1]), sender: NodeID(2))
         #expect(effects.allSatisfy { if case .report = $0 { true } else { false } })
     }
 
-    @Test mutating func aProcessThatDiesLeavesWithThatReason() {
+    @Test mutating func disconnectedProcessLeavesWithReasonProcessDown() {
         form()
         #expect(groups.disconnect(processID: 10) == [.multicast(.leave(group, processID: 10, reason: 5))])
         #expect(
@@ -54,7 +54,7 @@ import Testing
         #expect(groups.members(of: group) == [member(1, 10)])
     }
 
-    @Test mutating func aLeaverIsToldOfItsOwnLeaving() {
+    @Test mutating func leavingProcessIsNotifiedOfItsOwnLeaveAndGetsNoMoreMessages() {
         form()
         #expect(groups.leave(group, processID: 10) == [.multicast(.leave(group, processID: 10, reason: 2))])
         #expect(
@@ -63,7 +63,7 @@ import Testing
         #expect(groups.delivered(.multicast(group, processID: 20, payload: [1]), sender: NodeID(2)) == [])
     }
 
-    @Test mutating func aLostNodesProcessesAreDownAndANewOnesAreUp() {
+    @Test mutating func processesOfLostNodeAreReportedDownAndThoseOfNewNodeUp() {
         form()
         let members = [NodeID(1), NodeID(3)]
         groups.synchronizationBegan(ring: ring, members: members, together: [NodeID(1)])
@@ -82,7 +82,7 @@ import Testing
     }
 
     /// The node rejoined before its departure was reported. Its processes are not the previous ones.
-    @Test mutating func aNodeThatDidNotComeAlongIsDownAndThenUp() {
+    @Test mutating func processesOfNodeThatLeftAndRejoinedAreReportedDownThenUp() {
         form()
         groups.synchronizationBegan(ring: ring, members: [NodeID(1), NodeID(2)], together: [NodeID(1)])
         _ = groups.delivered(.joinList([.init(group: group, processID: 20)]), sender: NodeID(2))
@@ -93,7 +93,7 @@ import Testing
             ])
     }
 
-    @Test mutating func listsOfAnAbortedSynchronizationAreForgotten() {
+    @Test mutating func joinListsFromAbortedSynchronizationAreDiscarded() {
         form()
         groups.synchronizationBegan(ring: ring, members: nodes, together: [NodeID(1), NodeID(2)])
         _ = groups.delivered(.joinList([.init(group: group, processID: 30)]), sender: NodeID(3))
@@ -104,7 +104,7 @@ import Testing
         #expect(groups.members(of: group) == [member(1, 10), member(2, 20)])
     }
 
-    @Test mutating func aMessageOverTheLimitIsRefused() {
+    @Test mutating func oversizedMessageIsDroppedAndTheRestOfTheBatchIsSent() {
         form()
         let block = [UInt8](repeating: 0, count: MessageLimits.payload + 5)
         let payloads = ByteStrings(in: block[...], at: [0..<2, 2..<MessageLimits.payload + 3, 4..<5])

@@ -18,7 +18,7 @@ import Testing
         return cluster
     }
 
-    @Test func `the half that the device chooses stays quorate, the other stops`() {
+    @Test func onlyThePartitionWithTheDeviceVoteStaysQuorate() {
         var pair = cluster(2)
         #expect(pair.status(1)?.view.votes == 3)
         pair.deviceWords[2] = false
@@ -32,7 +32,7 @@ import Testing
         #expect(pair.quorate == [2])
     }
 
-    @Test func `without the device's answer half of a cluster is not quorate`() {
+    @Test func evenSplitIsInquorateUntilTheDeviceVotes() {
         var pair = cluster(2)
         pair.deviceWords = [:]
         pair.form([1], [2])
@@ -42,7 +42,7 @@ import Testing
         #expect(pair.quorate == [2])
     }
 
-    @Test func `a pair goes on when only its device is lost`() {
+    @Test func twoNodeClusterStaysQuorateWhenOnlyTheDeviceIsLost() {
         var pair = cluster(2)
         pair.loseDevice(1)
         pair.loseDevice(2)
@@ -51,7 +51,7 @@ import Testing
         #expect(pair.losses == [])
     }
 
-    @Test func `one program is enough for all members of a partition`() {
+    @Test func deviceVoteOnOneNodeCountsForTheWholePartition() {
         var cluster = cluster(4)
         cluster.deviceWords = [1: true, 3: false, 4: false]
         cluster.form([1, 2], [3, 4])
@@ -59,7 +59,7 @@ import Testing
     }
 
     /// The node that had the vote may have failed unnoticed, and the device has since voted for the other partition.
-    @Test func `one program that denies the vote counts more than one that had it`() {
+    @Test func voteDeniedOnOneNodeOverridesVoteGrantedOnAnother() {
         var cluster = cluster(4)
         cluster.form([1, 2], [3, 4])
         cluster.poll(2, false)
@@ -67,7 +67,7 @@ import Testing
         #expect(cluster.status(1)?.view.votes == 2)
     }
 
-    @Test func `the last man stands with the votes of all others`() {
+    @Test func lastNodeStaysQuorateWhenTheDeviceCastsEnoughVotes() {
         var cluster = cluster(4, deviceVotes: 3)
         cluster.form([3])
         #expect(cluster.quorate == [3])
@@ -79,7 +79,7 @@ import Testing
         #expect(cluster.quorate == [3])
     }
 
-    @Test func `a program that is wrong about the ring, its name or the rules is refused`() {
+    @Test func requestWithStaleRingWrongNameOrIncompatibleOptionsIsRefused() {
         var pair = cluster(2)
         let old = pair.nodes[1]?.ring ?? ring
         pair.form([1], [2])
@@ -95,7 +95,7 @@ import Testing
         #expect(strict.nodes[1]?.refusal(of: .register(name: "Qdevice")) == .notWithTheseRules)
     }
 
-    @Test func `a device is added while the pair runs, and taken away again`() {
+    @Test func deviceCanBeAddedAndRemovedAtRuntimeWithoutLosingQuorum() {
         var pair = QuorumScenario(2) { $0.isTwoNode = true }
         pair.form([1, 2])
         for node: UInt32 in [1, 2] {
@@ -130,7 +130,7 @@ import Testing
         VoteQuorumMessage.deviceRegistration(isOn: true, name: "Qdevice"),
         .deviceRegistration(isOn: false, name: "Qdevice"), .deviceRenaming("Qdevice", to: "disk"),
     ])
-    func `its messages are read as they were written`(message: VoteQuorumMessage) throws {
+    func encodedDeviceMessagesDecodeUnchanged(message: VoteQuorumMessage) throws {
         let opened = try GroupEnvelope.open(message.encoded()[...])
         var reader = WireReader(opened.payload, isSwapped: false)
         let header = try ServiceHeader(from: &reader)

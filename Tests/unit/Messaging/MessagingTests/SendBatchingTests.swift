@@ -3,8 +3,7 @@ import Messaging
 import Testing
 
 struct SendBatchingTests {
-    @Test("A few packets leave at once; of many that follow each other, one each four milliseconds")
-    func batchesBursts() {
+    @Test func shortBurstIsSentImmediatelyAndSustainedTrafficEvery4Milliseconds() {
         var batching = SendBatching()
         var now = Instant.origin + .seconds(10)
         for _ in 0..<30 {
@@ -20,8 +19,7 @@ struct SendBatchingTests {
         #expect(batching.next(at: now) == now)
     }
 
-    @Test("Messages to one group that follow each other are one request; all keep their order")
-    func joining() throws {
+    @Test func consecutiveMessagesToOneGroupAreMergedInOrder() throws {
         let (first, second) = (GroupName.resourceManager, try #require(GroupName("other")))
         let joined = GroupRequest.joining(
             [

@@ -6,7 +6,7 @@ import Testing
 
 /// The rules of votequorum(5), tested with partition scenarios.
 @Suite struct VoteQuorumTests {
-    @Test func aMajorityIsQuorate() {
+    @Test func onlyTheMajorityPartitionIsQuorate() {
         var cluster = QuorumScenario(5)
         cluster.form([1, 2], [3, 4, 5])
         #expect(cluster.quorate == [3, 4, 5])
@@ -15,13 +15,13 @@ import Testing
         #expect(cluster.quorate == [1, 2, 3])
     }
 
-    @Test func votesCountNotNodes() {
+    @Test func quorumCountsVotesRatherThanNodes() {
         var cluster = QuorumScenario(3, votes: [3, 1, 1])
         cluster.form([1], [2, 3])
         #expect(cluster.quorate == [1])
     }
 
-    @Test func aNodeWithoutVotesFollowsTheOthers() {
+    @Test func nodeWithZeroVotesSharesTheQuorumStateOfItsPartition() {
         var cluster = QuorumScenario(4, votes: [1, 1, 1, 0])
         cluster.form([1, 4], [2, 3])
         #expect(cluster.quorate == [2, 3])
@@ -29,7 +29,7 @@ import Testing
         #expect(cluster.quorate == [1, 2, 4])
     }
 
-    @Test func moreVotesThanExpectedRaiseTheExpectation() {
+    @Test func expectedVotesRiseWhenMoreVotesArePresent() {
         var cluster = QuorumScenario(5, expected: 3)
         cluster.form([1, 2, 3, 4, 5])
         #expect(cluster.numbers(1) == [5, 5, 3])
@@ -37,7 +37,7 @@ import Testing
         #expect(cluster.quorate == [3, 4, 5])
     }
 
-    @Test func withoutAProviderEverybodyIsQuorate() {
+    @Test func nodeIsAlwaysQuorateWithoutQuorumProvider() {
         var none = QuorumRules(expectedVotes: 3)
         none.isEnabled = false
         let quorum = VoteQuorum(localNode: NodeID(1), rules: none, ring: ring)
@@ -45,7 +45,7 @@ import Testing
         #expect(quorum.refusal(of: .expectedVotes(1)) == .noProvider)
     }
 
-    @Test func twoNodesWaitForEachOtherOnceAndThenEachIsEnough() {
+    @Test func twoNodeClusterNeedsBothNodesAtStartupThenEitherIsQuorate() {
         var pair = QuorumScenario(2) {
             $0.isTwoNode = true
             $0.waitsForAll = true
@@ -61,13 +61,13 @@ import Testing
         #expect(pair.quorate == [1])
     }
 
-    @Test func withoutWaitForAllOneOfTwoStartsAlone() {
+    @Test func twoNodeWithoutWaitForAllLetsOneNodeStartAlone() {
         var pair = QuorumScenario(2) { $0.isTwoNode = true }
         pair.form([1])
         #expect(pair.quorate == [1])
     }
 
-    @Test func aNodeThatComesBackToAQuorateOneNeedNotWaitForAll() {
+    @Test func restartedNodeJoiningQuoratePartitionSkipsWaitForAll() {
         var cluster = QuorumScenario(3) { $0.waitsForAll = true }
         cluster.form([1, 2])
         #expect(cluster.quorate == [])
@@ -80,7 +80,7 @@ import Testing
         #expect(cluster.quorate == [1, 3])
     }
 
-    @Test func whoLostQuorumWaitsForAllAgain() {
+    @Test func waitForAllAppliesAgainAfterQuorumIsLost() {
         var cluster = QuorumScenario(5) { $0.waitsForAll = true }
         cluster.form([1, 2, 3, 4, 5])
         cluster.form([1, 2], [3], [4], [5])
@@ -91,7 +91,7 @@ import Testing
         #expect(cluster.quorate == [1, 2, 3, 4, 5])
     }
 
-    @Test func anOperatorEndsTheWaitForAll() {
+    @Test func cancellingWaitForAllMakesTheMajorityQuorate() {
         var cluster = QuorumScenario(3) { $0.waitsForAll = true }
         cluster.form([1, 2])
         cluster.change(.cancelWaitForAll, on: 1)
@@ -112,7 +112,7 @@ import Testing
     }
 
     /// The example of votequorum(5).
-    @Test func eightNodesCanShrinkToTwo() {
+    @Test func eightNodeClusterShrinksStepwiseToTwoAndStaysQuorate() {
         var cluster = cluster(8)
         for (members, numbers) in [([1, 2, 3, 4, 5], [5, 5, 3]), ([1, 2, 3], [3, 3, 2]), ([1, 2], [2, 2, 2])] {
             let members = members.map { UInt32($0) }
@@ -125,7 +125,7 @@ import Testing
         #expect(cluster.quorate == [])
     }
 
-    @Test func withinTheWindowNothingShrinks() {
+    @Test func expectedVotesDoNotDropIfQuorumIsLostWithinTheWindow() {
         var cluster = cluster(5)
         cluster.form([1, 2, 3])
         cluster.form([1, 2])
@@ -134,7 +134,7 @@ import Testing
         #expect(cluster.numbers(1) == [5, 2, 3])
     }
 
-    @Test func withATieBreakerTheLastOneOfTwoStays() {
+    @Test func autoTieBreakerLetsTheClusterShrinkToOneNode() {
         var cluster = cluster(4) { $0.tieBreaker = .lowestNode }
         cluster.form([1, 2], [3, 4])
         #expect(cluster.quorate == [1, 2])
@@ -146,7 +146,7 @@ import Testing
         #expect(cluster.numbers(1) == [1, 1, 1])
     }
 
-    @Test func aNodeThatComesBackIsExpectedAgain() {
+    @Test func expectedVotesRiseAgainWhenNodeRejoins() {
         var cluster = cluster(4)
         cluster.form([1, 2, 3])
         cluster.passWindow()
@@ -156,7 +156,7 @@ import Testing
         #expect(cluster.quorate == [1, 2, 3, 4])
     }
 
-    @Test func aNodeWithTwoVotesEndsIt() {
+    @Test func nodeWithMultipleVotesDisablesLastManStanding() {
         var cluster = QuorumScenario(3, votes: [2, 1, 1]) { $0.lastManStandingWindow = .seconds(10) }
         cluster.form([1, 2, 3])
         #expect(cluster.status(2)?.isLastManStanding == false)
@@ -167,7 +167,7 @@ import Testing
 }
 
 @Suite struct ExpectedVotesTests {
-    @Test func aCleanLeaveLowersTheExpectationDownToTheConfiguredOne() {
+    @Test func allowDownscaleLowersExpectedVotesToTheConfiguredMinimum() {
         var cluster = QuorumScenario(6, expected: 3) {
             $0.allowsDownscale = true
             $0.tracksExpectedVotes = true
@@ -184,14 +184,14 @@ import Testing
         }
     }
 
-    @Test func withoutDownscalingACleanLeaveIsNotAnnounced() {
+    @Test func cleanLeaveIsNotAnnouncedWithoutAllowDownscale() {
         var cluster = QuorumScenario(3)
         cluster.form([1, 2, 3])
         cluster.leave(3)
         #expect(cluster.announced == [])
     }
 
-    @Test func theMostVotesEverExpectedSurviveARestart() {
+    @Test func highestExpectedVotesPersistAcrossRestartsWhenTracked() {
         var cluster = QuorumScenario(6, expected: 3) {
             $0.allowsDownscale = true
             $0.tracksExpectedVotes = true
@@ -211,7 +211,7 @@ import Testing
         #expect(cluster.quorate == [1, 2, 3, 4, 5, 6])
     }
 
-    @Test func expectedVotesChangeWhileTheClusterRuns() {
+    @Test func expectedVotesCanBeChangedAtRuntimeWithinSafeRange() {
         var cluster = QuorumScenario(5)
         cluster.form([1, 2])
         #expect(cluster.quorate == [])
@@ -224,7 +224,7 @@ import Testing
         #expect(cluster.nodes[1]?.refusal(of: .expectedVotes(4)) == .expectedVotesOutOfRange(4, totalVotes: 2))
     }
 
-    @Test func votesChangeWhileTheClusterRuns() {
+    @Test func nodeVotesCanBeChangedAtRuntime() {
         var cluster = QuorumScenario(3)
         cluster.form([1, 2, 3])
         cluster.change(.votes(NodeID(1), 3), on: 2)
@@ -238,7 +238,7 @@ import Testing
         #expect(cluster.nodes[1]?.refusal(of: .votes(NodeID(1), .max)) != nil)
     }
 
-    @Test func aChangedConfigurationTakesEffectWhereItMay() {
+    @Test func reloadAppliesVoteChangesButWaitForAllRequiresRestart() {
         var cluster = QuorumScenario(3)
         cluster.form([1, 2, 3])
         for node in 1...3 as ClosedRange<UInt32> {
@@ -254,7 +254,7 @@ import Testing
     }
 
     /// Its services would stop, and start again.
-    @Test func theLastOfAPairKeepsQuorumWhenTheOtherIsRemoved() {
+    @Test func remainingNodeKeepsQuorumWhenItsOnlyPeerIsRemoved() {
         var cluster = QuorumScenario(2) {
             $0.isTwoNode = true
             $0.waitsForAll = true
@@ -272,7 +272,7 @@ import Testing
         #expect(cluster.numbers(1) == [1, 1, 1])
     }
 
-    @Test func waitForAllFollowsTwoNodeUnlessItIsConfigured() {
+    @Test func disablingTwoNodeOnReloadAlsoDisablesImpliedWaitForAll() {
         var cluster = QuorumScenario(2) {
             $0.isTwoNode = true
             $0.waitsForAll = true

@@ -17,12 +17,12 @@ import Testing
     ]
 
     /// The lengths of corosync's structures, after the envelope (5 bytes for services, 8 for the synchronization).
-    @Test func structuresHaveTheLengthsOfCorosyncs() {
+    @Test func messageSizesMatchCorosyncStructs() {
         #expect(
             Self.samples.map(\.count) == [8 + 32, 8 + 552, 5 + 168, 5 + 168, 5 + 24 + 288, 5 + 187, 5 + 1568, 5 + 32])
     }
 
-    @Test func aBarrierIsSpelledAsCorosyncDoes() {
+    @Test func barrierMessageMatchesCorosyncEncoding() {
         let expected: [UInt8] =
             [1, 0, 4, 0] + Array("sync".utf8)  // one name of four bytes
             + [0, 0, 0, 0, 0, 0, 0, 0, 32, 0, 0, 0, 0, 0, 0, 0]  // function 0, 32 bytes
@@ -30,7 +30,7 @@ import Testing
         #expect(SynchronizationMessage.barrier(ring).encoded() == expected)
     }
 
-    @Test func aMulticastIsSpelledAsCorosyncDoes() {
+    @Test func cpgMulticastMatchesCorosyncEncoding() {
         let message = CPGMessage.multicast(group, processID: 0x0102, payload: [0xAA, 0xBB])
             .encoded(source: NodeID(3))
         #expect(message.prefix(21) == [1, 0, 1, 0, 0x61, 3, 0, 2, 0, 0, 0, 0, 0, 186, 0, 0, 0, 0, 0, 0, 0])
@@ -40,7 +40,7 @@ import Testing
         #expect(message[189...] == [0xAA, 0xBB])
     }
 
-    @Test func whatIsWrittenIsReadBack() throws {
+    @Test func encodedMessagesDecodeUnchanged() throws {
         let messages: [CPGMessage] = [
             .join(group, processID: 7, reason: 1), .leave(group, processID: 7, reason: 5), .joinList([]),
             .joinList([.init(group: group, processID: 7), .init(group: .resourceManager, processID: 8)]),
@@ -57,7 +57,7 @@ import Testing
         #expect(try ServiceMessage(build.encoded()[...]) == .synchronization(build))
     }
 
-    @Test func aQuorumDevicesExtraInfoIsIgnored() throws {
+    @Test func quorumDeviceExtraInfoMessageIsIgnored() throws {
         var writer = GroupEnvelope.begin(.services, payloadCount: 24)
         ServiceHeader(service: ServiceID.voteQuorum, function: 4).write(size: 24, to: &writer)
         writer.uint32(1)
@@ -65,20 +65,20 @@ import Testing
         #expect(try ServiceMessage(writer.bytes[...]) == .foreign)
     }
 
-    @Test func aSliceThatDoesNotStartAtZeroIsReadAlike() throws {
+    @Test func messageDecodesFromSliceWithNonzeroStartIndex() throws {
         let message = SynchronizationMessage.barrier(ring)
         let padded = [9, 9, 9] + message.encoded()
         #expect(try ServiceMessage(padded[3...]) == .synchronization(message))
     }
 
-    @Test func theOtherByteOrderIsUnderstood() throws {
+    @Test func bigEndianMessageIsDecoded() throws {
         let big: [UInt8] =
             [0, 1, 0, 4] + Array("sync".utf8) + [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 32, 0, 0, 0, 0]
             + [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 8, 0, 0, 0, 0]
         #expect(try ServiceMessage(big[...]) == .synchronization(.barrier(ring)))
     }
 
-    @Test func cutAndAlteredMessagesNeverTrap() {
+    @Test func truncatedAndCorruptMessagesDoNotCrashTheDecoder() {
         var generator = SeededGenerator(seed: 1)
         for sample in Self.samples {
             for length in 0..<sample.count where length < 64 || length % 37 == 0 {
@@ -92,7 +92,7 @@ import Testing
         }
     }
 
-    @Test func lengthsFromOutsideAreLimited() {
+    @Test func oversizedLengthFieldsAreRejected() {
         var list = CPGMessage.downList(oldMemberCount: 0, left: []).encoded(source: NodeID(1))
         list.replaceSubrange(29..<33, with: [0xFF, 0xFF, 0xFF, 0xFF])
         #expect(throws: MessageFailure.limitExceeded(field: "left node count", value: 0xFFFF_FFFF, limit: 384)) {

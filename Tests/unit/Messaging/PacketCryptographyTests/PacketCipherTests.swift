@@ -25,8 +25,8 @@ import Testing
         return length.map { Array(buffer.prefix($0)) }
     }
 
-    @Test("what is sealed is opened with the same key, in any order of packets", arguments: choices)
-    func roundTrip(choice: CryptoSettings.Choice) throws {
+    @Test(arguments: choices)
+    func encryptedPacketDecryptsWithTheSameKey(choice: CryptoSettings.Choice) throws {
         let (sender, receiver) = (
             try PacketCipher(choice, key: Self.key), try PacketCipher(choice, key: Self.key)
         )
@@ -41,8 +41,7 @@ import Testing
     }
 
     /// Made by openssl-enc(1) and Python's hmac from the same key.
-    @Test("a packet of another implementation is opened")
-    func knownPacket() throws {
+    @Test func packetEncryptedWithOpenSSLIsDecrypted() throws {
         let sealed =
             "000102030405060708090a0b0c0d0e0f179ba2eaca25a8a605a8b5b130d5dd05bc6e59a0baefff0dc0888155731bad07b1250241fb01"
             + "5242ee0123a3ea2d8deebba4587c9251257f5eefd402933ecf3e0db25fb44a9a50b2e1e8722c6f1150ee3898cf60dd00a33181e3a597"
@@ -56,9 +55,8 @@ import Testing
     }
 
     @Test(
-        "a packet of which one bit is different, a part is missing, or that another key has sealed is refused",
         arguments: choices)
-    func forgeries(choice: CryptoSettings.Choice) throws {
+    func tamperedTruncatedOrWrongKeyPacketIsRejected(choice: CryptoSettings.Choice) throws {
         let cipher = try PacketCipher(choice, key: Self.key)
         let packet = try #require(seal(Array(0..<50), by: cipher))
         for index in packet.indices {
@@ -72,16 +70,14 @@ import Testing
         #expect(open(packet, by: cipher) != nil, "refused packets must leave nothing behind")
     }
 
-    @Test("a buffer that is too small is refused")
-    func smallBuffer() throws {
+    @Test func encryptionFailsWhenTheBufferIsTooSmall() throws {
         let cipher = try PacketCipher(.init(model: nil, cipher: .aes256, hash: .sha512), key: Self.key)
         var buffer = [UInt8](repeating: 0, count: 16 + 32 + 64 - 1)
         let length = buffer.withUnsafeMutableBytes { cipher.seal($0, length: 20) }
         #expect(length == nil)
     }
 
-    @Test("encryption without authentication, and a short key, are refused with a sentence")
-    func badChoices() {
+    @Test func cipherWithoutHashOrWithShortKeyFailsWithClearMessage() {
         let bare = #expect(throws: CryptographyFailure.self) {
             _ = try PacketCipher(.init(model: nil, cipher: .aes128, hash: .none), key: Self.key)
         }

@@ -24,8 +24,8 @@ import Testing
     }
 
     @Test(arguments: [[], [UInt32(4)]])
-    func whoWantsAllMembersIsAnswered(failed: [UInt32]) { #expect(disturbsRing(failed: failed)) }
+    func joinThatAcceptsAllCurrentMembersStartsGather(failed: [UInt32]) { #expect(disturbsRing(failed: failed)) }
 
     @Test(arguments: [[UInt32(1)], [2], [2, 4]])
-    func whoHasGivenUpAMemberIsNot(failed: [UInt32]) { #expect(!disturbsRing(failed: failed)) }
+    func joinThatListsCurrentMemberAsFailedIsIgnored(failed: [UInt32]) { #expect(!disturbsRing(failed: failed)) }
 }

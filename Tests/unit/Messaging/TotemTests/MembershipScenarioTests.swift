@@ -2,8 +2,7 @@ import ClusterTypes
 import Testing
 import Totem
 
-@Suite("Membership")
-struct MembershipScenarioTests {
+@Suite struct MembershipScenarioTests {
     static let one = NodeID(1)
     static let two = NodeID(2)
     static let three = NodeID(3)
@@ -17,24 +16,21 @@ struct MembershipScenarioTests {
         return network
     }
 
-    @Test("A node without peers forms its ring at once")
-    func lone() {
+    @Test func nodeWithoutPeersFormsRingImmediately() {
         var network = RingNetwork(nodeCount: 1, seed: 1)
         network.startAll()
         let time = network.run(for: .seconds(1)) { $0.hasConverged }
         #expect(time <= .milliseconds(10))
     }
 
-    @Test("A node whose peers are down forms its ring after a short wait for its links")
-    func loneWithPeers() {
+    @Test func nodeWhosePeersAreDownFormsRingAfterShortWait() {
         var network = RingNetwork(nodeCount: 2, seed: 1)
         network.start(Self.one)
         let time = network.run(for: .seconds(2)) { $0.hasConverged }
         #expect(time <= .milliseconds(700))
     }
 
-    @Test("Two nodes that start together are one ring soon after their links are up, without rings of one before")
-    func coldStart() {
+    @Test func twoNodesStartedTogetherFormOneRingWithoutSingletonRings() {
         var network = RingNetwork(nodeCount: 2, seed: 3)
         network.startAll()
         let time = network.run(for: .seconds(3)) { $0.hasConverged }
@@ -42,8 +38,7 @@ struct MembershipScenarioTests {
         #expect(network.histories.last(of: Self.one)?.stretches.count == 1)
     }
 
-    @Test("Nodes whose links come up one at a time form one ring without a consensus timeout")
-    func scatteredStart() {
+    @Test func nodesWithStaggeredLinkUpFormRingWithoutConsensusTimeout() {
         for seed in 1...20 as ClosedRange<UInt64> {
             var network = RingNetwork(nodeCount: 5, seed: seed)
             network.startAll()
@@ -52,8 +47,8 @@ struct MembershipScenarioTests {
         }
     }
 
-    @Test("A newcomer does not wait for a member that dies meanwhile", arguments: 1...10 as ClosedRange<UInt64>)
-    func deathWhileJoining(seed: UInt64) {
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    func joiningNodeDoesNotWaitForMemberThatCrashesDuringTheJoin(seed: UInt64) {
         var network = RingNetwork(nodeCount: 5, seed: seed)
         for id in network.ids where id != Self.two { network.start(id) }
         network.run(for: .seconds(3)) { $0.hasConverged }
@@ -70,8 +65,7 @@ struct MembershipScenarioTests {
         #expect(time <= .milliseconds(900), "took \(time)")
     }
 
-    @Test("A member whose answer is lost is not dead while its links are up")
-    func lostAnswer() {
+    @Test func briefPacketLossDuringGatherDoesNotDropLiveMembers() {
         var network = converged(3)
         network.crash(Self.two)
         network.run(for: .milliseconds(900))
@@ -83,8 +77,7 @@ struct MembershipScenarioTests {
         for id in [Self.one, Self.three] { #expect(network.departures(of: id).map(\.node) == [Self.two]) }
     }
 
-    @Test("A member that moves to another address is not taken for dead")
-    func movingMember() {
+    @Test func memberChangingAddressOnReloadIsNotDeclaredDead() {
         var network = converged(3)
         network.reload()
         network.split([[Self.two]])
@@ -96,8 +89,7 @@ struct MembershipScenarioTests {
         #expect(network.departures(of: Self.one).isEmpty)
     }
 
-    @Test("A node that starts later is merged soon after its links are up")
-    func lateStart() {
+    @Test func lateStartingNodeJoinsSoonAfterItsLinksComeUp() {
         var network = RingNetwork(nodeCount: 2, seed: 4)
         network.start(Self.one)
         network.run(for: .seconds(2))
@@ -107,9 +99,9 @@ struct MembershipScenarioTests {
     }
 
     @Test(
-        "A dead node costs the token timeout and at most a tenth of a second", arguments: [2, 3, 8, 16],
+        arguments: [2, 3, 8, 16],
         [0, 20, 40, 60])
-    func crash(count: Int, moment: Int) {
+    func crashedNodeIsDroppedWithin100MillisecondsAfterTokenTimeout(count: Int, moment: Int) {
         var network = converged(count)
         network.run(for: .milliseconds(moment))
         network.crash(Self.two)
@@ -120,8 +112,8 @@ struct MembershipScenarioTests {
         #expect(departure?.node == Self.two)
     }
 
-    @Test("Without reports about links it costs a moment more, and still no consensus timeout", arguments: [2, 3, 8])
-    func crashWithoutReachability(count: Int) {
+    @Test(arguments: [2, 3, 8])
+    func crashedNodeIsDroppedWithoutConsensusTimeoutEvenWithoutLinkStatus(count: Int) {
         var network = RingNetwork(nodeCount: count, seed: 5) { $0.reportsReachability = false }
         network.startAll()
         network.run(for: .seconds(5)) { $0.hasConverged }
@@ -131,8 +123,8 @@ struct MembershipScenarioTests {
         #expect(time >= .milliseconds(990) && time <= .milliseconds(1150), "took \(time)")
     }
 
-    @Test("A member whose machine says that its daemon is gone is dropped at once", arguments: [2, 5])
-    func daemonGone(count: Int) {
+    @Test(arguments: [2, 5])
+    func memberWhoseHostReportsPortUnreachableIsDroppedImmediately(count: Int) {
         var network = converged(count)
         network.crash(Self.two)
         network.run(for: .milliseconds(5))
@@ -145,8 +137,7 @@ struct MembershipScenarioTests {
         if count == 2 { #expect(departure?.cause == .daemonGone) }
     }
 
-    @Test("A forged answer that a member's daemon is gone costs a new ring of the same members")
-    func forgedRefusal() {
+    @Test func forgedPortUnreachableOnlyCausesNewRingWithTheSameMembers() {
         var network = converged(3)
         let before = network.ring(Self.one)?.ring
         network.refuse(Self.two)
@@ -157,9 +148,8 @@ struct MembershipScenarioTests {
     }
 
     @Test(
-        "A node that is stopped for less than the token timeout stays a member, for any node and any ring state",
         arguments: [2, 3], [1, 2])
-    func shortPause(count: Int, paused: Int) {
+    func nodePausedForLessThanTokenTimeoutStaysInTheRing(count: Int, paused: Int) {
         for (isBusy, reportsReachability) in [(false, true), (true, true), (false, false)] {
             var network = RingNetwork(nodeCount: count, seed: 6) { $0.reportsReachability = reportsReachability }
             network.startAll()
@@ -181,9 +171,7 @@ struct MembershipScenarioTests {
         }
     }
 
-    @Test(
-        "A node that is stopped for longer is dropped after the token timeout and a moment, and merged when it is back")
-    func longPause() {
+    @Test func nodePausedBeyondTokenTimeoutIsDroppedAndLaterRejoins() {
         var network = converged(3)
         network.pause(Self.two, for: .milliseconds(2500))
         let time = network.run(for: .seconds(2)) { $0.ring(Self.one)?.members == [Self.one, Self.three] }
@@ -192,8 +180,7 @@ struct MembershipScenarioTests {
         network.expectConverged()
     }
 
-    @Test("Links that are down end no ring that has a token")
-    func linksAlone() {
+    @Test func linkDownReportDoesNotBreakRingWhileTheTokenCirculates() {
         var network = converged(2)
         let before = network.ring(Self.one)?.ring
         network.loseSight(of: Self.two)
@@ -201,8 +188,7 @@ struct MembershipScenarioTests {
         #expect(network.ring(Self.one)?.ring == before)
     }
 
-    @Test("Delay and jitter of a wide-area network, and losses, end no ring within two minutes")
-    func wideArea() {
+    @Test func ringSurvivesWANLatencyJitterAndPacketLoss() {
         var faults = RingNetwork.Faults()
         faults.latency = .milliseconds(20)...(.milliseconds(60))
         faults.loss = 0.05
@@ -215,8 +201,7 @@ struct MembershipScenarioTests {
         #expect(network.ring(Self.one)?.ring == before)
     }
 
-    @Test("A node that cannot reach all others breaks up rings less and less often")
-    func nonTransitiveLinks() {
+    @Test func partiallyConnectedNodeCausesFewRingChangesAfterBackoff() {
         var network = converged(3)
         network.cut(Self.one, Self.three)
         network.run(for: .seconds(60))
@@ -230,8 +215,8 @@ struct MembershipScenarioTests {
     }
 
     /// Found by chaos: its one neighbor believed it, and both left a healthy majority without quorum.
-    @Test("A member that receives from only one node causes no other node to be excluded", arguments: 0..<5, 1..<5)
-    func memberThatHearsBadly(place: Int, distance: Int) {
+    @Test(arguments: 0..<5, 1..<5)
+    func memberWithOnlyOneReachablePeerCausesNoHealthyNodeToBeExcluded(place: Int, distance: Int) {
         var network = converged(5, seed: UInt64(place * 5 + distance))
         let (member, neighbor) = (network.ids[place], network.ids[(place + distance) % 5])
         let healthy = network.ids.filter { $0 != member }
@@ -245,8 +230,7 @@ struct MembershipScenarioTests {
         }
     }
 
-    @Test("A node that leaves is gone at once and not reported as failed")
-    func leave() {
+    @Test func cleanlyLeavingNodeIsRemovedImmediatelyAndNotReportedAsFailed() {
         var network = converged(3)
         network.leave(Self.three)
         let time = network.run(for: .seconds(3)) { $0.hasConverged }
@@ -260,8 +244,7 @@ struct MembershipScenarioTests {
         #expect(departures == [Departure(Self.three, .leftCleanly)])
     }
 
-    @Test("A node that restarts unnoticed joins as a new member")
-    func quickRestart() {
+    @Test func nodeRestartedBeforeTokenTimeoutIsReportedAsLeftAndRejoins() {
         var network = converged(2)
         let before = network.ring(Self.one)?.ring
         network.crash(Self.two)
@@ -276,8 +259,8 @@ struct MembershipScenarioTests {
             })
     }
 
-    @Test("Separated rings merge when the network heals", arguments: [UInt64(1), 2, 3])
-    func partition(seed: UInt64) {
+    @Test(arguments: [UInt64(1), 2, 3])
+    func partitionsMergeWhenTheNetworkHeals(seed: UInt64) {
         var network = converged(5, seed: seed)
         network.split([[NodeID(1), NodeID(2)], [NodeID(3), NodeID(4), NodeID(5)]])
         network.run(for: .seconds(4))
@@ -289,8 +272,7 @@ struct MembershipScenarioTests {
         #expect(time <= .seconds(3), "took \(time)")
     }
 
-    @Test("An idle pair exchanges few packets")
-    func idleTraffic() {
+    @Test func idleTwoNodeRingSendsFewPackets() {
         var network = converged(2)
         network.run(for: .seconds(2))
         let before = network.packetCount
@@ -298,8 +280,7 @@ struct MembershipScenarioTests {
         #expect(network.packetCount - before <= 350, "\(network.packetCount - before) packets")
     }
 
-    @Test("Ring sequences grow over crashes, and no ring is formed twice")
-    func ringSequences() {
+    @Test func ringIDsAreNotReusedAfterCrashes() {
         var network = converged(2)
         var seen: Set<RingID> = []
         for _ in 0..<4 {
@@ -313,9 +294,8 @@ struct MembershipScenarioTests {
     }
 
     @Test(
-        "A member whose disk hangs while another node comes back, and then dies, stays in every ring",
         arguments: 1...6 as ClosedRange<UInt64>)
-    func hangingDisk(seed: UInt64) {
+    func memberWithHangingDiskStaysInTheRingWhileOthersRejoinAndCrash(seed: UInt64) {
         var network = RingNetwork(nodeCount: 5, seed: seed)
         network.startAll()
         network.run(for: .seconds(6)) { $0.hasConverged }

@@ -3,10 +3,8 @@ import Testing
 
 @testable import Totem
 
-@Suite("Ordering")
-struct OrderingTests {
-    @Test("Sequence numbers keep their order over the wrap-around")
-    func sequence() {
+@Suite struct OrderingTests {
+    @Test func sequenceNumbersCompareCorrectlyAcrossWraparound() {
         let before = SequenceNumber(0xffff_fffe)
         let after = before.advanced(by: 5)
         #expect(after.rawValue == 3)
@@ -16,8 +14,7 @@ struct OrderingTests {
         #expect(after.previous.previous.previous.previous.rawValue == UInt32.max)
     }
 
-    @Test("The window takes each number once, within its range, and forgets what is released")
-    func window() {
+    @Test func receiveWindowRejectsDuplicateAndOutOfRangePacketsAndSlidesOnRelease() {
         let base = SequenceNumber(0xffff_fff0)
         var window = ReceiveWindow(after: base)
         let inside = base.advanced(by: 20)
@@ -38,8 +35,7 @@ struct OrderingTests {
         #expect(isTaken)
     }
 
-    @Test("Misses are counted until the packet comes")
-    func misses() {
+    @Test func missCountIncreasesUntilThePacketArrives() {
         var window = ReceiveWindow(after: SequenceNumber(0))
         let missing = SequenceNumber(3)
         let counts = (1...3).map { _ in window.countMiss(missing) }
@@ -78,8 +74,7 @@ struct OrderingTests {
         return delivered
     }
 
-    @Test("Delivery stops at a gap and continues when it is filled")
-    func gap() {
+    @Test func deliveryStopsAtSequenceGapAndResumesWhenFilled() {
         var log = log([1, 2, 4])
         #expect(deliverable(&log, safeUpTo: 0) == [1, 2])
         #expect(log.hasGap)
@@ -88,15 +83,13 @@ struct OrderingTests {
         #expect(deliverable(&log, safeUpTo: 0) == [3, 4])
     }
 
-    @Test("A safe message, and all after it, wait until every node has it")
-    func safe() {
+    @Test func safeMessageBlocksDeliveryUntilAllNodesHaveReceivedIt() {
         var log = log([1, 2, 3], safe: [2])
         #expect(deliverable(&log, safeUpTo: 1) == [1])
         #expect(deliverable(&log, safeUpTo: 2) == [2, 3])
     }
 
-    @Test("Nothing is released that was not delivered")
-    func release() {
+    @Test func undeliveredMessagesAreNotReleased() {
         var log = log([1, 2, 3])
         log.release(upTo: SequenceNumber(3))
         #expect(log.window.base == SequenceNumber(0))
@@ -105,8 +98,7 @@ struct OrderingTests {
         #expect(log.window.base == SequenceNumber(2))
     }
 
-    @Test("The frames of a queue come out in order, over its growth")
-    func queue() {
+    @Test func frameQueuePreservesOrderWhileGrowing() {
         var queue = FrameQueue()
         var expected: [[UInt8]] = []
         for number in 0..<200 {

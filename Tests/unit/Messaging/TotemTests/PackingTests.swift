@@ -3,8 +3,7 @@ import Testing
 
 @testable import Totem
 
-@Suite("Packing")
-struct PackingTests {
+@Suite struct PackingTests {
     static let sender = NodeID(1)
 
     /// Packs messages and returns the payloads of the frames.
@@ -49,8 +48,8 @@ struct PackingTests {
         }
     }
 
-    @Test("Messages of any size survive packing and assembly", arguments: [100, 200, 1500, 65445])
-    func roundTrip(limit: Int) throws {
+    @Test(arguments: [100, 200, 1500, 65445])
+    func messagesOfRandomSizesSurvivePackingAndReassembly(limit: Int) throws {
         var generator = SeededGenerator(seed: UInt64(limit))
         let messages = (0..<60).map { message(1 + generator.below($0 % 10 == 0 ? 5 * limit : limit), $0) }
         var assembler = MessageAssembler()
@@ -60,8 +59,7 @@ struct PackingTests {
         }
     }
 
-    @Test("Sizes around the limit of a frame survive")
-    func edges() throws {
+    @Test func messagesNearTheFrameSizeLimitAreReassembledIntact() throws {
         for size in 170...220 {
             var assembler = MessageAssembler()
             let messages = [message(size), message(size, 2), message(3)]
@@ -72,13 +70,11 @@ struct PackingTests {
         }
     }
 
-    @Test("Small messages share a frame")
-    func sharing() {
+    @Test func smallMessagesShareOneFrame() {
         #expect(frames([message(10), message(20), message(30)]).count == 1)
     }
 
-    @Test("A message of 1 MiB passes, a longer one is not delivered")
-    func longest() throws {
+    @Test func messageOf1MiBIsDeliveredAndLargerMessageIsDropped() throws {
         var assembler = MessageAssembler()
         let longest = message(PackedRing.messageSizeLimit)
         do {
@@ -92,8 +88,7 @@ struct PackingTests {
         }
     }
 
-    @Test("An application message cut by a configuration change is completed after the synchronization messages")
-    func lanes() throws {
+    @Test func messageInterruptedByMembershipChangeCompletesAfterSyncMessages() throws {
         var assembler = MessageAssembler()
         let long = message(500)
         let application = frames([long])
@@ -113,8 +108,7 @@ struct PackingTests {
         }
     }
 
-    @Test("The rest of a message whose beginning was never seen is dropped, what follows is delivered")
-    func unseenBeginning() throws {
+    @Test func messageMissingItsFirstFragmentIsDroppedAndLaterMessagesAreDelivered() throws {
         var assembler = MessageAssembler()
         let cut = Array(frames([message(500), message(20)]).dropFirst())
         do {
@@ -127,8 +121,7 @@ struct PackingTests {
         }
     }
 
-    @Test("What a departed node left unfinished is never completed by its next incarnation")
-    func departure() throws {
+    @Test func partialMessageIsDiscardedWhenItsSenderLeaves() throws {
         var assembler = MessageAssembler()
         var packer = MessagePacker(payloadLimit: 200)
         let before = frames([message(500)], limit: 200, packer: &packer)
@@ -140,8 +133,7 @@ struct PackingTests {
         }
     }
 
-    @Test("Damaged frames are refused")
-    func damage() throws {
+    @Test func truncatedFramesAreRejectedAndCorruptOnesDoNotCrash() throws {
         let frame = frames([message(30), message(40)])[0]
         for length in 0..<frame.count {
             var assembler = MessageAssembler()
@@ -160,8 +152,7 @@ struct PackingTests {
         }
     }
 
-    @Test("A frame in big byte order is read")
-    func bigEndian() throws {
+    @Test func bigEndianFrameIsDecoded() throws {
         var assembler = MessageAssembler()
         var messages: [[UInt8]] = []
         let frame: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 2, 0, 1, 0, 2, 0x61, 0x62, 0x63]
@@ -169,8 +160,7 @@ struct PackingTests {
         #expect(messages == [[0x61], [0x62, 0x63]])
     }
 
-    @Test("A half-sent message is sent again as a whole, and receivers forget the half")
-    func restart() throws {
+    @Test func partiallySentMessageIsResentInFullAfterMembershipChange() throws {
         var queue = RestartableQueue()
         let prefix = RingMessage.packet(
             from: Self.sender, encapsulation: .notEncapsulated, guarantee: .agreed, payloadCapacity: 0)
@@ -198,8 +188,7 @@ struct PackingTests {
         }
     }
 
-    @Test("A group address is written and split in both byte orders")
-    func groups() {
+    @Test func groupNamePrefixIsEncodedAndParsedInBothByteOrders() {
         let bytes = GroupAddress.prefix(for: GroupAddress.synchronization) + [9, 8]
         #expect(bytes == [1, 0, 4, 0, 0x73, 0x79, 0x6e, 0x63, 9, 8])
         #expect(GroupAddress.split(bytes[...])?.payload == [9, 8])

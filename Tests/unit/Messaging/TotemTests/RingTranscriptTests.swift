@@ -3,8 +3,7 @@ import Testing
 
 /// Each file in `Transcripts` lists steps and the log messages they must cause. `LOCKSTEP_RECORD=1` records the current
 /// output and fails the test, so that the change gets reviewed.
-@Suite("Ring transcripts")
-struct RingTranscriptTests {
+@Suite struct RingTranscriptTests {
     struct Transcript: CustomTestStringConvertible {
         let file: URL
         var testDescription: String { file.deletingPathExtension().lastPathComponent }
@@ -18,8 +17,8 @@ struct RingTranscriptTests {
         }()
     }
 
-    @Test("The nodes say what they said", arguments: Transcript.all)
-    func tells(_ transcript: Transcript) throws {
+    @Test(arguments: Transcript.all)
+    func replayedScenarioLogsMatchTheRecordedTranscript(_ transcript: Transcript) throws {
         let text = try String(contentsOf: transcript.file, encoding: .utf8)
         let replayed = try RingTranscript.replayed(text)
         if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil {
@@ -29,8 +28,7 @@ struct RingTranscriptTests {
         #expect(replayed == text)
     }
 
-    @Test("There are transcripts, and a wrong one is noticed")
-    func notices() throws {
+    @Test func transcriptsExistAndReplayDetectsWrongOutputAndUnknownSteps() throws {
         #expect(Transcript.all.count >= 10)
         let told = try RingTranscript.replayed("nodes 2\nstart\n- 0.1 s n1: nothing happened")
         #expect(told.contains("members: 1 2") && !told.contains("nothing happened"))

@@ -4,8 +4,7 @@ import Totem
 
 /// Random scenarios generated from a seed. The histories must satisfy extended virtual synchrony, and the nodes must
 /// end up in one ring.
-@Suite("Simulated clusters")
-struct SimulatedClusterTests {
+@Suite struct SimulatedClusterTests {
     struct RandomScenario: CustomTestStringConvertible {
         var seed: UInt64
         var firstSequence: UInt32 = 0
@@ -22,8 +21,8 @@ struct SimulatedClusterTests {
         + [201, 202].map { RandomScenario(seed: $0, firstSequence: 0xffff_ff00, loss: 0.01) }
         + [RandomScenario(seed: 301, loss: 0.1, isCrashing: false)]
 
-    @Test("Order, virtual synchrony, self delivery and convergence hold", arguments: scenarios)
-    func survivesRandomScenario(_ scenario: RandomScenario) {
+    @Test(arguments: scenarios)
+    func randomFaultsPreserveVirtualSynchronyAndTheRingConverges(_ scenario: RandomScenario) {
         var generator = SeededGenerator(seed: scenario.seed &* 7919)
         var faults = RingNetwork.Faults()
         faults.loss = scenario.loss
@@ -54,8 +53,7 @@ struct SimulatedClusterTests {
         #expect(network.histories.map(\.messages.count).reduce(0, +) > 20)
     }
 
-    @Test("The token rests between messages, and who has one is not kept waiting")
-    func rest() {
+    @Test func idleTokenIsHeldWithoutDelayingNewMessages() {
         var network = RingNetwork(nodeCount: 2, seed: 5)
         network.startAll()
         network.run(for: .seconds(5)) { $0.hasConverged }

@@ -3,8 +3,7 @@ import Testing
 
 @testable import Totem
 
-@Suite("Token, timers and flow control")
-struct TokenComponentTests {
+@Suite struct TokenComponentTests {
     private func token(flowControl: UInt32 = 0, backlog: UInt32 = 0, sequence: UInt32 = 0) -> Token {
         var token = WireFormatTests.token
         token.flowControlCount = flowControl
@@ -13,8 +12,7 @@ struct TokenComponentTests {
         return token
     }
 
-    @Test("A visit sends at most its share, and never more than is left of the window")
-    func budget() {
+    @Test func sendAllowanceIsCappedByMaxMessagesAndRemainingWindow() {
         var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         let share = budget.allowance(for: token(), backlog: 100, windowBase: SequenceNumber(0))
         #expect(share == 17)
@@ -24,8 +22,7 @@ struct TokenComponentTests {
         #expect(none == 0)
     }
 
-    @Test("What a node sent is taken off the token at its next visit")
-    func account() {
+    @Test func previousSendCountIsSubtractedFromTheTokenOnTheNextRotation() {
         var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         var visiting = token()
         _ = budget.allowance(for: visiting, backlog: 20, windowBase: SequenceNumber(0))
@@ -38,8 +35,7 @@ struct TokenComponentTests {
         #expect(visiting.backlog == 0)
     }
 
-    @Test("Nothing is sent that would overflow the window of a slow member")
-    func window() {
+    @Test func sendingStopsBeforeSlowMemberReceiveWindowOverflows() {
         var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         let atTheEdge = budget.allowance(for: token(sequence: 16_380), backlog: 9, windowBase: SequenceNumber(0))
         #expect(atTheEdge == 0)
@@ -47,9 +43,7 @@ struct TokenComponentTests {
         #expect(wellInside > 0)
     }
 
-    @Test(
-        "A deadline that moves later does not rearm; one that moves earlier does; an early timer is armed for the rest")
-    func timers() {
+    @Test func timerIsRearmedOnlyForEarlierDeadlineOrAfterFiringEarly() {
         var timers = DeadlineTimers()
         var effects: [RingProtocol.Effect] = []
         let at = { (milliseconds: Int64) in Instant(nanoseconds: milliseconds * 1_000_000) }
@@ -72,8 +66,7 @@ struct TokenComponentTests {
         #expect(isClearedExpired == nil)
     }
 
-    @Test("Effective intervals are derived as Corosync derives them")
-    func timeouts() {
+    @Test func derivedTimeoutsMatchCorosync() {
         let standard = TotemTimeouts.derived()
         #expect(standard.tokenRetransmit == .milliseconds(238))
         #expect(standard.tokenHold == .milliseconds(180))
@@ -84,8 +77,7 @@ struct TokenComponentTests {
         #expect(TotemTimeouts.derived(token: .zero).tokenHold > .zero)
     }
 
-    @Test("A restarted node never reuses a ring ID, although the disk stores only each run's first one")
-    func ringNumbers() {
+    @Test func ringIDsAreNeverReusedAcrossRestartsWithOneDiskWritePerStart() {
         var stored: UInt64 = 100
         var used: Set<UInt64> = []
         for run in 0..<50 as Range<UInt64> {
@@ -104,8 +96,7 @@ struct TokenComponentTests {
         }
     }
 
-    @Test("The stored number is kept ahead of the rings")
-    func storedAhead() {
+    @Test func storedRingSequenceStaysAheadOfRingsInUse() {
         var numbers = RingSequenceGenerator(after: 0)
         #expect(numbers.store(for: numbers.first) == nil)
         let foreign: UInt64 = 1 << 32
@@ -115,8 +106,7 @@ struct TokenComponentTests {
         #expect(numbers.store(for: foreign + 1) == nil)
     }
 
-    @Test("A set of nodes is ordered and has no repetition")
-    func sets() {
+    @Test func nodeSetIsSortedAndDeduplicatedAndSupportsSetOperations() {
         let nodes = { (numbers: [UInt32]) in NodeSet(numbers.map { NodeID($0) }) }
         #expect(nodes([3, 1, 3, 2]).nodes == [NodeID(1), NodeID(2), NodeID(3)])
         #expect(nodes([1, 2]).union(nodes([2, 4])) == nodes([1, 2, 4]))
@@ -126,8 +116,7 @@ struct TokenComponentTests {
         #expect(nodes([]).isEmpty)
     }
 
-    @Test("A node that was left out of a ring is ignored for longer each time, until its links change")
-    func backoff() {
+    @Test func mergeBackoffGrowsWithEachExclusionAndResetsOnLinkChange() {
         var backoff = MergeBackoff()
         let node = NodeID(3)
         let at = { (milliseconds: Int64) in Instant(nanoseconds: milliseconds * 1_000_000) }

@@ -4,8 +4,7 @@ import Testing
 @testable import Totem
 
 /// The packets of Corosync 3, byte by byte.
-@Suite("Wire format")
-struct WireFormatTests {
+@Suite struct WireFormatTests {
     /// Reads hex digits; what follows `//` on a line is a remark.
     static func bytes(_ text: String) -> [UInt8] {
         var digits: [UInt8] = []
@@ -109,15 +108,13 @@ struct WireFormatTests {
         return try decode(header, &reader)
     }
 
-    @Test("A token is written as Corosync does, and read in both byte orders")
-    func tokens() throws {
+    @Test func tokenMatchesCorosyncEncodingAndDecodesInBothByteOrders() throws {
         #expect(Self.token.packet(to: NodeID(1)) == Self.littleToken)
         #expect(try read(Self.littleToken) { try Token(header: $0, from: &$1) } == Self.token)
         #expect(try read(Self.bigToken) { try Token(header: $0, from: &$1) } == Self.token)
     }
 
-    @Test("A join and a leave message are written and read")
-    func joins() throws {
+    @Test func joinAndLeaveMessagesMatchCorosyncEncoding() throws {
         #expect(Self.join.packet() == Self.littleJoin)
         #expect(try read(Self.littleJoin) { try JoinMessage(header: $0, from: &$1) } == Self.join)
         var leave = Self.join
@@ -126,8 +123,7 @@ struct WireFormatTests {
         #expect(try read(leave.packet()) { try JoinMessage(header: $0, from: &$1) } == leave)
     }
 
-    @Test("A commit token is written and read")
-    func commitTokens() throws {
+    @Test func commitTokenMatchesCorosyncEncoding() throws {
         var commit = CommitToken(ring: Self.ring, members: [NodeID(1), NodeID(2)])
         commit.visit = 3
         commit.writtenCount = 1
@@ -138,8 +134,7 @@ struct WireFormatTests {
         #expect(try read(Self.littleCommit) { try CommitToken(header: $0, from: &$1) } == commit)
     }
 
-    @Test("Announcements are written and read")
-    func announcements() throws {
+    @Test func mergeDetectAndTokenHoldCancelMatchCorosyncEncoding() throws {
         let merge = MergeDetect(sender: NodeID(1), ring: Self.ring)
         #expect(merge.packet() == Self.littleMergeDetect)
         #expect(try read(Self.littleMergeDetect) { try MergeDetect(header: $0, from: &$1) } == merge)
@@ -148,8 +143,7 @@ struct WireFormatTests {
         #expect(try read(Self.littleHoldCancel) { try TokenHoldCancel(header: $0, from: &$1) } == cancel)
     }
 
-    @Test("A message is written and read")
-    func messages() throws {
+    @Test func multicastMessageMatchesCorosyncEncoding() throws {
         var packet = RingMessage.packet(
             from: NodeID(1), encapsulation: .notEncapsulated, guarantee: .safe, payloadCapacity: 12)
         PackedFrame.append(fragment: 0, continuation: 0, lengths: [2], to: &packet)
@@ -170,16 +164,16 @@ struct WireFormatTests {
         Array(littleMessage.prefix(RingMessage.headerSize)),
     ]
 
-    @Test("Every packet that is cut short is refused", arguments: fixtures)
-    func truncation(packet: [UInt8]) throws {
+    @Test(arguments: fixtures)
+    func truncatedPacketIsRejectedAtEveryLength(packet: [UInt8]) throws {
         #expect(throws: Never.self) { try decode(packet) }
         for length in 0..<packet.count {
             #expect(throws: WireFailure.self) { try decode(Array(packet.prefix(length))) }
         }
     }
 
-    @Test("Damaged packets are read or refused, and never stop a node", arguments: fixtures)
-    func damage(packet: [UInt8]) {
+    @Test(arguments: fixtures)
+    func corruptPacketsDoNotCrashTheNode(packet: [UInt8]) {
         var generator = SeededGenerator(seed: UInt64(packet.count))
         var ring = PackedRing(settings: RingSettings(node: NodeID(2), peers: [NodeID(1)], reportsReachability: false))
         var effects: [PackedRing.Effect] = []
@@ -200,8 +194,7 @@ struct WireFormatTests {
         }
     }
 
-    @Test("Lists longer than any cluster are refused before anything is reserved for them")
-    func hugeCounts() {
+    @Test func joinWithOversizedProcessorCountIsRejected() {
         var packet = Self.littleJoin
         packet.replaceSubrange(17..<21, with: [0xff, 0xff, 0xff, 0xff])
         #expect(throws: WireFailure(.limitExceeded, field: "the number of processors", offset: 17)) {

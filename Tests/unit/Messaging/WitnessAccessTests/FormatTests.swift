@@ -11,7 +11,9 @@ import WitnessProtocol
             .reply(nil, clock: .zero), .reply(full, clock: .seconds(1_800_000_000)),
         ] + WitnessMessage.Refusal.allCases.map { .refusal($0) }
 
-    @Test(arguments: bodies) func everyByteOfAPacketMatters(body: WitnessMessage.Body) throws {
+    @Test(arguments: bodies) func packetRoundTripsAndAnyModificationOrTruncationIsDetected(body: WitnessMessage.Body)
+        throws
+    {
         let key = try #require(WitnessKey(text: keyText))
         let message = WitnessMessage(cluster: String(repeating: "x", count: 64), nonce: 5, body: body)
         let packet = try #require(key.seal(message))
@@ -27,12 +29,12 @@ import WitnessProtocol
         }
     }
 
-    @Test(arguments: ["", "..", "a/b"]) func anIDCannotNameAnotherFile(id: String) {
+    @Test(arguments: ["", "..", "a/b"]) func emptyClusterIDOrPathTraversalIsRejected(id: String) {
         let packet = WitnessMessage(cluster: id, nonce: 1, body: .request(.read)).unauthenticatedPacket
         #expect(throws: DecodingFailure.self) { try WitnessMessage(packet: packet) }
     }
 
-    @Test func aDamagedFileIsRejected() {
+    @Test func corruptOrTruncatedRecordFileIsRejected() {
         let file = WitnessRecordFile(record: record(3, owner: 1), identity: 9)
         #expect(WitnessRecordFile(bytes: file.bytes) == file)
         for index in file.bytes.indices {

@@ -20,7 +20,7 @@ import WitnessProtocol
         try site.run("add", "pair")
     }
 
-    @Test func theRecordSurvivesAKilledServer() throws {
+    @Test func recordSurvivesServerKillAndRestart() throws {
         try site.start()
         let client = site.client()
         #expect(try client.exchange(.read) == nil)
@@ -34,7 +34,7 @@ import WitnessProtocol
         #expect(try site.run("list").text.contains("pair  node 1"))
     }
 
-    @Test func aRestoredRecordIsMarkedAndADamagedOneIsMissing() throws {
+    @Test func recordRestoredFromBackupIsFlaggedAndCorruptRecordReadsAsMissing() throws {
         try site.start()
         let client = site.client()
         _ = try client.exchange(.replace(nil, with: record(1)))
@@ -50,7 +50,7 @@ import WitnessProtocol
         #expect(try client.exchange(.read) == nil)
     }
 
-    @Test(arguments: [false, true]) func aRequestDoesNotOutliveALostRecord(restarts: Bool) throws {
+    @Test(arguments: [false, true]) func replayedRequestCannotRecreateLostRecord(restarts: Bool) throws {
         try site.start()
         let challenge = try send(.read, challenge: 0).challenge
         let request = WitnessRequest.replace(nil, with: record(1))
@@ -76,7 +76,7 @@ import WitnessProtocol
         return try WitnessMessage(packet: packet)
     }
 
-    @Test func eachProblemHasItsOwnText() throws {
+    @Test func registrationKeyAndDiskFailuresHaveDistinctMessages() throws {
         try site.start()
         let client = site.client("other")
         #expect(failure(of: client).contains("is not registered"))
@@ -102,12 +102,12 @@ import WitnessProtocol
         #expect(failure(of: site.client()).contains("is not registered"))
     }
 
-    @Test func theReplyComesFromTheAddressThatWasAsked() throws {
+    @Test func serverRepliesFromTheAddressThatReceivedTheRequest() throws {
         try site.start(on: "0.0.0.0")
         #expect(try site.client(host: "127.0.0.2").exchange(.read) == nil)
     }
 
-    @Test(arguments: [false, true]) func onlyAFreshAuthenticReplyCounts(isAnswered: Bool) throws {
+    @Test(arguments: [false, true]) func clientIgnoresReflectedStaleAndUnauthenticatedReplies(isAnswered: Bool) throws {
         let server = socket(AF_INET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         try #require(try HostAddress.all(of: "127.0.0.1")[0].withPointer { bind(server, $0, $1) } == 0)
         _ = HostAddress.own(of: server)?.withPointer { address, _ in
@@ -137,7 +137,7 @@ import WitnessProtocol
         #expect((try? site.client().exchange(.read)) == (isAnswered ? record(3) : nil))
     }
 
-    @Test func aHangingNameServiceLeavesTheKnownAddress() throws {
+    @Test func cachedAddressIsUsedWhileDNSLookupHangs() throws {
         let calls = Atomic(0)
         let pipe = try Subprocess.makePipe()
         defer { close(pipe.write) }

@@ -25,12 +25,12 @@ import WitnessProtocol
         }
     }
 
-    @Test func aMissingDirectoryIsAFailure() {
+    @Test func missingWitnessDirectoryIsReportedAsAnError() {
         let client = WitnessClient(WitnessSettings(location: .directory(site.path), id: "other"), keyFile: "")
         #expect(failure(of: client).contains("does not exist"))
     }
 
-    @Test func racingWritersNeverWinTheSameVersion() throws {
+    @Test func concurrentWritersNeverCommitTheSameVersion() throws {
         let wins = Mutex<[UInt64]>([])
         let queues = [try WorkQueue(name: "one"), try WorkQueue(name: "two")]
         for (owner, queue) in queues.enumerated() {
@@ -50,7 +50,7 @@ import WitnessProtocol
         #expect(!versions.isEmpty && Set(versions).count == versions.count)
     }
 
-    @Test func aDelayedWriterDoesNotWinARemovedName() throws {
+    @Test func delayedWriterCannotCommitVersionThatWasAlreadyPruned() throws {
         try advance(1...2)
         let seen = try SharedDirectory(path: path).latest()
         try advance(3...20)
@@ -64,7 +64,7 @@ import WitnessProtocol
         #expect(throws: SystemCallFailure.self) { try misled.write(record(3, owner: 2), after: seen) }
     }
 
-    @Test func aCachedListingIsNotBelieved() throws {
+    @Test func staleDirectoryListingMakesTheReadFail() throws {
         try advance(1...1)
         let cached = Directory.names(in: path)
         try advance(2...2)

@@ -11,7 +11,7 @@ func route(_ method: String, _ path: String, body: String = "") throws(RouteFail
 }
 
 @Suite struct AISRouteTests {
-    @Test func pathsAndParametersAreDecoded() throws {
+    @Test func lockAndCheckpointURLsAreDecodedIntoRequests() throws {
         func section(_ action: SectionRequest.Action) -> AISRoute {
             .checkpoint(SectionRequest(action, AISName("a/b")))
         }
@@ -36,7 +36,7 @@ func route(_ method: String, _ path: String, body: String = "") throws(RouteFail
         ("PUT", "/checkpoints/c/sections/s?if-absent=true&if-equal=1", 422),
         ("DELETE", "/checkpoints/c/sections/s?if-equal=1", 422),
     ])
-    func invalidRequestsAreRefused(method: String, path: String, status: Int) {
+    func invalidRequestIsRejectedWithTheMatchingHTTPStatus(method: String, path: String, status: Int) {
         let failure = #expect(throws: RouteFailure.self) { try route(method, path) }
         #expect(failure?.status == status)
     }

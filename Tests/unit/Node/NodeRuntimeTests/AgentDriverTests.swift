@@ -57,7 +57,7 @@ private final class Bench {
 }
 
 @Suite struct AgentDriverTests {
-    @Test func anAgentGetsTheSecretStoredJustBeforeAndCannotTellIt() throws {
+    @Test func agentReceivesTheLatestSecretAndItsOutputIsRedacted() throws {
         let bench = try Bench()
         bench.run(1, "true")
         #expect(bench.outcome().ending == .notStarted(.secretMissing("password")))
@@ -71,7 +71,7 @@ private final class Bench {
     }
 
     /// Opening a FIFO without a reader blocks as a frozen file system does.
-    @Test func agentsGetASecretWhoseWriteHangs() throws {
+    @Test func agentReceivesNewSecretEvenWhileTheDiskWriteHangs() throws {
         let bench = try Bench()
         let fifo = bench.directory.path + "/secrets/db/password.new"
         try Directory.create(bench.directory.path + "/secrets/db", mode: 0o700)
@@ -84,7 +84,7 @@ private final class Bench {
     }
 
     /// The manager does not wait for the driver, so it may give up a run that has already answered.
-    @Test func endingARunThatIsOverChangesNothing() throws {
+    @Test func terminatingFinishedAgentHasNoEffect() throws {
         let bench = try Bench()
         bench.store(password: "word")
         bench.run(1, "exit 7")
@@ -94,7 +94,7 @@ private final class Bench {
     }
 
     /// The orders that the manager gave before it heard of its own fencing may still wait in the inbox.
-    @Test func aNodeThatEndsBeginsNothing() throws {
+    @Test func noAgentIsStartedOnceTheNodeIsShuttingDown() throws {
         let bench = try Bench()
         bench.driver.ending.begin()
         bench.run(1, "true")

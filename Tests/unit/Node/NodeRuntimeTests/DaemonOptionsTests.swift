@@ -2,8 +2,14 @@ import NodeRuntime
 import Testing
 
 struct DaemonOptionsTests {
-    @Test("options may come short, long, and with an equals sign")
-    func forms() throws {
+    @Test func theLastOfConflictingOptionsWins() throws {
+        let options = try DaemonOptions(["--corosync-ipc", "-n", "a", "--no-corosync-ipc", "-n", "-b", "-t", "-v"])
+        #expect(options.servesClients == false)
+        #expect(options.node == "-b")
+        #expect(options.mode == .version)
+    }
+
+    @Test func shortLongAndEqualsSignOptionFormsAreParsed() throws {
         let options = try DaemonOptions(["-r", "/tmp/a", "--node=alpha", "--config", "x.conf", "-f"])
         #expect(options.mode == .run)
         #expect(options.root == "/tmp/a")
@@ -14,19 +20,19 @@ struct DaemonOptionsTests {
     }
 
     @Test(
-        "what is not understood is named, with exit status 64",
-        arguments: [["--rot", "x"], ["--root"], ["--root="], ["--check=yes"], ["extra"], ["scheduler-worker", "x"]])
-    func mistakes(arguments: [String]) {
+        arguments: [
+            ["--rot", "x"], ["--root"], ["--root="], ["-r", ""], ["--check=yes"], ["extra"], ["scheduler-worker", "x"],
+        ])
+    func invalidArgumentsCauseUsageErrorThatMentionsHelp(arguments: [String]) {
         let failure = #expect(throws: DaemonFailure.self) { _ = try DaemonOptions(arguments) }
         #expect(failure?.status == .usage)
         #expect(failure?.description.contains("--help") == true)
     }
 
-    @Test("the help text names every option and fits a terminal")
-    func help() {
+    @Test func helpListsEveryOptionAndFits80Columns() {
         for option in ["--root", "--node", "--config", "--foreground", "--check", "--version", "--help"] {
-            #expect(DaemonOptions.helpText.contains(option))
+            #expect(text.contains(option))
         }
-        #expect(DaemonOptions.helpText.split(separator: "\n").allSatisfy { $0.count < 80 })
+        #expect(text.split(separator: "\n").allSatisfy { $0.count <= 80 })
     }
 }

@@ -8,7 +8,7 @@ import Testing
 @Suite struct EmergencyResetTests {
     /// The file below a node's directory stands for the kernel's.
     @Test(arguments: [(LockstepSettings.PanicAction.reboot, "b"), (.crash, "c"), (.off, "o")])
-    func theKernelGetsOneLetter(action: LockstepSettings.PanicAction, order: String) throws {
+    func panicActionWritesTheMatchingLetterToSysrqTrigger(action: LockstepSettings.PanicAction, order: String) throws {
         let root = try TemporaryDirectory()
         let trigger = NodeDirectory(root: root.path).sysrqTriggerPath
         try #require(trigger.hasPrefix(root.path))

@@ -4,8 +4,7 @@ import NodeRuntime
 import Testing
 
 struct LogLineTests {
-    @Test("a line has time, node, process, level and text")
-    func form() {
+    @Test func logLineContainsTimeNodeProcessLevelAndMessage() {
         let line = LogLine(
             time: WallTime(seconds: 1_772_366_400, nanoseconds: 7_900_000), level: .warning, text: "look here")
         #expect(
@@ -13,16 +12,14 @@ struct LogLineTests {
                 == "2026-03-01T12:00:00.007Z alpha lockstepd[42] warning: look here\n")
     }
 
-    @Test("the time is as exact as the settings say")
-    func timestamps() {
+    @Test func timestampFormatFollowsTheTimestampSetting() {
         let line = LogLine(time: WallTime(seconds: 1_772_366_400, nanoseconds: 7_900_000), level: .notice, text: "x")
         #expect(
             line.rendered(node: "n", processID: 1, timestamp: .on) == "2026-03-01T12:00:00Z n lockstepd[1] notice: x\n")
         #expect(line.rendered(node: "n", processID: 1, timestamp: .off) == "n lockstepd[1] notice: x\n")
     }
 
-    @Test("text from outside stays on one line")
-    func oneLine() {
+    @Test func newlinesAndControlCharactersAreEscapedOrReplaced() {
         let line = LogLine(time: WallTime(seconds: 0), level: .notice, text: "a\nb\u{1b}[31mc\u{7f}é")
         #expect(line.rendered(node: "n", processID: 1).hasSuffix("notice: a\\nb?[31mc?é\n"))
     }

@@ -8,8 +8,7 @@ import XMLTree
 @testable import NodeRuntime
 
 struct NodeFilesTests {
-    @Test("scheduler inputs are compressed and limited by size")
-    func inputSize() throws {
+    @Test func schedulerInputsAreCompressedAndPrunedBySize() throws {
         let directory = try TemporaryDirectory()
         var archive = SchedulerInputArchive(directory: directory.path, sizeLimit: 1)
         let document = XMLElement("cib", children: Array(repeating: XMLElement("primitive"), count: 1000))
@@ -20,8 +19,7 @@ struct NodeFilesTests {
         #expect(try File.read(directory.path + "/pe-input-3.bz2", limit: 1000).starts(with: "BZh".utf8))
     }
 
-    @Test("a second daemon on one node is refused, and told which process has it")
-    func lock() throws {
+    @Test func secondDaemonIsRefusedWithThePIDOfTheLockHolder() throws {
         let directory = try TemporaryDirectory()
         let path = directory.path + "/lock"
         let first = try NodeLock(path: path)
@@ -31,15 +29,13 @@ struct NodeFilesTests {
         withExtendedLifetime(first) {}
     }
 
-    @Test("the lock goes with its owner")
-    func release() throws {
+    @Test func daemonLockCanBeAcquiredAgainAfterRelease() throws {
         let directory = try TemporaryDirectory()
         do { _ = try NodeLock(path: directory.path + "/lock") }
         _ = try NodeLock(path: directory.path + "/lock")
     }
 
-    @Test("recorded schedules are numbered on from the last one that is kept")
-    func numbering() throws {
+    @Test func schedulerInputNumberingAndPruningContinueAcrossRestarts() throws {
         let directory = try TemporaryDirectory()
         #expect(SchedulerInputArchive(directory: directory.path).lastNumber == nil)
         let inputs: [(UInt64, SchedulerInputSeries)] = [
@@ -57,8 +53,7 @@ struct NodeFilesTests {
         #expect(SchedulerInputArchive(directory: directory.path + "/none").lastNumber == nil)
     }
 
-    @Test("bad configurations are refused with the place and what was expected")
-    func configuration() throws {
+    @Test func missingOrInvalidConfigurationFailsWithMatchingExitStatus() throws {
         let directory = try TemporaryDirectory()
         var options = DaemonOptions()
         options.root = directory.path

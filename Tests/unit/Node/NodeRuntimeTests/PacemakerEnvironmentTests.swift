@@ -23,20 +23,20 @@ import Testing
         PacemakerEnvironment(values.flatMap { Array("\($0.key)=\($0.value)".utf8) + [0] })
     }
 
-    @Test(arguments: known.keys.sorted()) func isObeyedOrNamed(name: String) {
+    @Test(arguments: known.keys.sorted()) func everyPCMKVariableTakesEffectOrCausesWarning(name: String) {
         let read = variables([name: Self.known[name] ?? ""])
         #expect(read != variables([:]))
         #expect(read.remarks.allSatisfy { $0.hasPrefix("\(name) has no effect: ") && !$0.contains("unknown variable") })
     }
 
-    @Test func othersOfTheFileAreForAgents() {
+    @Test func nonPCMKVariablesInTheDefaultsFileAreIdentified() {
         let text = "# TZ=UTC\nPCMK_debug=yes\n  https_proxy=\"http://proxy:3128\"\nnonsense\nTZ=CET\n"
         #expect(PacemakerEnvironment.nonPacemakerNames(in: text) == ["https_proxy", "TZ"])
     }
 
     /// What the machine's own file describes is known here.
     @Test(.enabled(if: FileManager.default.fileExists(atPath: "/etc/default/pacemaker")))
-    func theInstalledFileIsCovered() throws {
+    func testedVariablesCoverTheInstalledDefaultsFile() throws {
         let text = try String(contentsOfFile: "/etc/default/pacemaker", encoding: .utf8)
         let names = text.split(separator: "\n").compactMap { line in
             line.prefixMatch(of: /#? ?(PCMK_\w+)=/).map { String($0.output.1) }
@@ -44,7 +44,7 @@ import Testing
         #expect(Set(names).subtracting(Self.known.keys) == [])
     }
 
-    @Test func whatIsUnknownOrUnreadableIsNamed() {
+    @Test func unknownVariableOrInvalidValueCausesWarning() {
         #expect(
             variables(["PCMK_logfiel": "/log"]).remarks == ["PCMK_logfiel has no effect: unknown variable"])
         #expect(
@@ -52,7 +52,7 @@ import Testing
         #expect(variables(["HOME": "/root", "PCMK_logfile": ""]) == variables([:]))
     }
 
-    @Test func corosyncsFileCountsBeforeThem() throws {
+    @Test func corosyncConfLoggingOverridesPCMKVariables() throws {
         let read = variables(["PCMK_logfile": "/log", "PCMK_logfacility": "local3", "PCMK_debug": "yes"])
         let text = """
             totem {

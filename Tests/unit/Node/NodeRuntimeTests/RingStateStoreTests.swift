@@ -14,7 +14,7 @@ struct RingStateStoreTests {
     }
 
     /// A missing directory simulates a full disk.
-    @Test func aRefusedWriteIsTriedAgainAndNeverTakesTheNumberBack() throws {
+    @Test func failedWriteIsRetriedAndNeverLowersTheStoredRingSequence() throws {
         let directory = try TemporaryDirectory()
         let ringPath = directory.path + "/ring"
         let disk = RingStateStore(directory: ringPath, retryInterval: .milliseconds(50))
@@ -41,7 +41,7 @@ struct RingStateStoreTests {
     }
 
     /// Simulates a full disk with a directory in place of the new file, because tests run as root.
-    @Test func aNumberIsWrittenInPlaceOnceItsFileIsThere() throws {
+    @Test func existingSequenceFileIsOverwrittenInPlace() throws {
         let directory = try TemporaryDirectory()
         let number = StoredNumber(path: directory.path + "/sequence", meaning: "a number", remedy: "none")
         try File.replace(number.path, with: Array("45\n".utf8))
@@ -55,9 +55,8 @@ struct RingStateStoreTests {
     }
 
     @Test(
-        "a ring number that is empty, zeroed or beyond what others accept is replaced, with a warning",
         arguments: ["", "x", String(repeating: "\0", count: 21), "\(UInt64.max)\n"])
-    func damaged(content: String) throws {
+    func corruptRingSequenceIsReplacedWithWarning(content: String) throws {
         let directory = try TemporaryDirectory()
         try File.replace(directory.path + "/sequence", with: Array(content.utf8))
         var warnings: [String] = []

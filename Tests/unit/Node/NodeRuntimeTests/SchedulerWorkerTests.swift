@@ -43,14 +43,12 @@ struct SchedulerWorkerTests {
         if case .failed(let reason) = outcomes.first?.outcome { reason } else { "" }
     }
 
-    @Test("a worker that dies is reported with the cause")
-    func crash() {
+    @Test func workerCrashIsReportedWithTheSignal() {
         let result = outcomes(shell("kill -SEGV $$"))
         #expect(reason(result).contains("signal 11"))
     }
 
-    @Test("a request to a worker that is already dead does no harm")
-    func requestAfterDeath() throws {
+    @Test func requestToDeadWorkerOnlyReportsItsExitStatus() throws {
         var reasons: [String] = []
         let worker = try WorkerProcess(
             program: "/bin/sh", arguments: ["sh", "-c", "exit 3"], loop: loop, received: { _ in },
@@ -63,34 +61,29 @@ struct SchedulerWorkerTests {
         log.close()
     }
 
-    @Test("a worker that cannot be started is an answer, not a trap")
-    func missing() {
+    @Test func missingWorkerExecutableFailsTheSchedulerRun() {
         let result = outcomes(SchedulerWorker.Settings(program: "/nonexistent/worker", arguments: ["worker"]))
         #expect(reason(result).contains("/nonexistent/worker"))
     }
 
-    @Test("a worker that hangs is ended after the time limit")
-    func hang() {
+    @Test func hungWorkerFailsTheSchedulerRunAfterTheTimeLimit() {
         var settings = shell("exec sleep 1000")
         settings.timeLimit = .milliseconds(20)
         #expect(reason(outcomes(settings)).contains("longer than"))
     }
 
-    @Test("a worker that writes nonsense is ended")
-    func nonsense() {
+    @Test func malformedWorkerOutputFailsTheSchedulerRun() {
         let result = outcomes(shell("echo this is certainly not a frame; exec sleep 1000"))
         #expect(reason(result).contains("frame"))
     }
 
-    @Test("of the requests that come during a computation, the newest alone is computed")
-    func newest() {
+    @Test func onlyTheNewestRequestQueuedDuringSchedulerRunIsComputed() {
         // Each worker dies at its first request, so each computation is one answer.
         let result = outcomes(shell("exit 3"), asking: 5, expecting: 2)
         #expect(result.map(\.id) == [ScheduleID(0), ScheduleID(4)])
     }
 
-    @Test("a schedule survives its way through XML")
-    func xml() throws {
+    @Test func schedulerResultRoundTripsThroughXML() throws {
         let schedule = ComputedSchedule(
             graph: TransitionGraph(), recheckAt: WallTime(seconds: 5, nanoseconds: 6),
             summary: ["Start a", "Stop <b>"],

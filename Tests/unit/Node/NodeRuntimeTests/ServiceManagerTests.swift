@@ -8,7 +8,7 @@ import Testing
 @Suite struct ServiceManagerTests {
     /// systemd listens at a path, other service managers at a name without a file.
     @Test(arguments: [true, false])
-    func whoStartedTheDaemonHearsOfIt(hasFile: Bool) throws {
+    func readinessAndKeepAliveAreSentToTheNotifySocket(hasFile: Bool) throws {
         let directory = try TemporaryDirectory()
         let place = directory.path + "/notify"
         let socket = try listen(at: hasFile ? place : "@" + place)
@@ -20,7 +20,7 @@ import Testing
         #expect(received(socket) == "WATCHDOG=1")
     }
 
-    @Test func theWatchdogIsForOneProcess() {
+    @Test func systemdWatchdogIsIgnoredWhenMeantForAnotherPID() {
         func watchdogTimeout(of process: pid_t?) -> Duration? {
             var environment = ["WATCHDOG_USEC": "60000000"]
             environment["WATCHDOG_PID"] = process.map(String.init)

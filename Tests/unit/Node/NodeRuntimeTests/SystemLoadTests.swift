@@ -3,14 +3,14 @@ import Testing
 @testable import NodeRuntime
 
 @Suite struct SystemLoadTests {
-    @Test func `load is the third number`() {
+    @Test func fifteenMinuteLoadIsParsedFromTheThirdLoadavgField() {
         #expect(SystemLoad.load15Minutes("3.30 3.15 2.57 4/126 13210\n") == 2.57)
         for text in ["", "3.30 3.15", "a b c", "1 2 nan", "1 2 -3"] {
             #expect(SystemLoad.load15Minutes(text) == nil)
         }
     }
 
-    @Test func `memory is what neither is free nor caches files, with swap`() {
+    @Test func memoryUsageIncludesSwapAndExcludesPageCache() {
         let text = """
             MemTotal:       1000 kB
             MemFree:         300 kB
@@ -29,5 +29,5 @@ import Testing
         "MemTotal:\nMemFree:",
         "MemTotal: 18446744073709551615\nMemFree: 18446744073709551615",
     ])
-    func `what cannot be read is no reading`(text: String) { #expect(SystemLoad.memoryUsed(text) == nil) }
+    func malformedMeminfoYieldsNoReading(text: String) { #expect(SystemLoad.memoryUsed(text) == nil) }
 }

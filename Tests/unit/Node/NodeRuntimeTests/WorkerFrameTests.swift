@@ -4,8 +4,7 @@ import Testing
 @testable import NodeRuntime
 
 struct WorkerFrameTests {
-    @Test("frames come out as they went in, however they are cut")
-    func pieces() throws {
+    @Test func framesAreDecodedRegardlessOfHowTheStreamIsSplit() throws {
         let frames = [
             WorkerFrame(kind: .compute, number: 1, content: []),
             WorkerFrame(kind: .computed, number: .max, content: Array(repeating: 7, count: 1000)),
@@ -25,8 +24,7 @@ struct WorkerFrameTests {
         }
     }
 
-    @Test("an impossible length and an unknown kind are refused before anything is allocated for them")
-    func violations() {
+    @Test func oversizedLengthOrUnknownFrameTypeIsRejected() {
         for header: [UInt8] in [
             [255, 255, 255, 255, 1, 0, 0, 0, 0, 0, 0, 0, 0], [0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0],
         ] {

@@ -10,7 +10,7 @@ import Testing
         try LockOptions(parseArguments(line.split(separator: " ").map(String.init), for: lockCommand), shell: nil)
     }
 
-    @Test func optionsAfterTheProgramBelongToIt() throws {
+    @Test func optionsAfterTheProgramNameArePassedToTheProgram() throws {
         for line in ["x ls -n --wait 1 -- a", "x -- ls -n --wait 1 -- a"] {
             #expect(try options(line).command == ["ls", "-n", "--wait", "1", "--", "a"])
             #expect(try options(line).waitLimit == nil)
@@ -18,7 +18,7 @@ import Testing
         #expect(try options("x -c date").command == ["/bin/sh", "-c", "date"])
     }
 
-    @Test func optionsWorkAsInFlock() throws {
+    @Test func flockStyleOptionsSetTimeoutModeAndConflictExitCode() throws {
         #expect(try options("-w 0.5 x true").waitLimit == .milliseconds(500))
         #expect(try options("--timeout 0 x true").waitLimit == .zero)
         #expect(try options("-sn -E 0 x true").conflictStatus == 0)
@@ -31,9 +31,9 @@ import Testing
         "x", "-u x true", "-F x true", "-w soon x true", "-E 256 x true", "x -c a b", "--once-per 0.5 x true",
         "-s --once-per 1m x true", "--output-as json x true",
     ])
-    func invalidCommandLinesAreRefused(line: String) { #expect(throws: CommandFailure.self) { try options(line) } }
+    func invalidCommandLinesAreRejected(line: String) { #expect(throws: CommandFailure.self) { try options(line) } }
 
-    @Test func aNodeWhoseClockIsAheadDoesNotBlockEarlierPeriods() throws {
+    @Test func runRecordedForFuturePeriodDoesNotBlockEarlierPeriods() throws {
         var history = try #require(RunHistory([]))
         history.claim(periodAt: 600, token: 1)
         history.claim(periodAt: 60, token: 2)
@@ -42,7 +42,7 @@ import Testing
         #expect(RunHistory(Array("garbage".utf8)) == nil)
     }
 
-    @Test func theHistoryForgetsTheOldestPeriods() throws {
+    @Test func runHistoryDropsTheOldestPeriodWhenFull() throws {
         var history = try #require(RunHistory([]))
         for start in 0...Int64(RunHistory.lengthLimit) { history.claim(periodAt: start, token: 1) }
         #expect([0, 1].map(history.token) == [nil, 1])

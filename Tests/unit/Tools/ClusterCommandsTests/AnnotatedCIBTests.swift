@@ -25,7 +25,7 @@ import XMLTree
         <acl_permission id="3" kind="deny" reference="b"/>
         """
 
-    @Test func linesStandWhereAccessChanges() throws {
+    @Test func textFormatInsertsMarkerLinesWhereACLAccessChanges() throws {
         #expect(
             try picture(permissions, .text) == """
                 vvv---[ READABLE ]---vvv
@@ -43,7 +43,7 @@ import XMLTree
                 """)
     }
 
-    @Test func prefixesStandWhereAccessChanges() throws {
+    @Test func namespaceFormatPrefixesElementsWhereACLAccessChanges() throws {
         let spaces = ["writable", "readable", "denied"].map {
             " xmlns:pcmk-access-\($0)=\"http://clusterlabs.org/ns/pacemaker/access/\($0)\""
         }
@@ -59,7 +59,7 @@ import XMLTree
                 """)
     }
 
-    @Test func everythingHasAColor() throws {
+    @Test func colorFormatColorsEveryElementByItsACLAccess() throws {
         #expect(
             try picture(permissions, .color).split(separator: "\n").map(String.init) == [
                 "\u{1b}[34m<resources>", "  \u{1b}[32m<primitive id=\"a\">", "    \u{1b}[31m<x id=\"b\"/>\u{1b}[0m",

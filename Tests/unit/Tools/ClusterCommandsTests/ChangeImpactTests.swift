@@ -33,12 +33,12 @@ import XMLTree
         ("resource secret web set user tuna", "INFO: this restarts web on n1\n"),
         ("node maintenance n1", "not monitored or moved (vip, web"),
     ])
-    func aChangeSaysWhatItDoes(_ line: String, _ words: String) throws {
+    func commandReportsTheResourcesItMovesStopsOrRestarts(_ line: String, _ words: String) throws {
         let outcome = try run(line, on: cluster())
         #expect(outcome.status == 0 && outcome.errors.contains(words), "\(outcome.errors)")
     }
 
-    @Test func tracingSaysOnceWhatItRestarts() throws {
+    @Test func resourceTraceReportsTheRestartOnceAndNeedsForceForUnsupportedAgents() throws {
         let traced = try run("resource trace web", on: cluster()).errors
         #expect(
             traced == """
@@ -59,12 +59,12 @@ import XMLTree
         "crm_resource -M -r g -N n2", "crm_standby -v on -N n1", "configure location l g 10: n1", "resource stop g",
         "resource stop web",
     ])
-    func othersHearNothing(_ line: String) throws {
+    func pacemakerToolsAndChangesWithoutSideEffectsPrintNoImpactNotice(_ line: String) throws {
         let outcome = try run(line, on: cluster())
         #expect(outcome.status == 0 && !outcome.errors.contains("this "), "\(outcome.errors)")
     }
 
-    @Test func aNodeThatWouldBeFencedIsNamed() throws {
+    @Test func enablingFencingReportsTheNodeThatWillBeFenced() throws {
         let cluster = try TestCluster()
         // n2 is gone, and nothing can fence it.
         cluster.stored = try StatusFixture.document(
@@ -74,19 +74,19 @@ import XMLTree
         #expect(outcome.errors.contains("INFO: this fences n2 ("), "\(outcome.errors)")
     }
 
-    @Test func lettingNodesInIsNoFencing() throws {
+    @Test func unfencingIsNotReportedAsFencing() throws {
         let outcome = try run("configure primitive f stonith:fence_test meta provides=unfencing", on: cluster())
         #expect(outcome.status == 0 && !outcome.errors.contains("fences"), "\(outcome.errors)")
     }
 
-    @Test func clearSendsAMoveBack() throws {
+    @Test func resourceClearReportsThatItCancelsThePendingMove() throws {
         // The order to move is there, and nothing has begun yet.
         let cluster = try cluster("resource move g n2")
         let outcome = try run("resource clear g", on: cluster)
         #expect(outcome.errors.contains("this cancels the pending placement of g on n2"), "\(outcome.errors)")
     }
 
-    @Test func whoLoadsAConfigurationMaySayNo() throws {
+    @Test func configureLoadChangesNothingWhenTheUserDeclines() throws {
         try withDirectory { directory in
             let path = directory + "/new"
             try "primitive vip ocf:heartbeat:IPaddr2 params ip=1\nproperty stonith-enabled=false\n".write(
@@ -105,7 +105,7 @@ import XMLTree
 
     /// Without fence devices the cluster would do nothing for now: that is no reason to say nothing.
     @Test(arguments: ["\n", "primitive vip ocf:heartbeat:IPaddr2 params ip=1\n"])
-    func losingEverythingIsAskedWhateverFences(_ text: String) throws {
+    func loadThatRemovesRunningResourcesAsksEvenWithoutFenceDeviceOrInMaintenance(_ text: String) throws {
         try withDirectory { directory in
             let path = directory + "/new"
             try text.write(toFile: path, atomically: true, encoding: .utf8)
@@ -127,7 +127,7 @@ import XMLTree
     }
 
     /// The scheduler still counts on the device, so nothing waits for a new one.
-    @Test func whatGoesWithItsFenceDeviceStopsAtOnce() throws {
+    @Test func erasingResourcesAlongWithTheFenceDeviceWarnsOfAnImmediateStop() throws {
         let device = StatusFixture.history("f", "fence_test", "start 0 0 0 11 0")
             .replacing(#"class="ocf" provider="heartbeat""#, with: #"class="stonith""#)
         let cluster = try TestCluster()
@@ -139,7 +139,7 @@ import XMLTree
         #expect(told.contains("WARNING: this stops") && !told.contains("as soon as"), "\(told)")
     }
 
-    @Test func theLastNodeIsNotBanned() throws {
+    @Test func banningResourceFromItsLastAvailableNodeRequiresForce() throws {
         let cluster = try cluster("node standby n2")
         let count = cluster.changes.count
         for line in ["resource move g", "resource ban g n1"] {
@@ -156,7 +156,7 @@ import XMLTree
     }
 
     /// What was unmanaged may have to go as soon as it is managed again.
-    @Test func managingAgainIsNoSilentStop() throws {
+    @Test func managingResourceAgainReportsTheResultingMove() throws {
         for (off, on) in [
             ("resource unmanage g", "resource manage g"), ("resource maintenance g on", "resource maintenance g off"),
         ] {
@@ -165,7 +165,7 @@ import XMLTree
         }
     }
 
-    @Test func countedFailuresMoveServices() throws {
+    @Test func settingFailCountToInfinityReportsTheResultingMove() throws {
         let cluster = try cluster()
         let outcome = try run("resource failcount web set n1 INFINITY monitor 10", on: cluster)
         #expect(outcome.errors.contains("this moves g from n1 to n2"), "\(outcome.errors)")
@@ -173,7 +173,7 @@ import XMLTree
         #expect(attributes.isEmpty, "it was only thought through")
     }
 
-    @Test func unmanagedServicesAreNotStopped() throws {
+    @Test func unmanagedResourceRejectsRestartAndWarnsOnStop() throws {
         for (change, remedy) in [
             ("resource unmanage web", "resource manage web"),
             ("resource maintenance web on", "resource maintenance web off"),
@@ -190,7 +190,7 @@ import XMLTree
         }
     }
 
-    @Test func theDocumentIsNotReplacedUnasked() throws {
+    @Test func cibDeleteOfRunningGroupChangesNothingWhenTheUserDeclines() throws {
         let cluster = try cluster()
         let line = "cib delete -o resources -X '<group id=\"g\"/>'"
         let refused = try run(line, on: cluster, input: ["n"], isTerminal: true)
@@ -198,7 +198,7 @@ import XMLTree
         #expect(cluster.changes.isEmpty)
     }
 
-    @Test func anInterruptedRestartStartsAgain() throws {
+    @Test func interruptedRestartSetsTargetRoleBackToStarted() throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
         cluster.activities = [NodeStatus(node: "n1", work: .computing)]
         var held = 0
@@ -212,7 +212,7 @@ import XMLTree
     }
 
     /// Each configuration change makes the scheduler place all resources again, so a third change could move the restarted resource.
-    @Test func aRestartLeavesTheConfigurationAsItWas() throws {
+    @Test func restartMakesTwoCIBChangesAndRestoresTheTargetRoles() throws {
         let cluster = try cluster("resource start web")
         let (before, count) = (cluster.stored.configuration, cluster.changes.count)
         #expect(try run("crm_resource --restart -r g", on: cluster).status == 0)
@@ -226,7 +226,7 @@ import XMLTree
     }
 
     /// It runs on both nodes, and is promoted on n1.
-    @Test func aPromotableCloneIsWhereItIsPromoted() throws {
+    @Test func moveAndBanOfPromotableCloneUseThePromotedNodeAsCurrentLocation() throws {
         let pair = {
             let cluster = try TestCluster()
             cluster.stored = try StatusFixture.document(

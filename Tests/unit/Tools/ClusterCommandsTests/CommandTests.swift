@@ -13,7 +13,7 @@ import XMLTree
 @Suite struct CommandTests {
     let pair = ["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy", "group g a b"]
 
-    @Test func theTutorialWorksAsTyped() throws {
+    @Test func tutorialCommandsAllSucceed() throws {
         let cluster = try TestCluster()
         for line in [
             "configure property stonith-enabled=false",
@@ -41,13 +41,13 @@ import XMLTree
         ("status --output-as=xm", "xml", .usage), ("configure primitive x Dumy", "Dummy", .noSuchObject),
         ("help resorce", "resource", .usage),
     ])
-    func typingErrorsGetASuggestion(_ line: String, _ suggested: String, _ code: ExitCode) throws {
+    func mistypedCommandOrNameFailsWithSuggestion(_ line: String, _ suggested: String, _ code: ExitCode) throws {
         let outcome = try run(line, on: TestCluster(pair))
         #expect(outcome.status == code.rawValue)
         #expect(outcome.errors.contains("\"\(suggested)\""), "\(outcome.errors)")
     }
 
-    @Test func agentsSayWhatIsWrong() throws {
+    @Test func primitiveWithUnknownOrMissingParameterIsRejectedUnlessForced() throws {
         let cluster = try TestCluster()
         let outcome = try run("configure primitive vip IPaddr2 params pi=10.0.0.1", on: cluster)
         #expect(outcome.status == ExitCode.configuration.rawValue)
@@ -58,7 +58,7 @@ import XMLTree
         #expect(cluster.changes.count == 1)
     }
 
-    @Test func operationsThatDoNotDoWhatTheyLookLikeAreNamed() throws {
+    @Test func ineffectiveOrMistypedOperationsAreReported() throws {
         let expected = [
             ("op monitor", "the monitor operation has no interval"),
             ("op monitor interval=0 op monitor interval=5s", ""),
@@ -82,7 +82,7 @@ import XMLTree
     }
 
     /// The same when a value is set later on.
-    @Test func aMistypedParameterIsRefused() throws {
+    @Test func resourceParamSetRejectsMistypedNameUnlessForced() throws {
         let cluster = try TestCluster([
             "primitive vip ocf:heartbeat:IPaddr2 params old=1", "rsc_template t ocf:heartbeat:IPaddr2 params ip=1",
             "primitive other @t",
@@ -98,7 +98,7 @@ import XMLTree
         #expect(try run("resource param other set cidr_netmsk 24 --force", on: cluster).status == 0)
     }
 
-    @Test func onATerminalPeopleDecide() throws {
+    @Test func missingRequiredParameterPromptsForConfirmationOnTerminal() throws {
         let cluster = try TestCluster()
         let line = "configure primitive vip IPaddr2"
         #expect(try run(line, on: cluster, input: ["n"], isTerminal: true).status == ExitCode.configuration.rawValue)
@@ -124,7 +124,7 @@ import XMLTree
         ),
         ("cibadmin -R -o crm_config -X '<crm_config/>'", ""),
     ])
-    func whatHasNoEffectIsNamed(_ line: String, _ words: String) throws {
+    func unknownOrIneffectiveOptionIsStoredWithOneTimeWarning(_ line: String, _ words: String) throws {
         let cluster = try TestCluster(pair + ["property stonith-enabled=false"])
         var root = cluster.stored.root
         root.withChild("configuration") { $0.children.append(XMLElement("alerts")) }
@@ -136,7 +136,7 @@ import XMLTree
         #expect(try run("resource stop b", on: cluster).errors.isEmpty)
     }
 
-    @Test func optionsOfOldClustersBecomeThoseOfToday() throws {
+    @Test func legacyClusterOptionsAreConvertedOrDropped() throws {
         let cluster = try TestCluster()
         let line = """
             configure property $id=cib-bootstrap-options cluster-infrastructure=openais expected-quorum-votes=2 \
@@ -154,19 +154,19 @@ import XMLTree
             configuration.child("rsc_defaults")?.children.first?.children.map { $0["name"] } == ["resource-stickiness"])
     }
 
-    @Test func missingFencingIsAWarning() throws {
+    @Test func addingResourceWithoutFenceDeviceSucceedsWithWarning() throws {
         let outcome = try run("configure primitive a Dummy", on: TestCluster())
         #expect(outcome.status == 0 && outcome.errors.contains("WARNING: no fence device is configured"))
     }
 
-    @Test func aReferenceToNothingIsRefused() throws {
+    @Test func constraintOnNonexistentResourceIsRejected() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("configure location l nothing 100: n1", on: cluster)
         #expect(outcome.status == ExitCode.configuration.rawValue, "\(outcome.errors)")
         #expect(cluster.changes.isEmpty)
     }
 
-    @Test func aChangeIsRetriedAfterAConcurrentChange() throws {
+    @Test func changeIsRetriedAfterConcurrentCIBUpdate() throws {
         let cluster = try TestCluster(["primitive z ocf:heartbeat:Dummy", "primitive a ocf:heartbeat:Dummy"])
         let other = XMLElement("primitive", ["id": "other", "class": "ocf", "provider": "heartbeat", "type": "Dummy"])
         cluster.conflicts = [.create(other, in: .section(.resources))]
@@ -178,7 +178,7 @@ import XMLTree
         #expect(errors.split(separator: "\n").count == 1, "told once: \(errors)")
     }
 
-    @Test func moveAndClear() throws {
+    @Test func resourceMoveCreatesLocationConstraintAndUnmigrateRemovesIt() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("resource move g n2", on: cluster).status == 0)
         let constraint = cluster.stored.configuration.firstDescendant(id: "cli-prefer-g")
@@ -195,7 +195,7 @@ import XMLTree
         #expect(try run("resource move g n1 tomorrow", on: cluster).status == ExitCode.usage.rawValue)
     }
 
-    @Test func stoppingAGroupClearsItsMembers() throws {
+    @Test func startingGroupRemovesTheTargetRoleOfItsMembers() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("resource stop a", on: cluster).status == 0)
         #expect(try run("resource start g", on: cluster).status == 0)
@@ -204,7 +204,7 @@ import XMLTree
             cluster.stored.configuration.firstDescendant(id: "g-meta_attributes-target-role")?["value"] == "Started")
     }
 
-    @Test func actionsReachTheCluster() throws {
+    @Test func cleanupRefreshFenceAndShutdownRequestsAreSentToTheCluster() throws {
         let cluster = try TestCluster(pair)
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         for line in [
@@ -220,7 +220,7 @@ import XMLTree
             ])
     }
 
-    @Test func waitingShowsWhatHappens() throws {
+    @Test func waitOptionShowsTransitionProgressAndHonorsTheTimeout() throws {
         let cluster = try TestCluster(pair)
         let busy = NodeStatus(
             node: "n1", work: .transition(id: 4, completed: 1, actions: 3),
@@ -236,7 +236,7 @@ import XMLTree
         #expect(try run("resource start g --wait --timeout 1", on: cluster).status == ExitCode.timeout.rawValue)
     }
 
-    @Test func aBatchIsCommittedAtOnceOrNotAtAll() throws {
+    @Test func configureScriptIsCommittedAtomicallyOrDiscardedOnError() throws {
         let cluster = try TestCluster()
         let lines = [
             "configure", "primitive a Dummy", "primitive b Dummy \\", "  meta target-role=Stopped", "group g a b",
@@ -250,7 +250,7 @@ import XMLTree
         #expect(try run("", on: cluster, input: ["configure", "delete g"]).status == 0 && cluster.changes.count == 2)
     }
 
-    @Test func theShellTakesLinesAsGuidesWriteThem() throws {
+    @Test func interactiveShellAcceptsCrmPrefixAndClearCommand() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run(
             "", on: cluster, input: ["crm node list", "clear", "resource", "crm resource stop g"], isTerminal: true)
@@ -258,7 +258,7 @@ import XMLTree
         #expect(cluster.changes.count == 1)
     }
 
-    @Test func valuesAreShownSetAndDeleted() throws {
+    @Test func resourceParametersAndNodeAttributesCanBeSetAndShown() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("resource param a set state /x", on: cluster).status == 0)
         #expect(try run("resource param a show state", on: cluster).output == "/x\n")
@@ -270,7 +270,7 @@ import XMLTree
         #expect(try run("configure property --delete nothing", on: cluster).status == ExitCode.noSuchObject.rawValue)
     }
 
-    @Test func theDocumentIsReachableAsXML() throws {
+    @Test func cibCommandsQueryCreateAndDeleteXML() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("cib query --xpath //group", on: cluster).output.hasPrefix("<group id=\"g\">"))
         #expect(try run("cib query -o nodes", on: cluster).output.hasPrefix("<nodes>"))
@@ -283,7 +283,7 @@ import XMLTree
         #expect(try run("cib create -X '<broken'", on: cluster).status == ExitCode.dataError.rawValue)
     }
 
-    @Test func everyCommandExplainsItself() throws {
+    @Test func everyCommandHasHelpWithUsage() throws {
         let cluster = try TestCluster()
         for level in commandLevels {
             for command in level.commands {
@@ -314,14 +314,14 @@ import XMLTree
         ("configure group h a ", ["g", "b", "meta"]), ("configure clone c a meta interl", ["interleave="]),
         ("status --out", ["--output-as"]), ("help reso", ["resource"]), ("cib qu", ["query"]),
     ])
-    func completion(_ line: String, _ expected: [String]) throws {
+    func tabCompletionOffersCommandsNamesAgentsAndParameters(_ line: String, _ expected: [String]) throws {
         let words = line.split(separator: " ", omittingEmptySubsequences: false).map { "'\($0)'" }.joined(
             separator: " ")
         let outcome = try run("__complete -- " + words, on: TestCluster(pair))
         #expect(outcome.output.split(separator: "\n").map(String.init) == expected)
     }
 
-    @Test func eventsReadWell() throws {
+    @Test func eventsCommandPrintsEventNameAndFieldsInColumns() throws {
         #expect(try run("events", on: TestCluster()).output.contains("node-lost            node=n2"))
     }
 }

@@ -12,11 +12,11 @@ import Testing
             file: "c")
     }
 
-    @Test func onlyWhatAllMustHaveAlikeCounts() {
+    @Test func corosyncConfComparisonIgnoresNodeOrderAndLogging() {
         #expect(shared(1000, ["n1", "n2"]).differences(from: shared(1000, ["n2", "n1"], log: "no")) == [])
     }
 
-    @Test func eachDifferenceIsNamedWithBothValues() {
+    @Test func corosyncConfDifferenceShowsLocalAndRemoteValues() {
         let found = shared(1000, ["n1", "n2"]).differences(from: shared(3000, ["n1"]))
         #expect(found.last == "totem.token is 3000 there, 1000 here")
         #expect(found.contains("nodelist.n2.ring0_addr is not set there, 10.0.0.2 here"))

@@ -16,7 +16,7 @@ import XMLTree
         cluster.stored.configuration.firstDescendant(id: id)?.compact()
     }
 
-    @Test func tracing() throws {
+    @Test func resourceTraceSetsTraceRAOnOperationsAndUntraceRemovesIt() throws {
         let cluster = try TestCluster(pair)
         let before = cluster.stored.configuration
         let traced = try run("resource trace a", on: cluster)
@@ -38,7 +38,7 @@ import XMLTree
         #expect(try run("resource trace g", on: cluster).errors.contains("is a group"))
     }
 
-    @Test func failCounts() throws {
+    @Test func resourceFailcountShowsSetsAndDeletesFailCounts() throws {
         let cluster = try TestCluster(pair)
         #expect(
             try run("resource failcount a show n1", on: cluster).output == "scope=status  name=fail-count-a value=0\n")
@@ -49,7 +49,7 @@ import XMLTree
         #expect(try run("resource failcount a show n9", on: cluster).status == ExitCode.noSuchObject.rawValue)
     }
 
-    @Test func operationsThatRanLast() throws {
+    @Test func resourceOperationsListsTheLatestOperationsOfOneResource() throws {
         let cluster = try TestCluster()
         cluster.stored = try StatusFixture.document(history: StatusFixture.running)
         let output = try run("resource operations vip", on: cluster).output
@@ -59,7 +59,7 @@ import XMLTree
         #expect(output.contains("exec=12ms): complete") && !output.contains("vip_monitor_0") && !output.contains("web"))
     }
 
-    @Test func valuesArePrintedAsTheToolsDo() throws {
+    @Test func paramAndUtilizationOutputMatchesPacemakerTools() throws {
         let cluster = try TestCluster(pair)
         #expect(
             try run("resource param a set state y", on: cluster).output
@@ -80,14 +80,16 @@ import XMLTree
         ("a.nothing 5", "", "a has no attribute or operation named nothing"),
         ("nope.x 1", "", "\"nope\" does not exist"), ("a 1", "", "invalid path"),
     ])
-    func set(_ words: String, _ id: String, _ expected: String) throws {
+    func configureSetChangesAttributeByPathOrRejectsInvalidPath(_ words: String, _ id: String, _ expected: String)
+        throws
+    {
         let cluster = try TestCluster(pair)
         let outcome = try run("configure set \(words)", on: cluster)
         let text = id.isEmpty ? outcome.errors : element(id, cluster) ?? ""
         #expect(text.contains(expected), "\(outcome.errors) \(text)")
     }
 
-    @Test func properties() throws {
+    @Test func getPropertyPrintsTheConfiguredOrDefaultValue() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("configure get-property stonith-enabled", on: cluster).output == "false\n")
         #expect(try run("configure get_property cluster-delay", on: cluster).output == "60s\n")
@@ -96,7 +98,7 @@ import XMLTree
         #expect(try run("configure get_property nope", on: cluster).status == ExitCode.noSuchObject.rawValue)
     }
 
-    @Test func aFilterChangesAndDeletes() throws {
+    @Test func configureFilterAppliesEditsAndDeletionsFromExternalCommand() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("configure filter \"sed '/^primitive a/s/20s/30s/'\"", on: cluster).status == 0)
         #expect(element("a-monitor-10s", cluster)?.contains(#"timeout="30s""#) == true)
@@ -110,7 +112,7 @@ import XMLTree
         #expect(cluster.stored.configuration == present)
     }
 
-    @Test func theEditorWorksInAPrivateDirectoryThatIsRemoved() throws {
+    @Test func configureEditUsesPrivateTemporaryDirectoryAndRemovesIt() throws {
         let parent = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
         try FileManager.default.createDirectory(atPath: parent, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: parent) }
@@ -121,17 +123,17 @@ import XMLTree
         #expect(try FileManager.default.contentsOfDirectory(atPath: parent).isEmpty)
     }
 
-    @Test func answeringNoDiscardsTheChangesOfAScript() throws {
+    @Test func answerNoOptionDiscardsUncommittedScriptChanges() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("-n configure", on: cluster, input: ["delete l"])
         #expect(outcome.errors.contains("discarded") && element("l", cluster) != nil)
     }
 
-    @Test func aSimulationRefusesUnknownWords() throws {
+    @Test func cibstatusRunRejectsUnknownArguments() throws {
         #expect(try run("cibstatus run score", on: TestCluster(pair)).errors.contains("expected scores"))
     }
 
-    @Test func whatWasSavedIsLoadedWithoutAChange() throws {
+    @Test func savedConfigurationReloadsUnchangedAndLoadPushRemovesOmittedResources() throws {
         let cluster = try TestCluster(pair)
         let before = cluster.stored.configuration
         try withDirectory { directory in
@@ -146,7 +148,7 @@ import XMLTree
         #expect(element("cib-bootstrap-options-stonith-enabled", cluster) != nil, "options are merged")
     }
 
-    @Test func theConfigurationIsDrawn() throws {
+    @Test func configureGraphWritesResourcesAndConstraintsAsDot() throws {
         let text = try run("configure graph dot", on: TestCluster(pair)).output
         for line in [
             "\"b\" -> \"d\";", "\"d\" -> \"a\";", "\"n1\" -> \"a\" [style=dashed, dir=none, label=\"100\"];",
@@ -156,7 +158,7 @@ import XMLTree
         }
     }
 
-    @Test func agentsCheckParameters() throws {
+    @Test func validateCommandsReportParameterErrorsFromTheAgent() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("configure validate-all a", on: cluster).status == 0)
         #expect(try run("resource param a set state bad", on: cluster).status == 0)
@@ -166,7 +168,7 @@ import XMLTree
         #expect(try run("configure ra validate Dummy state=good", on: cluster).status == 0)
     }
 
-    @Test func selections() throws {
+    @Test func showAndSaveSelectObjectsByTagOrIDAndObscureValues() throws {
         let cluster = try TestCluster(pair + ["tag t a l"])
         #expect(try run("configure show tag:t", on: cluster).output.contains("location l"))
         #expect(try run("configure show a obscure:sta*", on: cluster).output.contains("state=\"******\""))
@@ -174,7 +176,7 @@ import XMLTree
     }
 
     /// An agent that this machine lacks would not be found again by its type alone.
-    @Test func agentsThatAreNotHereKeepTheirProvider() throws {
+    @Test func configureSaveKeepsClassAndProviderOfAgentsThatAreNotInstalled() throws {
         let cluster = try TestCluster(["primitive x ocf:heartbeat:Xen", "primitive y ocf:heartbeat:Dummy"])
         let text = try run("configure save -", on: cluster).output
         #expect(text.contains("primitive x ocf:heartbeat:Xen\n") && text.contains("primitive y Dummy\n"))
@@ -184,12 +186,12 @@ import XMLTree
         "cluster crash_test", "configure rsctest a", "corosync add-node c", "history limit 1h",
         "template list",
     ])
-    func whatIsElsewhereSaysWhere(_ line: String) throws {
+    func unsupportedCrmshCommandFailsWithAdvice(_ line: String) throws {
         let outcome = try run(line, on: TestCluster())
         #expect(outcome.status == ExitCode.unavailable.rawValue && outcome.errors.split(separator: "\n").count == 2)
     }
 
-    @Test func maintenanceIsALevel() throws {
+    @Test func maintenanceOnAppliesToOneResourceOrTheWholeCluster() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("maintenance on a", on: cluster).status == 0)
         #expect(element("a-meta_attributes-maintenance", cluster)?.contains("true") == true)
@@ -197,7 +199,7 @@ import XMLTree
         #expect(element("cib-bootstrap-options-maintenance-mode", cluster)?.contains("true") == true)
     }
 
-    @Test func anAgentIsCalledInMaintenanceOnly() throws {
+    @Test func maintenanceActionRunsTheAgentOnlyInMaintenanceMode() throws {
         let cluster = try TestCluster(pair + ["primitive bad ocf:heartbeat:Dummy params state=bad"])
         #expect(try run("maintenance action a monitor", on: cluster).errors.contains("not in maintenance"))
         #expect(try run("maintenance on", on: cluster).status == 0)
@@ -208,7 +210,7 @@ import XMLTree
         #expect(try run("maintenance action a fly", on: cluster).status != 0)
     }
 
-    @Test func whatAnAgentPrintedLast() throws {
+    @Test func resourceLogShowsAgentOutputForResourceOrItsGroup() throws {
         try withDirectory { directory in
             let log = """
                 2026-12-24T17:49:38.123Z n1 lockstepd[22] info: b_start_0 printed: no answer: is it on?
@@ -225,7 +227,7 @@ import XMLTree
         }
     }
 
-    @Test func tickets() throws {
+    @Test func siteTicketGrantRequiresForceAndRecordsTheGrantTime() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("site ticket grant t", on: cluster).errors.contains("not allowed"))
         #expect(try run("--force site ticket grant t", on: cluster).status == 0)
@@ -234,7 +236,7 @@ import XMLTree
     }
 
     /// Each was compared with what crmsh writes.
-    @Test func aLineAddsToWhatIsKnownOfANode() throws {
+    @Test func configureNodeMergesAttributesAndUtilizationIntoExistingNode() throws {
         let cluster = try TestCluster()
         for words in ["attributes rack=2", "attributes rack=3 zone=b", "utilization cpu=4"] {
             #expect(try run("configure node n2 \(words)", on: cluster).status == 0)
@@ -249,20 +251,20 @@ import XMLTree
             ])
     }
 
-    @Test func messagesBreakBetweenWords() throws {
+    @Test func errorMessagesWrapAtWordBoundaries() throws {
         let outcome = try run("resource stop aa", on: TestCluster(pair), width: 24)
         #expect(outcome.errors.hasPrefix("ERROR: resource \"aa\"\n       does not exist\n"), "\(outcome.errors)")
     }
 
     @Test(arguments: ["stonith-enabled", "fencing-enabled"])
-    func adviceCallsAnOptionAsTheUserDoes(_ name: String) throws {
+    func adviceUsesStonithEnabledOrFencingEnabledAsConfigured(_ name: String) throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
         #expect(try run("configure property \(name)=true", on: cluster).status == 0)
         #expect(try run("verify", on: cluster).errors.contains("set \(name)=false"))
         #expect(try run("explain a", on: cluster).output.contains("\(name)=false"))
     }
 
-    @Test func anOldCIBSaysHowItComesBack() throws {
+    @Test func replacingCIBWithOlderEpochFailsAndSuggestsScopeConfiguration() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("cibadmin -R -X '<cib epoch=\"0\"/>'", on: cluster)
         #expect(outcome.status == ExitCode.outdated.rawValue)

@@ -13,7 +13,7 @@ extension Trait where Self == ConditionTrait {
 /// Compares our results with those of the reference programs, if they are installed.
 @Suite(.serialized) struct CrmshCompatibilityTests {
     /// The same lines give the same XML as the crm shell makes of them, ids included.
-    @Test(.requires("/usr/sbin/crm")) func theCrmShellWritesTheSameXML() throws {
+    @Test(.requires("/usr/sbin/crm")) func sameCommandsProduceTheSameXMLAsCrmsh() throws {
         try withDirectory { directory in
             let path = directory + "/cib.xml"
             try empty.formatted().write(toFile: path, atomically: true, encoding: .utf8)
@@ -33,7 +33,7 @@ extension Trait where Self == ConditionTrait {
         }
     }
 
-    @Test(.requires("/usr/sbin/crm_verify")) func crmVerifyAcceptsWhatWeWrite() throws {
+    @Test(.requires("/usr/sbin/crm_verify")) func pacemakerCrmVerifyAcceptsTheGeneratedCIB() throws {
         try withDirectory { directory in
             let path = directory + "/cib.xml"
             try TestCluster([wholeConfiguration]).stored.root.formatted().write(
@@ -43,7 +43,7 @@ extension Trait where Self == ConditionTrait {
         }
     }
 
-    @Test(.requires("/bin/bash")) func bashCompletes() throws {
+    @Test(.requires("/bin/bash")) func bashCompletionScriptCompletesSubcommands() throws {
         try withDirectory { directory in
             let script = try run("completion bash", on: TestCluster()).output
             let program = "#!/bin/sh\nshift 2\necho start\necho stop\n"

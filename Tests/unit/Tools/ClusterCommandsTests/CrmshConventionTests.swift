@@ -11,7 +11,7 @@ import XMLTree
 @Suite struct CrmshConventionTests {
     private let resources = ["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy", "group g a b"]
 
-    @Test func argumentsAreReadAsALine() throws {
+    @Test func argumentsAreJoinedAndReparsedWithShellQuoting() throws {
         #expect(try rereadArguments(["a=\"1\"", "", "\n", "b='x", "y'", "\\#uname"]) == ["a=1", "b=x y", "#uname"])
         for literal in [["a=\"it's so\""], ["xpath://*[@id='a']"], ["set", "name", ""]] {
             #expect(try rereadArguments(literal) == literal)
@@ -19,7 +19,7 @@ import XMLTree
         #expect(throws: (any Error).self) { try rereadArguments(["a=it's"]) }
     }
 
-    @Test(arguments: [true, false]) func onlyCrmInterpretsQuotes(asCrmsh: Bool) throws {
+    @Test(arguments: [true, false]) func quotesInArgumentsAreStrippedOnlyWhenInvokedAsCrm(asCrmsh: Bool) throws {
         let cluster = try TestCluster(resources)
         #expect(try run("resource param a set 'state=\"x\"'", on: cluster, asCrmsh: asCrmsh).status == 0)
         #expect(try run("resource param a show state", on: cluster).output == (asCrmsh ? "x\n" : "\"x\"\n"))
@@ -39,12 +39,12 @@ import XMLTree
             ("-n node fence n2", 1, "nothing was done"), ("-o core.pager=cat status", 0, "has no effect"),
             ("fencing test --for-real", 64, "exactly one node"),
         ] as [(String, Int32, String)])
-    func statusesAndPhrases(line: String, status: Int32, phrase: String) throws {
+    func exitCodesAndMessagesFollowCrmshConventions(line: String, status: Int32, phrase: String) throws {
         let outcome = try run(line, on: TestCluster(resources), asCrmsh: true)
         #expect(outcome.status == status && (outcome.output + outcome.errors).contains(phrase), "\(outcome)")
     }
 
-    @Test func everyCrmshCommandExistsOrHasAdvice() {
+    @Test func everyCrmshCommandIsImplementedOrHasAdvice() {
         for level in commandLevels {
             for name in crmshCommands[level.name] ?? [] {
                 #expect(
@@ -54,7 +54,7 @@ import XMLTree
         }
     }
 
-    @Test func scriptsAbbreviateAndNestLevels() throws {
+    @Test func scriptsMayUseAbbreviationsContinuationLinesAndNestedLevels() throws {
         let cluster = try TestCluster()
         let lines = [
             "options wait yes", "conf", "prim a \\ \r", "Dummy", "ra", "up", "resource b Dummy", "gro g a b \\",
@@ -74,12 +74,12 @@ import XMLTree
         }
     }
 
-    @Test func aDamagedCIBFileIsNotTakenForAScript() throws {
+    @Test func invalidCIBFileFailsInsteadOfRunningAsScript() throws {
         let cluster = try TestCluster(resources)
         #expect(try run("--file /dev/null resource stop g", on: cluster).status != 0 && cluster.changes.isEmpty)
     }
 
-    @Test func deletingReportsOnlyTheFinalStateOfAConstraint() throws {
+    @Test func deletingNestedResourcesReportsOnlyTheFinalStateOfTheirConstraint() throws {
         let lines = resources + ["clone c g", "location l c 1: n1"]
         let all = try run("configure delete c g a b", on: TestCluster(lines)).errors
         #expect(all.contains("also deleting l") && !all.contains("now refers"))
@@ -87,7 +87,7 @@ import XMLTree
         #expect(containers.contains("l now refers to a") && !containers.contains("refers to g"))
     }
 
-    @Test func corosyncKeysMayBeNestedOrRepeated() throws {
+    @Test func nestedAndRepeatedCorosyncConfKeysCanBeSetAndRead() throws {
         let nodes = (1...2).map { "node {\nname: n\($0)\nnodeid: \($0)\nring0_addr: 10.0.0.\($0)\n}\n" }.joined()
         var text = "totem {\nversion: 2\ncluster_name: c\n}\nnodelist {\n\(nodes)}\n"
         text = try ClusterSettings.text(text, file: "", setting: "nodelist.node.ring0_addr", to: "10.0.0.9", index: 1)

@@ -7,7 +7,7 @@ import XMLTree
 @testable import ClusterCommands
 @testable import ClusterSession
 
-@Suite struct SurvivalTests {
+@Suite struct FailoverPredictionTests {
     /// A pair with a service that prefers n1.
     private func survival(
         isFenced: Bool = false, constraint: String = "", keepsQuorum: Bool = true, hasFailedDevice: Bool = false
@@ -49,31 +49,31 @@ import XMLTree
 
     private func lost(_ survival: FailoverPrediction) -> [FailoverPrediction.Service] { survival.ends.flatMap(\.lost) }
 
-    @Test func aFailedDeviceIsNotReliedOn() throws {
+    @Test func failoverIsUnsafeWhenTheOnlyFenceDeviceHasFailed() throws {
         let survival = try survival(isFenced: true, hasFailedDevice: true)
         #expect(!survival.isSafe && survival.obstacle == "no fence device can fence n1 (f1 failed)")
     }
 
-    @Test func aServiceThatMayGoElsewhereSurvives() throws {
+    @Test func failoverIsSafeWhenTheResourceCanRunOnAnotherNode() throws {
         let survival = try survival()
         #expect(survival.isSafe)
         #expect(survival.ends.first?.services.map(\.after) == [["n2"]])
     }
 
-    @Test func whereItMayRunNowhereElseItIsNamedWithTheReason() throws {
+    @Test func resourceBannedFromOtherNodesIsReportedAsLostWithReason() throws {
         let survival = try survival(constraint: "<rsc_location id=\"m\" rsc=\"web\" node=\"n2\" score=\"-INFINITY\"/>")
         #expect(lost(survival).map(\.name) == ["web"] && survival.obstacle == nil)
         #expect(lost(survival).first?.reason?.isEmpty == false)
     }
 
-    @Test func withoutFencingOrQuorumNothingIsStartedElsewhere() throws {
+    @Test func resourceDoesNotFailOverWithoutFenceDeviceOrQuorum() throws {
         let bare = try survival(isFenced: true)
         #expect(bare.obstacle == "no fence device can fence n1" && lost(bare).map(\.name) == ["web"])
         let alone = try survival(keepsQuorum: false)
         #expect(alone.obstacle == "the remaining nodes have no quorum" && lost(alone).map(\.name) == ["web"])
     }
 
-    @Test func quorumFollowsTheRulesOfTheMessaging() throws {
+    @Test func predictedQuorumHonorsMajorityTwoNodeAndAutoTieBreaker() throws {
         func settings(_ count: Int, _ quorum: String = "") throws -> ClusterSettings {
             let nodes = (1...count).map {
                 "node {\n nodeid: \($0)\n name: n\($0)\n ring0_addr: 10.0.0.\($0)\n}\n"

@@ -16,7 +16,7 @@ import ToolReports
         try run("configure show \(id)", on: cluster).output.replacing("\\\n\t", with: "").replacing("\n", with: "")
     }
 
-    @Test func aDeviceForEachNodeFromAnswersOnTheLine() throws {
+    @Test func setupCreatesOneFenceDevicePerNodeFromCommandLineArguments() throws {
         let cluster = try TestCluster()
         let line = "fencing setup fence_test username=admin password=- n1:ip=10.0.9.1 n2:ip=10.0.9.2"
         let outcome = try run(line, on: cluster, input: ["swordfish"])
@@ -33,13 +33,13 @@ import ToolReports
             again.contains("every node already has a fence device") && again.contains("crm fencing setup --for-real"))
     }
 
-    @Test func theAgentsWarningsAreShownOnce() throws {
+    @Test func setupShowsEachFenceAgentWarningOnce() throws {
         let outcome = try run(
             "fencing setup fence_test username=guest n1:ip=10.0.9.1 n2:ip=10.0.9.2", on: TestCluster())
         #expect(outcome.status == 0 && outcome.errors.ranges(of: "fence_test warns: few rights\n").count == 1)
     }
 
-    @Test func aPersonIsAsked() throws {
+    @Test func setupPromptsForAgentAndParametersOnTerminal() throws {
         let cluster = try TestCluster()
         let outcome = try run(
             "fencing setup", on: cluster, input: ["fence_test", "10.0.9.1", "10.0.9.2", "admin", "", "y", "n"],
@@ -50,7 +50,7 @@ import ToolReports
         #expect(try device("fence-n2", in: cluster).contains("ip=10.0.9.2 username=admin pcmk_host_list=n2"))
     }
 
-    @Test func nobodyIsSentToTryWhatIsBeingTried() throws {
+    @Test func statusOmitsTheUntestedWarningWhileFencingIsInProgress() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("fencing status", on: cluster).errors.contains("has not been tested"))
         let fencing = FencingProgress(target: "n2", action: .reboot, state: .calling(device: "bmc", by: "n1"))
@@ -58,7 +58,7 @@ import ToolReports
         #expect(try !run("fencing status", on: cluster).errors.contains("has not been tested"))
     }
 
-    @Test func nothingIsWrittenThatDoesNotWork() throws {
+    @Test func setupChangesNothingWhenParametersAreWrongOrDeviceIsUnreachable() throws {
         let cluster = try TestCluster()
         let missing = try run("fencing setup fence_test username=admin n1:ip=10.0.9.1", on: cluster)
         #expect(missing.errors.contains("missing parameters for fence_test: n2:ip"))
@@ -72,7 +72,7 @@ import ToolReports
         #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
     }
 
-    @Test(arguments: [0, 1]) func twoNodesDoNotGetTheSameBMC(present: Int) throws {
+    @Test(arguments: [0, 1]) func setupRejectsTheSameBMCAddressForTwoNodes(present: Int) throws {
         let cluster = try TestCluster(Array(pair.prefix(present)))
         let outcome = try run("fencing setup fence_test ip=10.0.9.1", on: cluster)
         #expect(outcome.errors.contains("ip=10.0.9.1 for n2 refers to the host that"))
@@ -83,13 +83,13 @@ import ToolReports
         "fencing setup", "resource secret f1 set password x", "cluster rename other", "cluster key --new",
         "cluster remove n2",
     ])
-    func whatCannotBeTakenBackIsNotMadeOnTrial(line: String) throws {
+    func confirmWithinIsRejectedForCommandsThatCannotBeRolledBack(line: String) throws {
         let cluster = try TestCluster(pair)
         #expect(try run("--confirm-within 5m " + line, on: cluster).errors.contains("cannot roll back"))
         #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
     }
 
-    @Test func everyNodeAsksTheDevicesOfTheOthers() throws {
+    @Test func fencingTestQueriesEachFenceDeviceFromAnotherNode() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("fencing test", on: cluster)
         #expect(outcome.output == "n1: f1 is reachable from n2\nn2: f2 is reachable from n1\n")
@@ -99,8 +99,7 @@ import ToolReports
         #expect(failed.output == "n2: f2, queried from n1: no answer\n" && failed.status == ExitCode.failure.rawValue)
     }
 
-    @Test("a node that is powered off and on counts as tested, until its devices change")
-    func proof() throws {
+    @Test func successfulRealFencingTestIsRecordedUntilTheDeviceChanges() throws {
         let cluster = try TestCluster(pair)
         let (both, one) = (
             NodeStatus(node: "n1", members: ["n1", "n2"]), NodeStatus(node: "n1", members: ["n1"])
@@ -119,7 +118,7 @@ import ToolReports
         #expect(try run("fencing status", on: cluster).output.contains(", but the devices have changed since"))
     }
 
-    @Test func aNodeThatMayHaveRebootedItselfProvesNothing() throws {
+    @Test func realFencingTestIsInconclusiveWhenFencingReactionIsPanic() throws {
         let cluster = try TestCluster(pair + ["property fencing-reaction=panic"])
         let (both, one) = (NodeStatus(node: "n1", members: ["n1", "n2"]), NodeStatus(node: "n1", members: ["n1"]))
         cluster.wasGone = false
@@ -129,7 +128,7 @@ import ToolReports
         #expect(cluster.calls == ["fence n2 reboot on trial"])
     }
 
-    @Test func aDeviceThatSwitchesAnotherMachineIsFoundOut() throws {
+    @Test func realFencingTestFailsAndIsRecordedWhenTheTargetKeepsRunning() throws {
         let cluster = try TestCluster(pair)
         cluster.wasGone = false
         cluster.activities = [
@@ -148,7 +147,7 @@ import ToolReports
         #expect(try run("fencing status", on: cluster).errors.contains("has not been tested"))
     }
 
-    @Test func whatMustNotBeTriedIsRefused() throws {
+    @Test func realFencingTestRequiresOneTargetAndAnotherOnlineNode() throws {
         let cluster = try TestCluster(pair)
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         #expect(try run("fencing test --for-real n1 --yes", on: cluster).errors.contains("no other node is online"))
@@ -156,8 +155,7 @@ import ToolReports
         #expect(cluster.calls.isEmpty)
     }
 
-    @Test("one command tests fencing for every node, the local node last")
-    func allAreTested() throws {
+    @Test func setupForRealFencesEveryNodeWithTheLocalNodeLast() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("fencing setup --for-real", on: cluster).errors.contains("without confirmation, use --yes."))
         let outcome = try run("fencing setup --for-real --yes", on: cluster)
@@ -167,7 +165,7 @@ import ToolReports
         #expect(outcome.errors.contains("but n1 kept running and is still running now"))
     }
 
-    @Test func whatMachinesTell() {
+    @Test func fenceAgentsAreSuggestedFromDetectedBMCCloudAndSBDDisks() {
         var traits = FencingHardware()
         #expect(traits.ways.isEmpty)
         traits.hasBMC = true

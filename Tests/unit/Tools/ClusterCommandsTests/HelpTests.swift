@@ -5,7 +5,7 @@ import Testing
 @testable import ClusterShell
 
 @Suite struct HelpTests {
-    @Test func overviewAndTopics() throws {
+    @Test func helpOverviewAndTopicsMatchGoldenFiles() throws {
         let cluster = try TestCluster()
         try expectGolden(try run("help", on: cluster).output, "help.txt")
         try expectGolden(try run("help resource", on: cluster).output, "help-resource.txt")
@@ -13,8 +13,7 @@ import Testing
         try expectGolden(try run("status --help", on: cluster).output, "help-status.txt")
     }
 
-    @Test("the help of every command keeps to the terminal, and its examples to their lines")
-    func layout() throws {
+    @Test func helpFitsIn80ColumnsWithOneExamplePerLine() throws {
         let cluster = try TestCluster()
         let topics = commandLevels.flatMap { level in level.commands.map { level.name + " " + $0.name } }
         let others = plainCommands.filter { !$0.isHidden }.map(\.name)
@@ -28,7 +27,7 @@ import Testing
                 "\n  crm cluster init -N beta\n"))
     }
 
-    @Test func nearWordsAreFound() {
+    @Test func spellingSuggestionsAreChosenByEditDistance() {
         #expect(nearest(to: "resorce", among: ["resource", "node"]) == ["resource"])
         #expect(nearest(to: "sotp", among: ["stop", "start"]) == ["stop"])
         #expect(nearest(to: "xyz", among: ["stop", "start"]).isEmpty)

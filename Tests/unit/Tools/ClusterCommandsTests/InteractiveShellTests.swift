@@ -8,7 +8,7 @@ import Testing
 
 /// The shell's interface to its line editor. Key handling is tested in `Tests/integration/line-editing.sh`.
 @Suite struct InteractiveShellTests {
-    @Test func theNextSessionKnowsTheLinesOfThisOne() throws {
+    @Test func commandHistoryPersistsAcrossSessionsWithoutSecretsOrRepeats() throws {
         try withDirectory { directory in
             let environment = ["HOME": directory]
             var history = try #require(CommandHistory(environment))
@@ -26,7 +26,7 @@ import Testing
         #expect(CommandHistory([:])?.lines() == nil)
     }
 
-    @Test func theShellKnowsWhatMayFollow() throws {
+    @Test func tabCompletionDependsOnTheCurrentLevel() throws {
         let cluster = try TestCluster(["primitive web ocf:heartbeat:Dummy"])
         var offered: [[String]] = []
         var lines = ["resource", "quit"]

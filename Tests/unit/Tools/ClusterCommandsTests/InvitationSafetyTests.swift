@@ -20,7 +20,7 @@ import ToolReports
 
     deinit { _ = runShellLine("rm -rf \"$1\"", path) }
 
-    @Test func aTokenStaysWithTheMachineThatGotTheKey() throws {
+    @Test func invitationStaysBoundToTheFirstHostThatUsesIt() throws {
         let (directory, name) = (InvitationStore(path: path), InvitationToken.name(of: secret))
         #expect(!secret.contains(name.prefix(4)))
         _ = try directory.invite(secret, for: 600, at: nil) { (getpid(), 1) }
@@ -33,7 +33,7 @@ import ToolReports
         #expect(throws: CommandFailure.self) { try directory.bind(name, to: "beta at 192.0.2.2") }
     }
 
-    @Test func silentConnectionsGetNoProcessAndBlockNoClient() throws {
+    @Test func idleConnectionsAreNotServedAndDoNotBlockJoiningNodes() throws {
         let socket = try JoinSockets.listen(at: "127.0.0.1", port: UInt16.random(in: 49152...65535))
         var clients: [Int32] = []
         defer { for descriptor in clients + [socket.descriptor] { close(descriptor) } }
@@ -55,7 +55,7 @@ import ToolReports
         #expect(served == 1)
     }
 
-    @Test func aJoiningNodeKeepsAKeyInCorosyncConfPrivate() throws {
+    @Test func joiningNodeWritesCorosyncConfWithInlineKeyAsMode0600() throws {
         let session = Session(
             programName: "crm", console: Console { _, _ in },
             facilities: SessionServices(

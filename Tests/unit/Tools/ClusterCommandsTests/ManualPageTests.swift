@@ -5,7 +5,7 @@ import Testing
 
 /// The manual pages that are installed.
 @Suite struct ManualPageTests {
-    @Test func everyCommandThatHelpKnowsIsOnThePage() throws {
+    @Test func manPageHasHeadingForEveryVisibleCommand() throws {
         let page = try run("__man", on: TestCluster()).output
         let headings = page.split(separator: "\n").filter { $0.hasPrefix(".SS ") }.map { $0.dropFirst(4) }
         let commands =
@@ -17,7 +17,7 @@ import Testing
         #expect(!page.contains("__"))
     }
 
-    @Test func helpBecomesAPage() {
+    @Test func helpTextIsConvertedToRoff() {
         var page = ManualPage("frob", "Frobs")
         page.help(
             """

@@ -18,12 +18,12 @@ import Testing
         ("a*", ["a1", "a2", "ag"]), ("a* and type:primitive", ["a1", "a2"]), ("a1 or f", ["a1", "f"]),
         ("fencing_topology", ["fencing-topology"]),
     ])
-    func wordsSelect(words: String, ids: [String]) throws {
+    func objectsAreSelectedByWildcardTypeAndBooleanOperators(words: String, ids: [String]) throws {
         let draft = ConfigurationDraft(try cluster().stored)
         #expect(try select(words.split(separator: " ").map(String.init), in: draft).map(\.id) == ids)
     }
 
-    @Test func whatIsShownAsXMLCanBeLoaded() throws {
+    @Test func outputOfShowXMLCanBeEditedAndLoaded() throws {
         let (cluster, file) = (try cluster(), FileManager.default.temporaryDirectory.path + "/lockstep-\(UUID()).xml")
         defer { try? FileManager.default.removeItem(atPath: file) }
         func load(_ text: String) throws -> Outcome {

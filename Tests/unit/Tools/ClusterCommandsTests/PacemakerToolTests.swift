@@ -13,7 +13,7 @@ import XMLTree
 /// Pacemaker-compatible tools, called as agents and scripts call them. The expected output and exit codes are those of
 /// Pacemaker 2.1.5.
 @Suite struct PacemakerToolTests {
-    @Test func agentsFindEveryProgram() {
+    @Test func everyToolThatResourceAgentsCallIsImplemented() {
         let known = pacemakerTools.map(\.name)
         #expect(AgentTools.names.count == 15 && AgentTools.names.allSatisfy(known.contains))
         #expect(known.allSatisfy { CompatibleTool(rawValue: $0) != nil })
@@ -25,20 +25,20 @@ import XMLTree
         ("crm_resource --list-agents ocf:pacemaker", "<agents standard=\"ocf\" provider=\"pacemaker\">"),
         ("crm_resource --show-metadata ocf:pacemaker:Dummy", "<metadata>"),
     ])
-    func programsAskForAgentsInXML(_ line: String, _ part: String) throws {
+    func crmResourceListsAgentsAndMetadataAsXML(_ line: String, _ part: String) throws {
         let answer = try run(line + " --output-as=xml", on: try TestCluster())
         #expect(answer.output.hasPrefix("<pacemaker-result") && answer.output.contains(part), "\(answer.output)")
     }
 
     @Test(arguments: ["crm_resource --show-metadata stonith:fence_test", "stonith_admin --metadata --agent fence_test"])
-    func nobodyHasToSayWhichNodeIsFenced(_ line: String) throws {
+    func fenceAgentMetadataMakesPlugOptionalAndAddsStartAndStop(_ line: String) throws {
         let agent = try XMLElement(parsing: run(line, on: try TestCluster()).output)
         let plug = agent.child("parameters")?.children.first { $0["name"] == "plug" }
         #expect(plug?["required"] == "0")
         #expect(agent.child("actions")?.children.map { $0["name"] } == ["status", "stop", "start"])
     }
 
-    @Test func nobodyCanCallAWatchdog() throws {
+    @Test func fenceWatchdogPrintsMetadataButFailsTheOffAction() throws {
         let cluster = try TestCluster()
         let document = try run("fence_watchdog -o metadata", on: cluster).output
         #expect(try AgentMetadata(parsing: document).parameter("nodename") != nil)
@@ -104,7 +104,7 @@ import XMLTree
         ("crm_resource --show-metadata Dummy", "", .noSuchObject),
         ("cibadmin -Q -n -o crm_config", "<crm_config/>\n", .ok), ("cibadmin -Q -A //nothing", "", .noSuchObject),
     ])
-    func queries(_ line: String, _ output: String, _ code: ExitCode) throws {
+    func toolOutputAndExitCodesMatchPacemaker(_ line: String, _ output: String, _ code: ExitCode) throws {
         let outcome = try run(line, on: world())
         #expect(outcome.output == output)
         #expect(outcome.status == code.rawValue, "\(outcome.errors)")
@@ -150,13 +150,13 @@ import XMLTree
         ("crm_attribute -n a -z -l reboot -v 5", "n1 a=5 reboot"),
         ("attrd_updater -n a -v a++ -N n2", "n2 a=value+=1 reboot"), ("crm_failcount -D -r r", "cleanup r on n1"),
     ])
-    func changesUntilTheNodeLeaves(_ line: String, _ call: String) throws {
+    func transientAttributeFencingAndCleanupCommandsSendTheExpectedRequest(_ line: String, _ call: String) throws {
         let cluster = try world()
         #expect(try run(line, on: cluster).status == 0)
         #expect(cluster.calls == [call])
     }
 
-    @Test func changesOfTheConfiguration() throws {
+    @Test func crmAttributeCrmStandbyAndCrmResourceUpdateTheConfiguration() throws {
         let cluster = try world()
         for line in [
             "crm_attribute -n zz -N n2 -v 5", "crm_attribute -z -N n2 -n cpu -v 4", "crm_attribute -n pp -v 7 -i own",
@@ -185,7 +185,7 @@ import XMLTree
         #expect(ConfigurationDraft(cluster.stored).clusterOption("pp") == "7")
     }
 
-    @Test func aForcedClearRemovesThePreferenceForAnyNode() throws {
+    @Test func crmResourceClearRemovesPreferenceForAnotherNodeOnlyWithForce() throws {
         let cluster = try world()
         for line in ["crm_resource -M -r r -N n2", "crm_resource -U -r r -N n1"] {
             #expect(try run(line, on: cluster).status == 0)
@@ -195,7 +195,7 @@ import XMLTree
         #expect(cluster.stored.configuration.firstDescendant(id: "cli-prefer-r") == nil)
     }
 
-    @Test func anAgentIsAnsweredForItsNodeAndItsResource() throws {
+    @Test func agentQueriesReturnInheritedMetaAttributesAndValuesOfTheAgentsNode() throws {
         let cluster = try world()
         let clone = try XMLElement(
             parsing:
@@ -222,14 +222,14 @@ import XMLTree
         }
     }
 
-    @Test func whoAsksForMoreTwiceSeesEveryStepOfAnAgent() throws {
+    @Test func forceCheckTracesTheAgentOnlyWithDoubleVerbose() throws {
         for (options, isTraced) in [("", false), ("-V", false), ("-VV", true), ("--verbose --verbose", true)] {
             let outcome = try run("crm_resource -r r --force-check \(options)", on: world())
             #expect(outcome.status == 0 && outcome.output.contains("+ exit 0") == isTraced, "\(options)")
         }
     }
 
-    @Test func aTicketIsGrantedAndLost() throws {
+    @Test func crmTicketGrantsAndRevokesOnlyWithForce() throws {
         let cluster = try world()
         var state: XMLElement? { cluster.stored.status.child("tickets")?.children.first { $0.id == "T" } }
         for line in ["crm_ticket -t T -g", "crm_ticket -t T -r", "crm_ticket -t T -S granted -v true"] {
@@ -252,7 +252,7 @@ import XMLTree
         #expect(state == nil)
     }
 
-    @Test func aControllerSaysWhatItDoes() throws {
+    @Test func crmadminReportsTheDCAndControllerStates() throws {
         let cluster = try world()
         cluster.activities = [NodeStatus(node: "n1", members: ["n1", "n2"], controller: "n2")]
         for (line, output) in [
@@ -263,7 +263,7 @@ import XMLTree
         }
     }
 
-    @Test func whatWasToLastUntilTheRebootEndsToo() throws {
+    @Test func leavingStandbyAlsoClearsTheTransientStandbyAttribute() throws {
         let cluster = try world()
         let attribute = try XMLElement(parsing: "<nvpair id=\"status-1-s\" name=\"standby\" value=\"on\"/>")
         _ = try cluster.change(
@@ -277,7 +277,7 @@ import XMLTree
     // MARK: World
 
     /// One online node of two, a running resource with failures and a promotion score.
-    @Test func whoGrantsATicketSaysWhoHasItAndHowLong() throws {
+    @Test func crmTicketSetsSeveralAttributesWhileGranting() throws {
         let cluster = try world()
         let grant = "crm_ticket -t T -g --force -S owner --attr-value=7 -S expires --attr-value=2000000000 -S term -v 3"
         #expect(try run(grant, on: cluster).status == 0)
@@ -286,7 +286,7 @@ import XMLTree
         }
     }
 
-    @Test func aParameterHoldsWhereverItIsWritten() throws {
+    @Test func crmResourceReadsTemplateParametersAndWritesToTheRequestedSet() throws {
         let cluster = try world()
         let template = try XMLElement(
             parsing:

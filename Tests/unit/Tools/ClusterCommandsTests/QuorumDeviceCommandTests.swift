@@ -36,12 +36,12 @@ func runOnPair(_ line: String, on cluster: TestCluster, online: [String] = ["n1"
         ("cluster remove --qdevice", "has no quorum device"),
         ("corosync status qnetd", "has no quorum device"),
     ])
-    func mistakesAreExplained(line: String, message: String) throws {
+    func invalidQdeviceCommandsFailWithExplanation(line: String, message: String) throws {
         let outcome = try runOnPair(line, on: TestCluster())
         #expect(outcome.status != 0 && outcome.errors.contains(message), "\(outcome.errors)")
     }
 
-    @Test func allNodesMustBeOnline() throws {
+    @Test func qdeviceSetupRequiresAllNodesOnline() throws {
         #expect(try runOnPair(Self.setup, on: TestCluster(), online: ["n1"]).errors.contains("n2 is offline"))
     }
 }

@@ -5,7 +5,7 @@ import XMLTree
 
 @Suite struct RedactionTests {
     @Test(arguments: ["ipmi_password", "snmp_priv_passwd", "PASSWORD", "secret_key", "api_key", "Token", "community"])
-    func aValueIsHiddenByItsNameAndWhereverElseItAppears(name: String) throws {
+    func valueOfSensitiveParameterIsRedactedWhereverItAppears(name: String) throws {
         var root = try XMLElement(
             parsing: """
                 <cib><nvpair name="\(name)" value="sword fish"/><nvpair name="port" value="623"/>
@@ -23,19 +23,19 @@ import XMLTree
         "params ip=1 API_KEY=herring", "fence_x --snmp-priv-passwd herring", #"{"password":"herring"}"#,
         #"<nvpair name="passwd" value="herring"/>"#, "https://me:herring@host/x", "crm cluster join herring@10.0.0.1",
     ])
-    func aValueThatIsNotKnownIsHiddenInText(line: String) {
+    func secretsInFreeTextAreRedactedByPattern(line: String) {
         let hidden = Redaction().text(line)
         #expect(hidden.hasSuffix("******") && !hidden.contains("herring"))
     }
 
-    @Test func harmlessTextStays() throws {
+    @Test func textWithoutSecretsIsUnchanged() throws {
         let redaction = Redaction()
         redaction.learn(from: try XMLElement(parsing: #"<nvpair name="passive" value="true"/>"#))
         let line = "the token was lost: quorate=true, see https://host:7630/ or mail me@host"
         #expect(redaction.text(line) == line)
     }
 
-    @Test func corosyncConfLosesItsKeysAndKeepsItsTimeouts() {
+    @Test func corosyncConfRedactionHidesTheKeyButNotTheTokenTimeout() {
         let text = "totem {\n  token: 3000\n  key: herring\n  # key: mackerel\n  keyfile: /k\n}\n"
         let expected = "totem {\n  token: 3000\n  key: ******\n  # key: ******\n  keyfile: /k\n}\n"
         #expect(Redaction().configuration(text) == expected)

@@ -11,7 +11,7 @@ import XMLTree
     ]
 
     @Test(arguments: ["r1", "guest"])
-    func theyTakeAttributes(node: String) throws {
+    func remoteAndGuestNodesAcceptStandbyAttributeAndFenceCommands(node: String) throws {
         let cluster = try TestCluster(lines)
         let outcome = try run("node standby \(node)", on: cluster)
         #expect(outcome.status == 0, "\(outcome.errors)")
@@ -22,7 +22,7 @@ import XMLTree
         #expect(try run("node fence \(node)", on: cluster).status == 0)
     }
 
-    @Test func othersAreStillUnknown() throws {
+    @Test func unknownRemoteNodeNameIsRejectedWithSuggestion() throws {
         let outcome = try run("node standby r2", on: TestCluster(lines))
         #expect(outcome.status == ExitCode.noSuchObject.rawValue && outcome.errors.contains("r1"))
     }

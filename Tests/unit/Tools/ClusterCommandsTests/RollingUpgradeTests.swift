@@ -43,7 +43,7 @@ import XMLTree
         return UpgradeHealth(cib: cib, activity: activity)
     }
 
-    @Test func onlyACompleteAndIdleClusterIsReady() throws {
+    @Test func clusterIsReadyOnlyWhenIdleQuorateAndAllNodesAreOnline() throws {
         let cib = try cib()
         #expect(health(cib).readiness(accepting: []) == .ready)
         let changes: [(inout NodeStatus) -> Void] = [
@@ -53,14 +53,14 @@ import XMLTree
         for change in changes { #expect(health(cib, change).readiness(accepting: []) != .ready) }
     }
 
-    @Test func aNewFailureStopsTheUpgradeAtOnce() throws {
+    @Test func newResourceFailureAbortsTheUpgradeButKnownFailureDoesNot() throws {
         let failed = health(try cib(maintenance: "true", code: 1))
         let reason = "r_start_0 failed on n1. Fix the cause, then run: lockstep resource cleanup"
         #expect(failed.readiness(accepting: []) == .failed(reason))
         #expect(failed.readiness(accepting: failed.failures) == .ready)
     }
 
-    @Test func anyStoppedDaemonCanHideResources() throws {
+    @Test func nodeWithStoppedDaemonCountsAsPossiblyRunningResources() throws {
         let held = try cib(maintenance: "true")
         #expect(health(held).nodeWithHiddenResources(current: "n2", original: held) == nil)
         let incomplete = health(held) { $0.memberNodes.removeFirst() }
@@ -69,13 +69,15 @@ import XMLTree
         #expect(!incomplete.knowsResources(on: "n1", original: device))
     }
 
-    @Test func aResourceMustRunAgain() throws {
+    @Test func previouslyRunningResourceThatStaysStoppedIsReported() throws {
         let (running, stopped) = (try cib(), try cib(operation: "stop"))
         #expect(health(stopped).shortfall(since: running, allowsFewer: true) == "r has not started again")
         #expect(health(stopped).shortfall(since: stopped, allowsFewer: false) == nil)
     }
 
-    @Test(arguments: [nil, "false", "yes"]) func maintenanceModeIsRestored(value: String?) throws {
+    @Test(arguments: [nil, "false", "yes"]) func upgradeEnablesMaintenanceModeAndRestoresTheOriginalConfiguration(
+        value: String?
+    ) throws {
         let original = try cib(agent: #"class="stonith" type="fence_x""#, maintenance: value)
         let hold = UpgradeHold(node: "n1", drains: false, original: original)
         let held = try original.changed { try hold.apply(to: &$0) }.changed { try hold.apply(to: &$0) }
@@ -84,7 +86,7 @@ import XMLTree
         #expect(released.document.configuration == original.document.configuration)
     }
 
-    @Test func drainingNeedsAnotherNodeAndManagedResources() throws {
+    @Test func drainingNodeRequiresFailoverTargetQuorumAndManagedResources() throws {
         var checks = UpgradeChecks(node: "n1")
         try checks.checkDrain(cib())
         checks.checkQuorum(remaining: 1, needed: 1)
@@ -97,7 +99,7 @@ import XMLTree
     }
 
     @Test(arguments: [("pacemaker", "remote", 1), ("lockstep", "AMFComponent", 1), ("heartbeat", "Dummy", 0)])
-    func someResourcesNeedTheDaemon(provider: String, type: String, errors: Int) throws {
+    func remoteNodesAndAMFComponentsBlockInPlaceUpgrade(provider: String, type: String, errors: Int) throws {
         var checks = UpgradeChecks(node: "n1")
         checks.checkInPlace(try cib(agent: #"class="ocf" provider="\#(provider)" type="\#(type)""#))
         #expect(checks.errors.count == errors)
@@ -107,13 +109,13 @@ import XMLTree
         ("group sbd:cluster", 0, 0), ("group dlm:controld", 1, 0), ("group other", 0, 1), ("disklessSBD yes", 0, 1),
         ("killer lockstepd.service", 1, 0), ("dependent corosync-qdevice.service", 0, 0),
     ])
-    func clientsAreProtected(report: String, errors: Int, risks: Int) {
+    func clientsAffectedByDaemonRestartAreClassifiedAsErrorRiskOrHarmless(report: String, errors: Int, risks: Int) {
         var checks = UpgradeChecks(node: "n1")
         checks.checkClients(NodeFacts(report: report), isDrained: false)
         #expect(checks.errors.count == errors && checks.risks.count == risks)
     }
 
-    @Test func resumingChecksAgainUnlessTheDaemonHasStopped() throws {
+    @Test func resumedUpgradeRepeatsPreparationOnlyIfTheOldDaemonStillRuns() throws {
         var record = UpgradeRecord(pending: ["n1", "n2"])
         record.plan.command = "echo \"<a>\" &&\n\ttrue"
         record.incarnation = .init(boot: "b", daemon: "old")

@@ -17,7 +17,7 @@ import XMLTree
     @Test(arguments: [
         "resource secret web delete port", "cibsecret delete web port", "resource secret web delete other",
     ])
-    func onlyASecretIsDeleted(_ line: String) throws {
+    func deleteRejectsParameterThatIsNotSecret(_ line: String) throws {
         let cluster = try cluster("port=8077")
         let outcome = try run(line, on: cluster)
         #expect(outcome.status == ExitCode.configuration.rawValue)
@@ -25,14 +25,14 @@ import XMLTree
         #expect(value("port", cluster) == "8077" && cluster.calls.isEmpty)
     }
 
-    @Test func aSecretIsDeletedFromTheCIBToo() throws {
+    @Test func deleteRemovesTheSecretAndItsCIBPlaceholder() throws {
         let cluster = try cluster("password=lrm:// port=8077")
         #expect(try run("resource secret web delete password", on: cluster).status == 0)
         #expect(value("password", cluster) == nil && value("port", cluster) == "8077")
         #expect(cluster.calls == ["secret password of web: none"])
     }
 
-    @Test func whatANodeStillKeepsIsDeletedAndThePlainValueStays() throws {
+    @Test func deleteRemovesLeftoverSecretAndKeepsThePlainTextCIBValue() throws {
         let cluster = try cluster("port=8077")
         try withDirectory { root in
             let directory = root + "/var/lib/pacemaker/lrm/secrets/web"
@@ -47,7 +47,7 @@ import XMLTree
         #expect(value("port", cluster) == "8077" && cluster.calls == ["secret port of web: none"])
     }
 
-    @Test func aValueThatIsNotGivenIsAskedForUnseen() throws {
+    @Test func setWithoutValueReadsFromHiddenPromptOrStandardInput() throws {
         let cluster = try cluster("port=8077")
         var prompts: [String] = []
         let outcome = try run("resource secret web set user", on: cluster) {
@@ -61,7 +61,7 @@ import XMLTree
         #expect(cluster.calls.last == "secret user of web: cod")
     }
 
-    @Test func whatIsInPlainTextIsStashedFirst() throws {
+    @Test func setRequiresExistingPlainTextValueToBeStashedFirst() throws {
         let cluster = try cluster("password=old")
         let refused = try run("resource secret web set password new", on: cluster)
         #expect(refused.status == ExitCode.configuration.rawValue && cluster.calls.isEmpty)

@@ -33,7 +33,7 @@ import XMLTree
             .joined(separator: "\n")
     }
 
-    @Test func aHealthyPair() throws {
+    @Test func statusOfHealthyTwoNodeClusterMatchesGoldenFiles() throws {
         let document = try StatusFixture.document(
             second: Self.up, history: StatusFixture.running, secondHistory: Self.others)
         try expectGolden(text(document), "healthy.txt")
@@ -42,13 +42,13 @@ import XMLTree
         try expectGolden(text(document) { $0.groupsByNode = true }, "healthy-by-node.txt")
     }
 
-    @Test func aNodeThatMustBeFenced() throws {
+    @Test func statusWithUncleanNodeMatchesGoldenFile() throws {
         let lost = StatusFixture.history("off", "Dummy", "start 0 0 0 3 0")
         try expectGolden(
             text(try StatusFixture.document(history: StatusFixture.running, secondHistory: lost)), "unclean.txt")
     }
 
-    @Test func failures() throws {
+    @Test func statusShowsFailedBlockedAndOrphanedResourcesAndFailedActions() throws {
         let history =
             StatusFixture.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 10000 1 0 6 0")
             + StatusFixture.history("web", "apache", "start 0 0 0 3 0", "stop 0 1 0 9 0")
@@ -69,7 +69,7 @@ import XMLTree
             technical.contains("  * web_stop_0 on n1 'error' (1): call=9, status='complete', exitreason='no route'"))
     }
 
-    @Test func aProbeThatFindsSomethingIsNoFailure() throws {
+    @Test func probeThatFindsTheResourceRunningIsNotShownAsFailure() throws {
         let history = StatusFixture.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 0 0 0 8 7")
         let status = status(try StatusFixture.document(history: history))
         #expect(status.failures.isEmpty)
@@ -85,11 +85,11 @@ import XMLTree
         (#"in_ccm="false" crmd="offline" join="down" expected="member""#, "UNCLEAN (offline)"),
         (#"in_ccm="false" crmd="offline" join="down" expected="down""#, "OFFLINE"),
     ])
-    func nodeStates(_ attributes: String, _ words: String) throws {
+    func nodeStateAttributesMapToOnlinePendingUncleanOrOffline(_ attributes: String, _ words: String) throws {
         #expect(status(try StatusFixture.document(second: attributes)).nodes[1].statusWords == words)
     }
 
-    @Test func standbyAndMaintenance() throws {
+    @Test func statusShowsStandbyNodesAndMaintenanceMode() throws {
         let standby =
             #"<instance_attributes id="na"><nvpair id="nas" name="standby" value="on"/></instance_attributes>"#
         let document = try StatusFixture.document(second: Self.up, attributes: standby)
@@ -101,8 +101,7 @@ import XMLTree
         #expect(text(maintained) { $0.wording = .packaged }.contains("Started n1 (unmanaged)"))
     }
 
-    @Test("only what was asked for is shown, and what has it in it")
-    func oneNodeOrResource() throws {
+    @Test func nodeAndResourceFiltersShowOnlyMatchesAndTheirParentGroup() throws {
         let document = try StatusFixture.document(
             second: Self.up, history: StatusFixture.running, secondHistory: Self.others)
         let one = text(document) {
@@ -122,8 +121,7 @@ import XMLTree
                 """)
     }
 
-    @Test("fencing is told by its last outcome of each kind, the latest first, and in full when all of it is asked for")
-    func fencing() throws {
+    @Test func fencingHistoryShowsOnlyLatestFailureAndPendingActionUnlessFullHistoryIsRequested() throws {
         func event(_ state: FencingEvent.State, _ completed: Int64?) -> FencingEvent {
             FencingEvent(
                 target: "n2", action: "reboot", state: state, executor: "n1", client: "controller", origin: "n1",
@@ -151,8 +149,7 @@ import XMLTree
         #expect(lines(.fencing).count == 6)
     }
 
-    @Test("a page has the lines of the text as nested lists")
-    func page() throws {
+    @Test func htmlOutputShowsResourcesAsNestedLists() throws {
         var view = StatusView()
         view.sections = .resources
         var output = ToolOutput(.html(title: "Status", refresh: 5, stylesheet: "x.css"))
@@ -168,8 +165,7 @@ import XMLTree
         #expect(body?.child("ul")?.child("li")?.child("ul")?.children.count == 2)
     }
 
-    @Test("a program is notified of each operation whose result is new, and of none that was there before")
-    func operationAgent() throws {
+    @Test func externalAgentIsNotifiedOnlyOfNewOperationResults() throws {
         func document(_ operations: String...) throws -> CIBDocument {
             let records = operations.map { text in
                 let part = text.split(separator: " ").map(String.init)
@@ -191,8 +187,7 @@ import XMLTree
             ])
     }
 
-    @Test("lines wider than the terminal are broken between words, colours aside")
-    func wrapping() {
+    @Test func longLinesWrapAtWordBoundariesIgnoringColorCodes() {
         #expect(wrapped("  * aaa bbb ccc ddd", to: 15) == "  * aaa bbb ccc\n      ddd")
         #expect(wrapped("  * \u{1b}[31maaa\u{1b}[0m bbb ccc", to: 15) == "  * \u{1b}[31maaa\u{1b}[0m bbb ccc")
         #expect(wrapped("  * one\ttwo three", to: 17) == "  * one\ttwo three")

@@ -19,20 +19,20 @@ import XMLTree
 
     private let pair = NodeStatus(node: "n1", members: ["n1", "n2"])
 
-    @Test func aNodeThatIsNotEnabledAtBootIsNamed() throws {
+    @Test func warnsAboutNodeThatIsNotEnabledAtBoot() throws {
         var activity = pair
         activity.disabledAtBoot = ["n2"]
         #expect(try attention(["property stonith-enabled=false"], activity).contains("not enabled at boot on n2"))
     }
 
-    @Test func nothingStartsWithoutAFenceDevice() throws {
+    @Test func warnsWhenFencingIsEnabledWithoutFenceDevice() throws {
         #expect(
             try attention(["primitive a Dummy"], pair).hasPrefix(
                 "  * Resources cannot be started or stopped because no fence device is configured."))
         #expect(try attention(["property stonith-enabled=false"], pair).isEmpty)
     }
 
-    @Test func aNodeThatWaitsForTheOtherSaysWhatEndsThat() throws {
+    @Test func waitForAllWarningNamesTheMissingNodeAndSuggestsClearstate() throws {
         let alone = NodeStatus(node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true)
         #expect(
             try attention(["property stonith-enabled=false"], alone)
@@ -40,7 +40,7 @@ import XMLTree
         )
     }
 
-    @Test func anotherKeyIsNamed() throws {
+    @Test func warnsAboutNodeWithDifferentAuthkey() throws {
         let other = NodeStatus(
             node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true, nodesWithOtherKey: ["n2"])
         let text = try attention(["property stonith-enabled=false"], other)
@@ -48,7 +48,7 @@ import XMLTree
         #expect(!text.contains("clearstate"))
     }
 
-    @Test func aQuorumDeviceThatIsSilentIsMissedBeforeItIsNeeded() throws {
+    @Test func warnsWhenTheQuorumDeviceIsNotVotingEvenWhileQuorate() throws {
         var activity = pair
         activity.lacksDeviceVotes = true
         let text = try attention(["property stonith-enabled=false"], activity)
@@ -60,7 +60,7 @@ import XMLTree
             try attention(["property stonith-enabled=false"], activity).contains("n1 and n2, so there is no quorum."))
     }
 
-    @Test func clocksThatDifferAreNamed() throws {
+    @Test func clockSkewWarningNamesTheNodeAndTheOffset() throws {
         var activity = pair
         activity.clockDifferences = ["n2": 3 * 86_400 + 5]
         #expect(
@@ -77,7 +77,7 @@ import XMLTree
         #expect(try attention(["property stonith-enabled=false"], activity).contains("differ: n2 is 90 s ahead of n1."))
     }
 
-    @Test func aWrongClockHidesNoDanger() throws {
+    @Test func clockSkewWarningDoesNotHideTheMissingFenceDeviceWarning() throws {
         let cluster = try TestCluster(["primitive f stonith:fence_test params pcmk_host_list=n1"])
         for id in 1...2 {
             let state =
@@ -91,7 +91,7 @@ import XMLTree
         }
     }
 
-    @Test func lostQuorumIsNamed() throws {
+    @Test func warnsAboutLostQuorumUnlessNoQuorumPolicyIsIgnore() throws {
         let alone = NodeStatus(node: "n1", members: ["n1"], isQuorate: false)
         #expect(
             try attention(["property stonith-enabled=false"], alone).hasPrefix(
@@ -100,7 +100,7 @@ import XMLTree
     }
 
     /// The web UI builds its most prominent warning from this.
-    @Test func programsHearOfIt() throws {
+    @Test func jsonStatusIncludesTheWarnings() throws {
         let cluster = try TestCluster(["property stonith-enabled=false"])
         var activity = pair
         activity.clockDifferences = ["n2": 90]
@@ -109,7 +109,7 @@ import XMLTree
         #expect(text.contains(#""obstacles":["Clocks differ: n2 is 90 s ahead of n1."#))
     }
 
-    @Test func aNodeThatNoDeviceSwitchesOffHoldsUpItsServices() throws {
+    @Test func warnsAboutUncleanNodeThatNoDeviceCanFence() throws {
         let cluster = try TestCluster(["primitive f stonith:fence_test params ip=10.0.0.9"])
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         let lost = try XMLElement(
@@ -120,8 +120,7 @@ import XMLTree
         #expect(text.contains("crm fencing test n2") && text.contains("crm node clearstate n2"))
     }
 
-    @Test("what a joining node knows is old, and not shown")
-    func joining() throws {
+    @Test func joiningNodeShowsOnlyJoiningNoticeInsteadOfStaleStatus() throws {
         let cluster = try TestCluster()
         cluster.activities = [NodeStatus(node: "n1", phase: .joining)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
@@ -130,14 +129,14 @@ import XMLTree
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
     }
 
-    @Test func whoIsInTheClusterIsNotDeclaredOff() throws {
+    @Test func clearstateIsRefusedForActiveClusterMember() throws {
         let cluster = try TestCluster()
         let outcome = try run("node clearstate n2", on: cluster, input: ["y"], isTerminal: true)
         #expect(outcome.errors.contains("node \"n2\" is an active cluster member, so it is not down"))
         #expect(outcome.output.isEmpty && cluster.calls.isEmpty)
     }
 
-    @Test func aMachineWithoutDaemonIsToldWhatToType() {
+    @Test func adviceWithoutDaemonGivesTheCommandToCreateOrStartTheCluster() {
         func advice(_ name: String, root: String? = nil, isConfigured: Bool) -> String {
             DaemonDownAdvice(programName: name, root: root, isConfigured: isConfigured).advice
         }
@@ -146,7 +145,7 @@ import XMLTree
         #expect(advice("crm", root: "/n1", isConfigured: true) == "To start it, run: lockstepd --root /n1")
     }
 
-    @Test func whoDeletesTheLastFenceDeviceHearsWhatThatMeans() throws {
+    @Test func deletingTheLastFenceDeviceWarnsThatNoResourcesWillStart() throws {
         let cluster = try TestCluster(["primitive f stonith:fence_test params ip=10.0.0.9", "primitive a Dummy"])
         let text = try run("configure delete f", on: cluster).errors
         #expect(
@@ -155,22 +154,21 @@ import XMLTree
             ))
     }
 
-    @Test("who vouches for a node ends the waiting for it, too")
-    func clearing() throws {
+    @Test func clearstateAlsoCancelsWaitForAll() throws {
         let cluster = try TestCluster()
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"], isWaitingForAll: true)]
         #expect(try run("node clearstate n2", on: cluster).status == 0)
         #expect(cluster.calls == ["end waiting", "confirm n2"])
     }
 
-    @Test func helpBreaksBetweenWords() throws {
+    @Test func helpTextWrapsAtWordBoundaries() throws {
         let text = try run("resource move --help", on: TestCluster(), isTerminal: true).output
         #expect(text.split(separator: "\n").allSatisfy { $0.count <= 80 })
         #expect(text.contains("the constraint bans\nthe resource from its current node. The constraint remains"))
         #expect(text.contains("\n  crm resource move web n2 --wait\n"))
     }
 
-    @Test func anAgentThatIsNotThereIsRefusedWhenItIsTyped() throws {
+    @Test func primitiveWithAgentThatIsNotInstalledIsRejectedUnlessForced() throws {
         let cluster = try TestCluster()
         for agent in ["stonith:fence_tets", "ocf:heartbeat:Dumy"] {
             let outcome = try run("configure primitive f \(agent)", on: cluster)

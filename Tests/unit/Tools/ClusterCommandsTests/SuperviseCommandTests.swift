@@ -12,14 +12,14 @@ import Testing
         try supervisionSettings(try parseArguments(words + ["--", "true"], for: superviseCommand))
     }
 
-    @Test func theDefaultsAreThoseOfTheHelp() throws {
+    @Test func settingsHaveTheDocumentedDefaults() throws {
         let settings = try settings()
         #expect(settings.recovery == .restart && settings.healthCheck == .none && !settings.followsQuorum)
         #expect(settings.restartLimit == RestartLimit(count: 5, window: .seconds(60)))
         #expect(settings.warningSignal == SIGTERM && settings.grace == .seconds(10))
     }
 
-    @Test func optionsBecomeSettings() throws {
+    @Test func optionsAreParsedIntoSupervisionSettings() throws {
         let settings = try settings(
             "--check", "true", "--interval", "500ms", "--startup=1min", "-r", "quit", "-q", "--always", "--restarts",
             "2",
@@ -36,13 +36,13 @@ import Testing
         ["--interval", "5s"], ["--heartbeat", "--check", "true"], ["--check", "x", "--interval", "1ms"],
         ["--grace", "soon"], ["--restarts", "-1"], ["--signal", "POWER"], ["--recovery", "reboot"], ["--restart", "1"],
     ])
-    func mistakesAreSaid(_ words: [String]) {
+    func invalidOrConflictingOptionsAreRejected(_ words: [String]) {
         #expect(throws: CommandFailure.self) {
             try supervisionSettings(try parseArguments(words + ["--", "true"], for: superviseCommand))
         }
     }
 
-    @Test func optionsAfterTheCommandAreTheCommands() throws {
+    @Test func optionsAfterDoubleDashArePassedToTheSupervisedCommand() throws {
         let arguments = try parseArguments(["-q", "--", "sleep", "-x", "--check"], for: superviseCommand)
         #expect(arguments.words == ["sleep", "-x", "--check"])
     }

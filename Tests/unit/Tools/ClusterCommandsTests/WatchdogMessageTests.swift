@@ -5,13 +5,14 @@ import Testing
 @Suite struct WatchdogMessageTests {
     private let watchdog = "property have-watchdog=true stonith-watchdog-timeout=-1 stonith-enabled=true"
 
-    @Test(arguments: [false, true]) func aWatchdogLetsResourcesStart(hasWatchdog: Bool) throws {
+    @Test(arguments: [false, true]) func watchdogFencingSuppressesTheMissingFenceDeviceWarning(hasWatchdog: Bool) throws
+    {
         let cluster = try TestCluster([hasWatchdog ? watchdog : "property stonith-enabled=true"])
         let outcome = try run("configure primitive d ocf:pacemaker:Dummy", on: cluster)
         #expect(outcome.errors.contains("no fence device is configured") != hasWatchdog, "\(outcome.errors)")
     }
 
-    @Test func replacingTheConfigurationKeepsTheWatchdog() throws {
+    @Test func loadReplaceDoesNotWarnAboutFenceDevicesWithWatchdogFencing() throws {
         try withDirectory { directory in
             let text = "property stonith-watchdog-timeout=-1\nprimitive d ocf:pacemaker:Dummy\n"
             try text.write(toFile: directory + "/new", atomically: true, encoding: .utf8)
@@ -20,14 +21,14 @@ import Testing
         }
     }
 
-    @Test func aPairCannotRelyOnItsWatchdogs() throws {
+    @Test func fencingStatusReportsThatWatchdogsAloneCannotFenceTwoNodeCluster() throws {
         let outcome = try runOnPair("fencing status", on: TestCluster([watchdog]))
         #expect(
             outcome.output.contains("cannot be fenced") && !outcome.output.contains("fenced by"), "\(outcome.output)")
         #expect(outcome.errors.contains("crm fencing setup witness HOST"))
     }
 
-    @Test func enableSBDAdvisesAWitnessForTwoNodes() throws {
+    @Test func clusterInitWithSBDOptionSuggestsSettingUpWitness() throws {
         #expect(try run("cluster init -S", on: TestCluster()).errors.contains("crm fencing setup witness HOST"))
     }
 }

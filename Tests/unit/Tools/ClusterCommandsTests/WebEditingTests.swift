@@ -74,20 +74,20 @@ import XMLTree
         ("'kind':'order'", "'id':'o','first':'web','then':'web'", "then"),
         ("'kind':'advanced'", "'definition':'property enable-acl=false'", "definition"),
     ])
-    func invalidInputIsReportedAtItsField(form: String, values: String, field: String) {
+    func invalidInputIsReportedAtItsFormField(form: String, values: String, field: String) {
         let invalid = #expect(throws: InvalidFields.self) { try self.ask(.do, self.save(form, values)) }
         #expect(invalid?.reasons.keys.sorted() == [field])
         #expect(cluster.changes.isEmpty)
     }
 
-    @Test func valuesAreNeverParsed() throws {
+    @Test func formValuesCannotInjectSyntaxPathsOrOptions() throws {
         try apply(save("'object':'web'", #"'params.state':'a\" meta b=$(c) <d/>'"#))
         #expect(try cluster.query(xpath: "//*[@id='web']//nvpair").map { $0["value"] } == [#"a" meta b=$(c) <d/>"#])
         #expect(refusal { try ask(.form, "'agent':'ocf:../../bin:sh'") } == .noSuchObject)
         #expect(refusal { try apply("'action':'delete','objects':['--force','web']") } == .usage)
     }
 
-    @Test func formsCreateAndEditEachKindOfObject() throws {
+    @Test func formsCreateAndEditPrimitivesGroupsClonesAndConstraints() throws {
         for (form, values, line) in [
             (
                 "'object':'db'", "'op.monitor.interval':'5s','op.monitor.timeout':'9s'",
@@ -114,7 +114,7 @@ import XMLTree
         }
     }
 
-    @Test func concurrentEditsAreDetected() throws {
+    @Test func editBasedOnOutdatedCIBVersionIsRejected() throws {
         let (late, version) = (try save("'object':'web'", "'params.state':'late'"), cluster.stored.version)
         try apply(save("'object':'db'", "'meta.priority':'1'"))
         #expect(refusal { try ask(.do, "\(late),'version':'\(version)'") } == .outdated)
@@ -122,7 +122,7 @@ import XMLTree
         #expect(refusal { try apply(late) } == .outdated)
     }
 
-    @Test func secretsStayOnTheServer() throws {
+    @Test func passwordsAreMaskedInFormsPreviewsAndHistory() throws {
         try apply(save("'object':'bmc'", "'params.username':'admin'"))
         #expect(cluster.stored.root.compact().contains("swordfish"))
         let lines = try apply(save("'object':'bmc'", "'params.password':'swordfish2'"))
@@ -133,14 +133,14 @@ import XMLTree
         }
     }
 
-    @Test func historyDoesNotRevealAStashedValue() throws {
+    @Test func historyDoesNotRevealTheOldValueOfStashedSecret() throws {
         try apply(save("'object':'web'", "'params.state':'lrm://'"))
         history.secrets = SecretMask.storedSecrets(in: cluster.stored.configuration)
         #expect(try !ask(.history).text.contains("state=one"))
         #expect(refusal { try apply("'action':'undo','change':1", as: "alice") } == .insufficientPrivileges)
     }
 
-    @Test func undoingTheRenamingOfASetDoesNotRevealAStashedValue() throws {
+    @Test func undoOfAttributeSetRenameIsRefusedIfItWouldRevealStashedSecret() throws {
         let text = cluster.stored.root.compact().replacing(#""web-instance_attributes""#, with: #""previous""#)
         let old = try CIBDocument(parsing: Array(text.utf8))
         history.changes = [ConfigurationChange(number: 1, old: old, new: cluster.stored, times: (0, 0))]
@@ -150,7 +150,7 @@ import XMLTree
     }
 
     @Test(arguments: [false, true])
-    func undoingAMoveDoesNotDiscardLaterChanges(includesEdit: Bool) throws {
+    func undoOfMoveIntoGroupIsRefusedIfItWouldDiscardLaterEdits(includesEdit: Bool) throws {
         if includesEdit { try apply(save("'object':'web'", "'meta.priority':'1'")) }
         try apply(save("'kind':'group'", "'id':'g','members':'web'"))
         // Combine the edit and the move into one change.

@@ -16,19 +16,21 @@ import Testing
     }
 
     @Test(arguments: [(WitnessStanding.undecided, "until the witness answers"), (.lost, "has not chosen it")])
-    func aNodeThatIsAloneExplainsWhyItWaits(standing: WitnessStanding, reason: String) throws {
+    func loneNodeReportsThatTheWitnessHasNotAnsweredOrNotChosenIt(standing: WitnessStanding, reason: String) throws {
         let text = try output("status", .init(standing: standing))
         #expect(text.contains(reason) && text.contains("crm node clearstate n2"), "\(text)")
         #expect(!text.contains("wait_for_all") && !text.contains("has no quorum without"))
     }
 
-    @Test(arguments: ["status", "fencing status", "fencing test"]) func problemsAreShown(line: String) throws {
+    @Test(arguments: ["status", "fencing status", "fencing test"]) func witnessProblemsAppearInStatusAndFencingCommands(
+        line: String
+    ) throws {
         let text = try output(line, .init(standing: .paired, problems: ["n2": "it is late"]))
         #expect(text.contains("cannot rely on the witness, because it is late"), "\(text)")
         #expect(try !output(line, .init(standing: .paired)).contains("cannot rely"))
     }
 
-    @Test(arguments: [0, -1]) func theClusterOptionIsRequired(timeout: Int) throws {
+    @Test(arguments: [0, -1]) func statusAdvisesSettingStonithWatchdogTimeoutWhenItIsZero(timeout: Int) throws {
         let text = try output("status", .init(standing: .paired), timeout: timeout)
         #expect(text.contains("stonith-watchdog-timeout=-1") == (timeout == 0) && !text.contains("No fence device"))
     }

@@ -16,7 +16,7 @@ import Testing
         return converted
     }
 
-    @Test func aThreeNodeClusterOfRHEL6() throws {
+    @Test func everyLineOfThreeNodeRHEL6ClusterConfIsConvertedOrReported() throws {
         let converted = try check(
             #"""
             <?xml version="1.0"?>
@@ -76,7 +76,7 @@ import Testing
         #expect(converted.notes.contains { $0.text.contains("passwd='a\"b c'") })
     }
 
-    @Test func aPairWithAQuorumDisk() throws {
+    @Test func everyLineOfTwoNodeClusterConfWithQuorumDiskIsConvertedOrReported() throws {
         let converted = try check(
             #"""
             <cluster alias="old" config_version="4" name="old">
@@ -91,7 +91,7 @@ import Testing
         #expect(try ClusterSettings.parse(converted.text, file: "c").settings.quorum.isTwoNode)
     }
 
-    @Test func aHeartbeatPairWithHaresources() throws {
+    @Test func everyLineOfTwoNodeHaCfWithHaresourcesIsConvertedOrReported() throws {
         let converted = try check(
             #"""
             # a Heartbeat 2 pair
@@ -126,7 +126,7 @@ import Testing
         #expect(warnings.isEmpty && settings.logging.logFile == "/var/log/ha-log" && settings.quorum.isTwoNode)
     }
 
-    @Test func threeHeartbeatNodesWithACIB() throws {
+    @Test func everyLineOfThreeNodeHaCfWithCRMIsConvertedOrReported() throws {
         let converted = try check(
             #"""
             autojoin none

@@ -12,7 +12,7 @@ import Testing
         return (items, reader.words)
     }
 
-    @Test func lettersStandInARowAndAmongWords() {
+    @Test func shortOptionsCanBeCombinedAndMixedWithArguments() {
         let read = read(["a", "-gq", "b", "-mstats", "-p", "f", "--", "-x"], "gqm:p:")
         #expect(
             read.items == [
@@ -22,14 +22,14 @@ import Testing
         #expect(read.words == ["a", "b", "-x"])
     }
 
-    @Test func mistakesAreInTheWordsOfTheCLibrary() {
+    @Test func errorMessagesMatchGetopt() {
         #expect(read(["-Z"], "g").items == [.mistake("tool: invalid option -- 'Z'")])
         #expect(read(["-m"], "m:").items == [.mistake("tool: option requires an argument -- 'm'")])
         #expect(read(["--foo"], "m:").items.first == .mistake("tool: invalid option -- '-'"))
         #expect(read(["-:"], "m:").items == [.mistake("tool: invalid option -- ':'")])
     }
 
-    @Test func longNamesMayBeShortenedAsFarAsTheyAreClear() {
+    @Test func longOptionsMayBeAbbreviatedIfUnambiguous() {
         let long: [OptionReader.LongOption] = [
             .init(name: "reload", letter: "R"), .init(name: "reopen", letter: "L"),
             .init(name: "kill", letter: "k", takesValue: true),

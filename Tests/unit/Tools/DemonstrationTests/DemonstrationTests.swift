@@ -4,11 +4,11 @@ import JSONText
 import Testing
 
 @Suite struct ServiceProbeTests {
-    @Test func theBodyIsWhatFollowsTheHeaders() {
+    @Test func successfulHTTPResponseYieldsItsBody() {
         #expect(successfulBody(of: Array("HTTP/1.0 200 OK\r\nA: b\r\n\r\nn1\nrest".utf8)) == "n1\nrest")
     }
 
-    @Test func anythingButSuccessIsNoAnswer() {
+    @Test func failedOrIncompleteHTTPResponseYieldsNoBody() {
         #expect(successfulBody(of: Array("HTTP/1.0 404 Not Found\r\n\r\nn1\n".utf8)) == nil)
         #expect(successfulBody(of: Array("HTTP/1.0 200 OK\r\n".utf8)) == nil)
         #expect(successfulBody(of: []) == nil)

@@ -43,8 +43,8 @@ struct SimulateScenario: CustomTestStringConvertible {
 
 @Suite struct SimulateScenarioTests {
     /// With `LOCKSTEP_RECORD` set, what is said now is recorded, and the run fails so that the recording is looked at.
-    @Test("each scenario says what it said", arguments: SimulateScenario.all)
-    func says(scenario: SimulateScenario) throws {
+    @Test(arguments: SimulateScenario.all)
+    func crmSimulateOutputMatchesTheRecordedOutput(scenario: SimulateScenario) throws {
         let outcome = try scenario.outcome()
         if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil {
             try outcome.write(
@@ -54,11 +54,12 @@ struct SimulateScenario: CustomTestStringConvertible {
         #expect(outcome == (try scenario.text("expected.txt")))
     }
 
-    @Test("a scenario says what it is about", arguments: SimulateScenario.all)
-    func explains(scenario: SimulateScenario) throws { #expect(try scenario.text("README.md").hasPrefix("# ")) }
+    @Test(arguments: SimulateScenario.all)
+    func everyScenarioHasReadmeWithTitle(scenario: SimulateScenario) throws {
+        #expect(try scenario.text("README.md").hasPrefix("# "))
+    }
 
-    @Test("what was simulated can be saved, read again and continued; each update counts once")
-    func savesAndContinues() throws {
+    @Test func savedSimulationResultCanBeReloadedAndNeedsNoFurtherActions() throws {
         let directory = FileManager.default.temporaryDirectory.appending(path: "lockstep-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: directory) }
@@ -74,8 +75,7 @@ struct SimulateScenario: CustomTestStringConvertible {
         #expect(try document(result).child("status") == after.child("status"))
     }
 
-    @Test("a compressed CIB is read as the one it was made of")
-    func readsCompressed() throws {
+    @Test func bzip2CompressedCIBIsReadUnlessTruncated() throws {
         let packed = FileManager.default.temporaryDirectory.appending(path: "lockstep-\(UUID().uuidString).bz2").path()
         defer { try? FileManager.default.removeItem(atPath: packed) }
         // An empty CIB of pacemaker-3.0, compressed.

@@ -18,8 +18,7 @@ import XMLTree
 
     private func text(_ output: ToolOutput) -> String { output.chunks.filter { !$0.isProblem }.map(\.text).joined() }
 
-    @Test("people get lists with bullets, or bare lines when they are to be read by scripts")
-    func forPeople() {
+    @Test func textOutputUsesBulletsInFancyModeAndBareLinesOtherwise() {
         #expect(text(said(.text(isFancy: true))) == "A remark\nTitle:\n    * Label: line\n\n")
         #expect(text(said(.text(isFancy: false))) == "A remark\nline\n\n")
         #expect(text(said(.text(isFancy: true), isQuiet: true)) == "Title:\n    * Label: line\n\n")
@@ -27,8 +26,7 @@ import XMLTree
         #expect(problem?.isProblem == true && problem?.text == "A problem\n")
     }
 
-    @Test("programs get one document, with the end and the problems in it")
-    func forPrograms() {
+    @Test func xmlOutputIsOneDocumentWithExitStatusAndErrors() {
         #expect(
             text(said(.xml)) == """
                 <pacemaker-result api-version="2.25" request="tool -x">
@@ -45,6 +43,5 @@ import XMLTree
                 """)
     }
 
-    @Test("nothing is said in the form that says nothing")
-    func forNobody() { #expect(said(.none).chunks.isEmpty) }
+    @Test func outputFormatNonePrintsNothing() { #expect(said(.none).chunks.isEmpty) }
 }

@@ -111,7 +111,9 @@ import XMLTree
         ("write xpath //crm_config|read xpath /cib", "nnynnnnnnnnnnnnnn", everything),
     ]
 
-    @Test(arguments: table) func matchesPacemaker(_ permissions: String, _ allowed: String, _ visible: String) throws {
+    @Test(arguments: table) func allowedChangesAndVisibleElementsMatchPacemaker(
+        _ permissions: String, _ allowed: String, _ visible: String
+    ) throws {
         let document = try Self.document(permissions)
         let subject = ACLSubject(user: "u")
         var answers = ""
@@ -154,7 +156,7 @@ import XMLTree
         ("<acl_target id='u'><role id='q'/></acl_target>", false),
         ("<acl_user id='u'><read id='p' xpath='/cib'/></acl_user>", true),
     ])
-    func whomARuleIsFor(_ entry: String, _ isPermitted: Bool) throws {
+    func roleAppliesOnlyToTheMatchingUserOrGroup(_ entry: String, _ isPermitted: Bool) throws {
         var root = try Self.document("read xpath /cib").root
         root.children[0].withChild("acls") { $0.children[1] = xml(entry) }
         let document = try CIBDocument(root)
@@ -162,7 +164,7 @@ import XMLTree
         #expect((try? rules?.visiblePart(of: root)) == (isPermitted ? root : nil))
     }
 
-    @Test func whereNothingIsRestrictedThereAreNoRules() throws {
+    @Test func usersAreUnrestrictedWhenEnableACLIsFalse() throws {
         var document = try Self.document("", isOn: false)
         #expect(ACLPermissions(in: document, for: ACLSubject(user: "u")) == nil)
         try document.apply(CIBChange([.bump], subject: ACLSubject(user: "u"), origin: testOrigin))
@@ -178,7 +180,7 @@ import XMLTree
     }
 
     /// A group's member order is its start order, so reordering requires write permission.
-    @Test func anOrderCannotBeChangedByReaders() throws {
+    @Test func reorderingResourcesRequiresWritePermission() throws {
         var resources = try #require(try Self.document("").section(.resources))
         resources.children.swapAt(0, 1)
         #expect(throws: CIBFailure.self) { try attempt(.replace(resources), "read xpath /cib").get() }
@@ -186,7 +188,7 @@ import XMLTree
     }
 
     /// Who may write one setting may not make it of others, nor others of it.
-    @Test func aSettingCannotBecomeAnother() throws {
+    @Test func writePermissionForOneNvpairNameDoesNotAllowRenamingToOrFromIt() throws {
         let permissions = "read xpath /cib|write xpath //nvpair[@name='target-role']"
         for change in [
             CIBOperation.replace(xml("<nvpair id='o-acl' name='target-role' value='x'/>")),
@@ -198,7 +200,7 @@ import XMLTree
     }
 
     /// An expression that finds a hidden value must not differ in its success from one that does not.
-    @Test func conditionsDoNotSeeWhatIsHidden() throws {
+    @Test func xpathPredicatesInChangesCannotMatchHiddenElements() throws {
         let permissions = "read xpath /cib|write xpath //nodes|deny xpath //nvpair[@name='passwd']"
         for guess in ["x", "z"] {
             let change = CIBOperation.deleteMatching(xpath: "//nvpair[@value='\(guess)']")
@@ -212,7 +214,9 @@ import XMLTree
     }
 
     /// Nor must a right guess at a hidden value end otherwise than a wrong one, even for a user who may write all around it.
-    @Test(arguments: [("x", "Dummy"), ("z", "Other")]) func guessesEndAlike(value: String, type: String) throws {
+    @Test(arguments: [("x", "Dummy"), ("z", "Other")]) func rightAndWrongGuessesAtHiddenValuesGetTheSameResponse(
+        value: String, type: String
+    ) throws {
         let permissions = "write xpath /cib|deny xpath //nvpair[@name='passwd']|deny reference b"
         let pair = xml("<nvpair id='a-pw' name='passwd' value='\(value)'/>")
         let set = "/cib/configuration/resources/primitive[@id='a']/instance_attributes"
@@ -231,7 +235,7 @@ import XMLTree
         #expect(try attempt(.delete(xml("<nvpair value='\(value)'/>")), permissions).get().isEmpty)
     }
 
-    @Test func aRuleCannotCompareWithAHiddenValue() throws {
+    @Test func ruleOrIDRefThatReadsHiddenValuesIsRejected() throws {
         let text =
             "<rsc_location id='l' rsc='a'><rule id='l-r' score='1'><expression id='l-e' attribute='site' operation='gte' "
             + "value='passwd' value-source='param'/></rule></rsc_location>"
@@ -243,7 +247,7 @@ import XMLTree
                 == .failure(.hiddenElement))
     }
 
-    @Test func digestsOfHiddenParametersAreHiddenAndKept() throws {
+    @Test func digestsOfHiddenParametersAreHiddenFromTheUserButKeptInTheCIB() throws {
         var document = try Self.document("write xpath /cib|deny xpath //nvpair[@name='passwd']")
         let history = "<lrm_resource id='a'><lrm_rsc_op id='a_last_0' op-digest='abc' rc-code='0'/></lrm_resource>"
         let state = xml("<node_state id='1'><lrm id='1'><lrm_resources>\(history)</lrm_resources></lrm></node_state>")
@@ -258,7 +262,7 @@ import XMLTree
         #expect(document.status.children == [state])
     }
 
-    @Test func aHiddenValueSurvivesChangesAroundIt() throws {
+    @Test func hiddenValueIsNeitherLostNorExposedByEditsToItsParents() throws {
         var document = try Self.document("write xpath /cib|deny xpath //primitive[@id='a']//nvpair[@name='passwd']")
         func apply(_ edit: CIBOperation) throws(CIBFailure) {
             try document.apply(CIBChange([edit], subject: ACLSubject(user: "u"), origin: testOrigin))
@@ -271,18 +275,18 @@ import XMLTree
     }
 
     /// An element with nothing but an id can have a meaning.
-    @Test func emptyElementsNeedTheRightToWrite() throws {
+    @Test func creatingElementsWithOnlyAnIDRequiresWritePermission() throws {
         let empty = CIBOperation.create(xml("<tag id='t'><obj_ref id='a'/></tag>"))
         #expect(throws: CIBFailure.self) { try attempt(empty, "read xpath /cib|write xpath //nodes").get() }
         _ = try attempt(empty, "read xpath /cib|write xpath //obj_ref").get()
     }
 
-    @Test func aReaderIsRefusedEvenWhatChangesNothing() throws {
+    @Test func readOnlyUserIsDeniedEvenChangesThatHaveNoEffect() throws {
         #expect(throws: CIBFailure.self) { try attempt(.deleteMatching(xpath: "//nothing"), "read xpath /cib").get() }
     }
 
     /// A `deny` rule whose target cannot be determined must not grant access.
-    @Test func aDenialThatCannotBeReadHidesEverything() throws {
+    @Test func denyPermissionWithInvalidXPathBlocksAllReading() throws {
         let document = try Self.document("read xpath /cib|deny xpath //nvpair[")
         let rules = try #require(ACLPermissions(in: document, for: ACLSubject(user: "u")))
         #expect { try rules.visiblePart(of: document.root) } throws: { ($0 as? CIBFailure)?.elementID == "p1" }

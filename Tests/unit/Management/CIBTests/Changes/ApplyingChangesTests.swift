@@ -37,7 +37,7 @@ func expectRefusal(
 }
 
 @Suite struct CreatingAndModifyingTests {
-    @Test func aChangeOfTheConfigurationRaisesTheEpochAndSaysWho() throws {
+    @Test func configurationChangeIncrementsEpochAndRecordsItsOrigin() throws {
         var cib = CIBDocument()
         try cib.make(.modify(xml("<node_state id='1' uname='n1'/>"), in: .section(.status), allowsCreation: true))
         let summary = try cib.make(.create(dummy("a"), in: .section(.resources)))
@@ -47,7 +47,7 @@ func expectRefusal(
         #expect(cib.root["update-origin"] == "n1" && cib.root["update-client"] == "test")
     }
 
-    @Test func aChangeOfTheStatusRaisesOnlyTheUpdates() throws {
+    @Test func statusChangeIncrementsOnlyNumUpdates() throws {
         var cib = CIBDocument()
         let operation = CIBOperation.modify(
             xml(
@@ -62,7 +62,7 @@ func expectRefusal(
         #expect(cib.version.updates == 1)
     }
 
-    @Test func creatingTwiceFails() throws {
+    @Test func creatingAnElementThatAlreadyExistsFails() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")))
         expectRefusal(.alreadyExists, cib, .create(dummy("a"), in: .section(.resources)))
@@ -70,7 +70,7 @@ func expectRefusal(
         expectRefusal(.badRequest, cib, .create(xml("<nvpair id='x'/>")))
     }
 
-    @Test func modifyingMergesByNameAndID() throws {
+    @Test func modifyMergesElementsByNameAndID() throws {
         var cib = CIBDocument()
         var resource = dummy("a")
         resource.children = [
@@ -88,7 +88,7 @@ func expectRefusal(
         expectRefusal(.notFound, cib, .modify(xml("<primitive id='b' type='Stateful'/>")))
     }
 
-    @Test func valuesCount() throws {
+    @Test func incrementSyntaxAddsToTheValueAndSaturatesAtInfinity() throws {
         var cib = CIBDocument()
         func set(_ value: String) -> CIBOperation {
             .modify(
@@ -115,7 +115,7 @@ func expectRefusal(
     }
 
     /// A slip in the name of the section must not empty another one.
-    @Test func aSectionTakesThePlaceOfItselfOnly() throws {
+    @Test func replacingOneSectionWithinAnotherSectionsScopeIsRejected() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")))
         expectRefusal(.notFound, cib, .replace(xml("<resources/>"), in: .section(.constraints)))
@@ -127,7 +127,7 @@ func expectRefusal(
         }
     }
 
-    @Test func anXPathNamesThePlace() throws {
+    @Test func createInsertsUnderTheXPathMatchAndRejectsBadXPaths() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")), .create(dummy("b")))
         let meta = xml("<meta_attributes id='m'><nvpair id='m-x' name='priority' value='1'/></meta_attributes>")
@@ -144,7 +144,7 @@ func expectRefusal(
 
     init() throws { try cib.make(.create(dummy("a")), .create(dummy("b"))) }
 
-    @Test func anElementIsReplacedInItsPlace() throws {
+    @Test func replacedElementKeepsItsPosition() throws {
         var cib = cib
         var other = dummy("a")
         other["type"] = "Stateful"
@@ -153,7 +153,7 @@ func expectRefusal(
         expectRefusal(.notFound, cib, .replace(dummy("c")))
     }
 
-    @Test func aSectionIsReplacedOrMade() throws {
+    @Test func replaceOverwritesAnExistingSectionOrCreatesTheMissingOne() throws {
         var cib = cib
         try cib.make(.replace(XMLElement("resources", children: [dummy("c")])))
         #expect(cib.section(.resources)?.children.map(\.id) == ["c"])
@@ -161,7 +161,7 @@ func expectRefusal(
         #expect(cib.section(.tags)?.children.count == 1)
     }
 
-    @Test func anOlderDocumentIsRefused() throws {
+    @Test func replacingTheCIBWithAnOlderVersionIsRejected() throws {
         var older = CIBDocument()
         expectRefusal(.olderVersion, cib, .replace(older.root))
         older.version = CIBVersion(adminEpoch: 1, epoch: 0, updates: 0)
@@ -171,7 +171,7 @@ func expectRefusal(
         #expect(changed.section(.resources)?.children.isEmpty == true)
     }
 
-    @Test func aStatusThatHasMovedOnIsNoConflict() throws {
+    @Test func replacingTheCIBSucceedsDespiteConcurrentStatusUpdates() throws {
         var changed = cib
         try changed.make(.create(XMLElement("node_state", ["id": "9"]), in: .section(.status)))
         var edited = cib.root
@@ -180,13 +180,13 @@ func expectRefusal(
         #expect(changed.section(.resources)?.children.map(\.id) == ["c"])
     }
 
-    @Test func replacingByItselfChangesNothing() throws {
+    @Test func replacingTheCIBWithAnIdenticalCopyChangesNothing() throws {
         var changed = cib
         #expect(try changed.make(.replace(cib.root)).isEmpty)
         #expect(changed == cib)
     }
 
-    @Test func deletingNeedsAllAttributes() throws {
+    @Test func deleteRemovesAnElementOnlyIfAllGivenAttributesMatch() throws {
         var cib = cib
         #expect(try cib.make(.delete(xml("<primitive id='a' type='Other'/>"))).isEmpty)
         try cib.make(.delete(xml("<primitive id='a' type='Dummy'/>")))
@@ -195,7 +195,7 @@ func expectRefusal(
         expectRefusal(.badRequest, cib, .delete(xml("<cib/>"), in: .xpath("/cib")))
     }
 
-    @Test func anXPathDeletesTheFirstOrAll() throws {
+    @Test func deleteByXPathRemovesTheFirstMatchOrAllMatchesOnRequest() throws {
         var cib = cib
         try cib.make(.deleteMatching(xpath: "//primitive"))
         #expect(cib.section(.resources)?.children.map(\.id) == ["b"])
@@ -205,7 +205,7 @@ func expectRefusal(
         expectRefusal(.badRequest, cib, .deleteMatching(xpath: "/cib"))
     }
 
-    @Test func erasingRaisesTheAdministratorsNumber() throws {
+    @Test func eraseClearsResourcesAndIncrementsAdminEpoch() throws {
         var cib = cib
         try cib.make(.erase)
         #expect(cib.version == CIBVersion(adminEpoch: 1, epoch: 2, updates: 0))
@@ -215,14 +215,14 @@ func expectRefusal(
 }
 
 @Suite struct VersionRuleTests {
-    @Test func anExpectedVersionMustFit() throws {
+    @Test func changeWithStaleExpectedVersionIsRejected() throws {
         var cib = CIBDocument()
         try cib.make(.bump)
         #expect(cib.version.epoch == 1)
         expectRefusal(.versionConflict, cib, .bump, expecting: .initial)
     }
 
-    @Test func versionsNeverGoBack() throws {
+    @Test func cibVersionNeverDecreasesEvenOnOverflow() throws {
         var cib = CIBDocument()
         try cib.make(.modify(xml("<cib admin_epoch='7'/>")))
         #expect(cib.version.adminEpoch == 7)
@@ -232,7 +232,7 @@ func expectRefusal(
         #expect(cib.version == CIBVersion(adminEpoch: 1, epoch: 0, updates: 0))
     }
 
-    @Test func absurdVersionsAreErrors() {
+    @Test func invalidEpochOrRootElementIsRejected() {
         for text in ["-1", "4294967296", "x", ""] {
             #expect(throws: CIBFailure.self) { try CIBDocument(xml("<cib epoch='\(text)'/>")) }
         }
@@ -241,7 +241,7 @@ func expectRefusal(
 }
 
 @Suite struct DigestTests {
-    @Test func matchesPacemakersDigest() {
+    @Test func cibDigestMatchesCibadminMD5Sum() {
         // cibadmin --md5-sum of Pacemaker 2.1.5.
         let text = """
             <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="4" num_updates="2" admin_epoch="0">

@@ -17,7 +17,7 @@ import XMLTree
         return try #require(changed.section(.resources)).compact()
     }
 
-    @Test func editsLeaveThemAlone() throws {
+    @Test func commentsSurviveCreateReplaceAndDeleteOfSiblingElements() throws {
         let b = "<primitive id=\"b\" class=\"lsb\" type=\"y\"/>"
         #expect(
             try resources(
@@ -30,7 +30,7 @@ import XMLTree
                 == "<resources><!--web--><!--shop-->\(b)<!--end--></resources>")
     }
 
-    @Test func mergingAddsThoseThatAreNew() throws {
+    @Test func modifyAddsNewCommentsWithoutDuplicatingExistingOnes() throws {
         let update = xml("<primitive id='a'><!--inside--><!--new--><meta_attributes id='m'/></primitive>")
         let text = try resources(after: .modify(update, in: .section(.resources)))
         #expect(text.contains("<!--inside--><meta_attributes id=\"m\"/><!--new--></primitive>"))
@@ -41,7 +41,7 @@ import XMLTree
         "<!--web--><primitive id='n' class='lsb' type='x'/><!--new--><primitive id='a' class='lsb' type='z'/>",
         "<!--shop--><primitive id='b' class='lsb' type='y'/><!--web--><primitive id='a' class='lsb' type='x'><!--2--></primitive>",
     ])
-    func patchesLeadToThem(_ text: String) throws {
+    func patchBetweenTwoCIBsReproducesTheirComments(_ text: String) throws {
         let other = cib(resources: text)
         for (from, to) in [(document, other), (other, document)] {
             let patch = try CIBPatch(CIBPatch(from: from, to: to).xml)

@@ -16,7 +16,7 @@ import XMLTree
             </meta_attributes></primitive>
             """)
 
-    @Test func aDifferenceLeadsFromOneToTheOther() throws {
+    @Test func applyingTheDiffOfTwoCIBsProducesTheTargetCIB() throws {
         for (from, to) in [(old, new), (new, old), (old, CIBDocument()), (CIBDocument(), new)] {
             var changed = from
             var patch = CIBPatch(from: from, to: to)
@@ -29,7 +29,7 @@ import XMLTree
         #expect(CIBPatch(from: old, to: old).changes.isEmpty)
     }
 
-    @Test func readsPacemakersFormat() throws {
+    @Test func patchInPacemakersFormatIsParsedAndApplied() throws {
         let patch = try CIBPatch(
             xml(
                 """
@@ -63,11 +63,11 @@ import XMLTree
         "/cib/configuration/resources/primitive[@id='zz']", "/other", "cib", "", "/", "//", "/cib[", "/cib[@id=x]",
         "/cib/configuration[@id='", "/cib/configuration/resources/primitive[@id='a'",
     ])
-    func aPathThatLeadsNowhereIsAnError(_ path: String) {
+    func patchWithMalformedOrNonexistentPathIsRejected(_ path: String) {
         expectRefusal(.patchMismatch, old, .patch(CIBPatch(changes: [.delete(path: path, position: nil)])))
     }
 
-    @Test func brokenPatchesAreErrors() {
+    @Test func parsingMalformedPatchesThrows() {
         for text in [
             "<x/>", "<diff/>", "<diff format='2'><change/></diff>",
             "<diff format='2'><change operation='move' path='/cib' position='-1'/></diff>",

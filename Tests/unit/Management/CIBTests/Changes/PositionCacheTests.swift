@@ -30,7 +30,9 @@ import XMLTree
         }
     }
 
-    @Test(arguments: 1...12 as ClosedRange<UInt64>) func allMembersMakeTheSameOfAChange(seed: UInt64) throws {
+    @Test(arguments: 1...12 as ClosedRange<UInt64>) func changesGiveTheSameResultWithWarmAndColdPositionCaches(
+        seed: UInt64
+    ) throws {
         var generator = SeededGenerator(seed: seed)
         var cib = CIBDocument()
         for _ in 0..<400 {
@@ -50,7 +52,7 @@ import XMLTree
         #expect(cib.status.children.count == 2)
     }
 
-    @Test func aWayOfNamesAndIDsSelectsWhatXPathSelects() throws {
+    @Test func fastLookupByNameAndIDSelectsTheSameElementsAsXPath() throws {
         let root = xml(
             """
             <cib><status><node_state id='1'><lrm><x id='a'/><x id='b'/><x id='a'/></lrm><lrm id='c'><x id='a'/></lrm></node_state>\

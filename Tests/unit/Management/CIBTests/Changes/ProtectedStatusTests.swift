@@ -51,7 +51,7 @@ import XMLTree
         return root
     }
 
-    @Test func aRestoredBackupBringsNoStatus() throws {
+    @Test func restoringBackupKeepsTheLiveStatusQuorumAndDC() throws {
         var emptied = backup
         emptied.children[1] = XMLElement("status")
         for document in [backup, emptied] {
@@ -62,7 +62,7 @@ import XMLTree
         }
     }
 
-    @Test func noClientMayReplaceTheStatusSection() throws {
+    @Test func clientCannotReplaceOrEraseTheStatusSection() throws {
         let status = backup.children[1]
         for operation in [
             CIBOperation.replace(status), .replace(backup, in: .section(.status)),
@@ -81,7 +81,7 @@ import XMLTree
         }
     }
 
-    @Test func aMembersStateIsWhatTheClusterSawOfIt() throws {
+    @Test func clientCannotChangeNodeMembershipOrForgeResourceHistory() throws {
         let offline = xml("<node_state id='2' uname='x' crmd='offline' in_ccm='false' expected='down'/>")
         #expect(try changed(.modify(offline, in: .section(.status))).status == cib.status)
         #expect(try changed(.delete(xml("<node_state id='2'/>"), in: .section(.status))).status.children.count == 3)
@@ -91,7 +91,7 @@ import XMLTree
         #expect(try changed(.modify(back, in: .section(.status))).status == cib.status)
     }
 
-    @Test func aClientMaySetAttributesForgetHistoryAndForgetWhoIsGone() throws {
+    @Test func clientCanSetAttributesAndTicketsAndDeleteHistoryAndOfflineNodes() throws {
         let attribute = xml(
             """
             <node_state id='1'><transient_attributes id='1'><instance_attributes id='status-1'>\
@@ -111,7 +111,7 @@ import XMLTree
         #expect(unknown["in_ccm"] == nil && unknown.children.map(\.name) == ["transient_attributes"])
     }
 
-    @Test func aPatchBetweenTwoDaysMakesTheClusterLookAgain() throws {
+    @Test func patchToAnOldBackupClearsHistoryOnlyOnOnlineNodesAndKeepsMembership() throws {
         let result = try changed(.patch(CIBPatch(from: cib, to: try CIBDocument(backup))))
         #expect(result.status.children.map { $0["in_ccm"] } == ["true", "true", "false"])
         #expect(result.status.firstDescendant(id: "d_last_0") == nil)
@@ -119,7 +119,7 @@ import XMLTree
         #expect(result.status.firstDescendant(id: "e_last_0") != nil)
     }
 
-    @Test func theClusterItselfWritesWhatItWants() throws {
+    @Test func clusterInternalChangeCanOverwriteNodeState() throws {
         var result = cib
         try result.make(.replace(XMLElement("node_state", ["id": "2", "uname": "n2"]), in: .section(.status)))
         #expect(result.status.children[1].attributes.count == 2)
@@ -133,7 +133,7 @@ import XMLTree
         }.sorted() ?? []
     }
 
-    @Test func livingNodesKeepNameAndID() throws {
+    @Test func replacingTheNodesSectionKeepsTheNamesAndIDsOfOnlineNodes() throws {
         let set = "<instance_attributes id='s'><nvpair id='s-a' name='site' value='east'/></instance_attributes>"
         // Another cluster's ids for the same names: the attributes are the names'.
         #expect(

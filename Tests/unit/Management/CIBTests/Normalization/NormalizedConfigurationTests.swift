@@ -17,7 +17,7 @@ import XMLTree
     private let master = "<master id='m'><primitive id='p' class='ocf' provider='pacemaker' type='Stateful'/></master>"
 
     @Test(arguments: ["pacemaker-1.2", "pacemaker-2.10", "pacemaker-3.0", "pacemaker-3.9", "none"])
-    func aMasterIsAPromotableCloneInEveryLanguage(schema: String) throws {
+    func masterResourceBecomesPromotableCloneUnderEverySchemaVersion(schema: String) throws {
         let root = try translated(schema, master)
         let clone = root.firstDescendant(id: "m")
         #expect(clone?.name == "clone")
@@ -25,7 +25,7 @@ import XMLTree
         #expect(root.child("status")?.children.count == 1)
     }
 
-    @Test func optionsAreCalledAsToday() throws {
+    @Test func legacyOptionNamesAndValuesAreTranslatedToCurrentOnes() throws {
         let old = """
             <cluster_property_set id='o'><nvpair id='o-1' name='cluster_recheck_interval' value='60'/>\
             <nvpair id='o-2' name='stonith-action' value='poweroff'/></cluster_property_set>
@@ -35,13 +35,13 @@ import XMLTree
         #expect(root.firstDescendant(id: "o-2")?["value"] == "off")
     }
 
-    @Test func whatNeedsNoTranslationStaysAsItIs() throws {
+    @Test func cibWithoutLegacySyntaxIsUnchanged() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")))
         #expect(NormalizedConfiguration(cib).snapshot(of: cib) == cib.root)
     }
 
-    @Test func whatHasNotChangedIsNotLookedAtAgain() {
+    @Test func incrementalNormalizationMatchesNormalizationFromScratch() {
         let old =
             "<cluster_property_set id='o'><nvpair id='o-1' name='crmd-transition-delay' value='1'/></cluster_property_set>"
         let device = "<primitive id='a' class='stonith' type='fence_x'><instance_attributes id='i'/></primitive>"
@@ -64,7 +64,7 @@ import XMLTree
         }
     }
 
-    @Test func referencesCanBeReadWithoutFollowingThem() {
+    @Test func idRefsAreExpandedOnlyInThePlainCopyOfTheCIB() {
         let cib = cib(
             resources: "<primitive id='a' class='stonith' type='fence_x'><instance_attributes id='i'>"
                 + "<nvpair id='i-ip' name='ip' value='10.0.0.9'/></instance_attributes></primitive>"

@@ -5,7 +5,7 @@ import XMLTree
 @testable import CIB
 
 @Suite struct CIBReplicaTests {
-    @Test func aChangeIsAcknowledgedWhenAllDisksHaveIt() {
+    @Test func configurationChangeIsAcknowledgedOnlyAfterAllNodesWriteItToDisk() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
@@ -24,7 +24,7 @@ import XMLTree
         #expect(summary.version.epoch == 1 && summary.resources == ["a"])
     }
 
-    @Test func aStatusChangeWaitsForNoDisk() {
+    @Test func statusChangeIsAcknowledgedWithoutDiskWrites() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
@@ -34,7 +34,7 @@ import XMLTree
         #expect(world.nodes[NodeID(1)]?.writing.isEmpty == true)
     }
 
-    @Test func aFailureReachesOnlyTheOrigin() {
+    @Test func conflictingChangeIsRejectedForItsRequesterAndReplicasStayEqual() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
@@ -49,7 +49,7 @@ import XMLTree
         #expect(world.document(1) == world.document(2))
     }
 
-    @Test func aChangeForThePresentGroupDoesNotOutliveIt() {
+    @Test func changeTiedToTheCurrentMembershipIsRejectedAfterMembershipChanges() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
@@ -65,7 +65,7 @@ import XMLTree
         #expect(failure.code == .superseded)
     }
 
-    @Test func requestsBeforeTheGroupAreKept() {
+    @Test func changeRequestedBeforeJoiningIsAppliedAfterJoining() {
         var world = ReplicaHarness(1)
         world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
         #expect(world.underwayCount == 0)
@@ -75,7 +75,7 @@ import XMLTree
         #expect(world.nodes[NodeID(1)]?.disk?.resourceIDs == ["a"])
     }
 
-    @Test func aLostDiskIsFilledFromTheOthers() {
+    @Test func nodeThatLostItsDiskReceivesTheCIBFromItsPeers() {
         var world = ReplicaHarness(3)
         world.installGroup()
         for number in 0..<100 { world.request(CIBRequestID(UInt64(number)), creation("r\(number)"), at: NodeID(1)) }
@@ -93,7 +93,7 @@ import XMLTree
         #expect(world.outcomes.count == 101)
     }
 
-    @Test func onlyAJoinNeedsDigests() {
+    @Test func syncExchangesDigestsWhenNodesJoinButNotWhenTheyLeave() {
         var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
@@ -111,7 +111,7 @@ import XMLTree
         #expect(world.up.allSatisfy { world.nodes[$0]?.replica.isSynchronized == true })
     }
 
-    @Test func amongEqualVersionsTheMajorityWins() {
+    @Test func mergeOfEqualCIBVersionsPicksTheCopyHeldByMostNodes() {
         var world = ReplicaHarness(3)
         for (node, id) in [(1, "mine"), (2, "ours"), (3, "ours")] as [(UInt32, String)] {
             world.crash(NodeID(2), losing: true)
@@ -128,7 +128,7 @@ import XMLTree
         for node: UInt32 in 1...3 { #expect(world.document(node)?.resourceIDs == ["ours"]) }
     }
 
-    @Test func amongEqualVersionsWhoWasThereKnowsTheStatus() {
+    @Test func mergeOfEqualCIBVersionsKeepsTheStatusOfExistingMembers() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.request(CIBRequestID(1), statusUpdate(1, "x"), at: NodeID(2))
@@ -143,7 +143,7 @@ import XMLTree
         #expect(world.nodes[NodeID(1)]?.replica.holders.map(\.node) == [NodeID(2)])
     }
 
-    @Test func whatAMergeOverrulesIsRefused() {
+    @Test func unacknowledgedChangeDiscardedByMergeIsReportedAsSuperseded() {
         var world = ReplicaHarness(2)
         // Node 2 has changed twice while alone.
         world.crash(NodeID(1), losing: true)
@@ -173,7 +173,7 @@ import XMLTree
     }
 
     @Test(arguments: 1...30 as ClosedRange<UInt64>)
-    func replicasEndEqualAndKeepWhatWasAcknowledged(seed: UInt64) throws {
+    func replicasConvergeAndKeepDurableChangesUnderRandomCrashes(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var world = ReplicaHarness(3)
         var requests: [CIBRequestID: String] = [:]

@@ -24,7 +24,7 @@ import Testing
 
     private var failing: [NodeID]? { world.nodes[NodeID(1)]?.replica.diskFailures.map(\.node) }
 
-    @Test mutating func aChangeSucceedsWithoutPromiseWhileADiskIsFull() {
+    @Test mutating func changeSucceedsButIsNotDurableWhileOneNodesDiskIsFull() {
         world.fillDisk(2, true)
         let answers = [change(1), change(2), change(3, CIBChange([.modify(dummy("r1"))], origin: testOrigin))]
         #expect(answers == [false, false, false] && failing == [NodeID(2)])
@@ -35,7 +35,7 @@ import Testing
         #expect(world.nodes[NodeID(2)]?.disk?.resourceIDs == ["r1", "r2", "r4"])
     }
 
-    @Test mutating func aFailedWriteIsRetriedWithoutAnotherChange() {
+    @Test mutating func failedDiskWriteIsRetriedWithoutAnotherChange() {
         world.fillDisk(2, true)
         _ = change(1)
         world.fillDisk(2, false)
@@ -44,7 +44,7 @@ import Testing
         #expect(failing == [] && world.nodes[NodeID(2)]?.disk?.resourceIDs == ["r1"])
     }
 
-    @Test mutating func aFrozenDiskIsWaitedForOnceAlsoAcrossMemberships() {
+    @Test mutating func hungDiskDelaysOnlyTheFirstChangeEvenAcrossMembershipChanges() {
         world.hangingDisk = NodeID(2)
         let first = change(1)
         #expect(first == nil)

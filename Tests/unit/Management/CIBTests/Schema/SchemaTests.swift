@@ -33,7 +33,7 @@ func cib(
 private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='apache'/>"
 
 @Suite struct SchemaTests {
-    @Test func aWholeConfigurationConforms() throws {
+    @Test func configurationUsingEverySectionValidates() throws {
         let document = cib(
             resources: """
                 <template id='t' class='ocf' provider='heartbeat' type='Dummy'/>
@@ -99,7 +99,7 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         ),
         ("<machine id='m'/>", "m", "machine id=\"m\" is not allowed in resources by schema pacemaker-3.9"),
     ])
-    func breachesAreNamed(_ resources: String, _ id: String, _ words: String) {
+    func schemaViolationReportsTheElementIDLineAndReason(_ resources: String, _ id: String, _ words: String) {
         #expect { try cib(resources: resources).validate() } throws: { error in
             guard let failure = error as? CIBFailure else { return false }
             return failure.code == .schemaViolation && failure.elementID == id && failure.message.contains(words)
@@ -113,15 +113,15 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         "<rsc_order id='o' first='web' then='web' kind='Sometimes'/>",
         "<rsc_location id='l' rsc='web'><rule id='r'/></rsc_location>", "<rsc_order id='o' first='web' then='ghost'/>",
     ])
-    func brokenConstraintsAreRefused(_ constraints: String) {
+    func invalidConstraintsFailValidation(_ constraints: String) {
         #expect(throws: CIBFailure.self) { try cib(resources: web, constraints: constraints).validate() }
     }
 
-    @Test func textMeansNothing() throws {
+    @Test func textContentInsideElementsIsIgnored() throws {
         #expect(try cib(resources: "<primitive id='a' class='lsb' type='x'>text</primitive>").validate().isEmpty)
     }
 
-    @Test func otherLanguagesAreSaid() throws {
+    @Test func validateWithSelectsTheSchemaAndUnknownNewerVersionWarns() throws {
         #expect(try cib(attributes: "validate-with='pacemaker-3.0'").validate().isEmpty)
         let newer = try cib(attributes: "validate-with='pacemaker-9.1'").validate()
         #expect(newer.map(\.severity) == [.warning] && newer[0].message.contains("pacemaker-9.1"))
@@ -137,7 +137,7 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         #expect(try cib(resources: "<x/>", attributes: "validate-with='none'").validate().isEmpty)
     }
 
-    @Test func aChangeThatBreaksTheSchemaIsRefused() throws {
+    @Test func changeOrUpgradeThatViolatesTheSchemaIsRejected() throws {
         let document = cib(resources: web)
         expectRefusal(.schemaViolation, document, .create(xml("<primitive id='b' class='ocf' type='x'/>")))
         expectRefusal(
@@ -152,7 +152,7 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         expectRefusal(.schemaViolation, broken, .upgrade())
     }
 
-    @Test func aChangeIsCheckedByWhatItTouches() throws {
+    @Test func validChangeIsAcceptedDespiteExistingViolationsElsewhereInTheCIB() throws {
         let stated = "validate-with='pacemaker-3.9'"
         var broken = cib(resources: "<x/>", attributes: stated)
         // The administrator must still be able to stop the cluster from managing resources.

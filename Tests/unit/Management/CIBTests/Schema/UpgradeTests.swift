@@ -15,7 +15,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
 }
 
 @Suite struct UpgradeFrom1Tests {
-    @Test func permissionsBecomeRoles() throws {
+    @Test func legacyACLUsersAndPermissionsBecomeTargetsAndRoles() throws {
         let old = cib(
             more: """
                 <acls><acl_user id='ann'><read id='r1' xpath='/cib' attribute='x'/><deny id='d1' tag='nvpair'/></acl_user>
@@ -37,7 +37,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
 @Suite struct UpgradeFrom2Tests {
     private let newest3 = SchemaVersion(3, 10)
 
-    @Test func optionsAreRenamedMovedAndDropped() throws {
+    @Test func legacyClusterOptionsAreRenamedMovedOrDropped() throws {
         let old = cib(
             options: """
                 <cluster_property_set id='s'><nvpair id='a' name='stonith_enabled' value='false'/>
@@ -64,7 +64,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(warnings.count == 2)
     }
 
-    @Test func whatAStartRequiresMovesToTheResource() throws {
+    @Test func requiresMovesFromOperationToResourceAndLegacyParametersAreConverted() throws {
         let old = cib(
             resources: """
                 <primitive id='p' class='lsb' type='x'><operations>
@@ -94,7 +94,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(warnings.contains { $0.contains("p-mon") })
     }
 
-    @Test func whatConformsAlreadyOnlyStatesTheNewVersion() throws {
+    @Test func upgradeOfAlreadyValidCIBChangesOnlyValidateWith() throws {
         let old = cib(
             resources: "<primitive id='a' class='lsb' type='x'/>", attributes: "validate-with='pacemaker-1.0'")
         let upgrade = try SchemaUpgrade(old.root)
@@ -103,7 +103,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(upgrade.root == expected && upgrade.warnings.isEmpty)
     }
 
-    @Test func theSchedulerGetsWhatItReads() throws {
+    @Test func oldCIBIsUpgradedForTheSchedulerOrRejectedIfInvalid() throws {
         let old = cib(
             options:
                 "<cluster_property_set id='s'><nvpair id='a' name='stonith_enabled' value='false'/></cluster_property_set>",
@@ -117,7 +117,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(failure?.elementID == "y" && failure?.line == 6)
     }
 
-    @Test func whatOnlyANewerVersionHasIsFoundThere() throws {
+    @Test func cibUsingNewerSyntaxIsAssignedTheNewerSchemaVersion() throws {
         let meta = "<meta_attributes id='m'><rule id='r'><rsc_expression id='e' type='x'/></rule></meta_attributes>"
         let early = cib(
             resources: "<primitive id='a' class='lsb' type='x'>\(meta)</primitive>",
@@ -136,7 +136,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         try upgraded(document, to: .newest)
     }
 
-    @Test func valuesAreSortedAndShadowedOnesDropped() throws {
+    @Test func attributeSetsAreSortedByScoreAndShadowedValuesAreDropped() throws {
         let old = cib(
             resources: """
                 <primitive id='p' class='lsb' type='x'><meta_attributes id='low' score='-5'/>
@@ -155,7 +155,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(warnings.count == 1)
     }
 
-    @Test func aMasterBecomesAPromotableClone() throws {
+    @Test func masterResourceBecomesPromotableClone() throws {
         let old = cib(resources: "<master id='m'><primitive id='a' class='lsb' type='x'/></master>")
         let set = prefix + "promotable-legacy-m-meta_attributes"
         #expect(
@@ -165,7 +165,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
                 + "<primitive id=\"a\" class=\"lsb\" type=\"x\"/></clone></resources>")
     }
 
-    @Test func severalRulesBecomeSeveralLocations() throws {
+    @Test func locationConstraintWithSeveralRulesIsSplitIntoOnePerRule() throws {
         let rule = { (id: String) in
             "<rule id='\(id)' score='1'><expression id='\(id)-e' attribute='a' operation='defined'/></rule>"
         }
@@ -180,7 +180,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
             text("acls", of: configuration).contains("xpath=\"//*[@id = '\(prefix)l-1' or @id = '\(prefix)l-2']\""))
     }
 
-    @Test func aLifetimeBecomesACondition() throws {
+    @Test func lifetimeBecomesLocationRuleAndIsDroppedFromOrderConstraints() throws {
         let date = "<date_expression id='d' operation='lt' end='2030-01-01'/>"
         let old = cib(
             resources: "<primitive id='p' class='lsb' type='x'/>",
@@ -202,7 +202,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
     }
 
     /// A rule counts for the role that it names itself.
-    @Test func theRoleOfALocationGoesIntoItsCondition() throws {
+    @Test func locationRoleMovesIntoTheRuleGeneratedFromItsLifetime() throws {
         let rule = "<rule id='r' score='1'><date_expression id='d' operation='lt' end='2030-01-01'/></rule>"
         let old = cib(
             resources: "<clone id='c'><primitive id='p' class='ocf' provider='pacemaker' type='Stateful'/></clone>",
@@ -214,7 +214,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(location?.child("rule")?["role"] == "Promoted")
     }
 
-    @Test func agentsThatAreGoneTakeTheirConstraintsAlong() throws {
+    @Test func upstartNagiosAndRktResourcesAreDroppedWithTheirConstraints() throws {
         let old = cib(
             resources: """
                 <primitive id='u' class='upstart' type='x'/><primitive id='p' class='lsb' type='x'/>
@@ -234,13 +234,13 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(warnings.count == 4)
     }
 
-    @Test func pingNodesAreMembersWhereNothingRuns() throws {
+    @Test func pingNodeBecomesMemberWithAllResourcesBanned() throws {
         let (configuration, _) = try upgrade(cib(nodes: "<node id='1' uname='n1' type='ping'/>"))
         #expect(text("nodes", of: configuration) == "<nodes><node id=\"1\" uname=\"n1\" type=\"member\"/></nodes>")
         #expect(text("constraints", of: configuration).contains("rsc-pattern=\".*\" node=\"n1\" score=\"-INFINITY\""))
     }
 
-    @Test func aDefinitionThatGoesAwayLivesOnWhereItWasReferredTo() throws {
+    @Test func attributeSetOfDroppedResourceMovesToItsFirstIDRef() throws {
         let old = cib(
             resources: """
                 <primitive id='u' class='upstart' type='x'><meta_attributes id='m'><nvpair id='n' name='x' value='1'/>

@@ -17,7 +17,7 @@ import XMLTree
         ("stonit-enabled", "Did you mean stonith-enabled?"), ("maintenance_mode", "Did you mean maintenance-mode?"),
         ("no-qorum-policy", "Did you mean no-quorum-policy?"), ("my-own", "there is no such cluster option"),
     ])
-    func optionsThatDoNotExistAreNamed(name: String, words: String) throws {
+    func unknownClusterOptionIsReportedWithTheClosestMatchIfAny(name: String, words: String) throws {
         let said = try said(of: options(name, "false"))
         #expect(said.count == 1 && said.first?.contains("\(name)=\"false\"") == true)
         #expect(said.first?.contains(words) == true, "\(said)")
@@ -30,7 +30,7 @@ import XMLTree
         ("default-resource-stickiness", "1"), ("crmd-transition-delay", "1"), ("hana_ha1_glob_srmode", "sync"),
         ("azure-events_globalPullState", "IDLE"), ("cluster-recheck-interval", "PT5S"), ("dc-deadtime", "2minutes"),
     ])
-    func optionsThatExistAreNot(name: String, value: String) throws {
+    func currentLegacyAndAgentDefinedClusterOptionsAreNotReported(name: String, value: String) throws {
         #expect(try said(of: options(name, value)) == [])
     }
 
@@ -60,7 +60,7 @@ import XMLTree
             "standby"
         ),
     ])
-    func whatWasMeantIsSaidEverywhere(part: String, meant: String) throws {
+    func misspelledAttributeNameGetsSuggestionInEveryKindOfSet(part: String, meant: String) throws {
         let said = try said(of: part)
         #expect(said.count == 1 && said.first?.contains("Did you mean \(meant)") == true, "\(said)")
     }
@@ -69,7 +69,7 @@ import XMLTree
         "<op id='o' name='monitor' interval='1d'/>", "<op id='o' name='monitor' interval='soon'/>",
         "<op id='o' name='monitor' interval='10s' timeout='PT5S'/>",
     ])
-    func timesThatNobodyUnderstandsAreErrors(operation: String) throws {
+    func unparsableOperationIntervalOrTimeoutIsAnError(operation: String) throws {
         let said = try said(
             of: "<primitive id='p' class='lsb' type='x'><operations>\(operation)</operations></primitive>")
         #expect(said.count == 1 && said.first?.hasPrefix("error: ") == true && said.first?.contains("id=\"o\"") == true)
@@ -79,14 +79,14 @@ import XMLTree
         ("stonith-watchdog-timeout", "10s", "NOT assumed to be fenced"),
         ("election-timeout", "1min", "without an election"),
     ])
-    func optionsThatNothingCarriesOutAreNamed(name: String, value: String, words: String) throws {
+    func clusterOptionWithoutEffectIsReportedWithTheReason(name: String, value: String, words: String) throws {
         let said = try said(of: options(name, value))
         #expect(said.count == 1 && said.first?.contains("\(name)=\"\(value)\" has no effect") == true)
         #expect(said.first?.contains(words) == true, "\(said)")
     }
 
     @Test(arguments: [("enable-acl", "true"), ("no-quorum-policy", "freeze"), ("stonith-watchdog-timeout", "0")])
-    func aValueThatAsksForNothingIsNot(name: String, value: String) throws {
+    func supportedOptionOrDisabledFeatureIsNotReported(name: String, value: String) throws {
         #expect(try said(of: options(name, value)) == [])
     }
 
@@ -128,13 +128,13 @@ import XMLTree
             "configure an alert instead"
         ),
     ])
-    func partsThatNothingCarriesOutAreNamed(part: String, words: String) throws {
+    func unsupportedElementsAndAttributesAreReported(part: String, words: String) throws {
         let said = try said(of: part)
         #expect(said.count == 1 && said.first?.contains(words) == true, "\(said)")
     }
 
     /// A change may name only a small part of the CIB. Only that part is checked, not settings that existed before.
-    @Test func whatAChangeSetsIsNamed() throws {
+    @Test func checkingOneChangeReportsOnlyTheIneffectiveSettingsItIntroduces() throws {
         let set = "/cib/configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']"
         func patch(_ operation: String, _ path: String, _ inside: String) throws -> CIBOperation {
             .patch(
@@ -165,7 +165,7 @@ import XMLTree
         }
     }
 
-    @Test func theWholeCheckSaysItToo() {
+    @Test func fullVerificationIncludesIneffectiveSettings() {
         let document = cib(
             options: options("election-timeout", "1min"),
             attributes: "validate-with='pacemaker-3.9' remote-tls-port='1'")

@@ -399,7 +399,7 @@ final class TestCluster {
                 schedule(.zero, number, .nodesConfigured(present))
             }
             schedule(.zero, number, .filesChanged(order, refusal: refusal))
-        case .remoteLine(let request): remoteLine(request, number)
+        case .remoteConnection(let request): remoteConnection(request, number)
         case .remoteClientMessage(let message, let name): hearPrograms(.remoteClientSent(message, of: name), number)
         case .remoteClientsDisconnected(let name): hearPrograms(.remoteLeft(name), number)
         case .respond(let id, let response) where id.isOfPacemakerClient: hearPrograms(.responded(id, response), number)

@@ -9,7 +9,7 @@ import XMLTree
 
 /// A simulated host running the Pacemaker Remote daemon, as seen from the cluster.
 struct TestRemote {
-    struct Line: Hashable {
+    struct Connection: Hashable {
         var member: Int
         var id: RemoteSocketID
     }
@@ -21,7 +21,7 @@ struct TestRemote {
     /// What runs there.
     var active: Set<String> = []
     /// Oldest first.
-    var lines: [Line] = []
+    var connections: [Connection] = []
     var lastCall = 0
     /// What programs there were told.
     var told: [XMLElement] = []
@@ -71,38 +71,40 @@ extension TestCluster {
         return cluster
     }
 
-    func remoteLine(_ request: RemoteSocketRequest, _ member: Int) {
+    func remoteConnection(_ request: RemoteSocketRequest, _ member: Int) {
         switch request {
         case .open(let id, let address):
             guard remotes[address.host]?.isUp == true else {
-                schedule(.milliseconds(1), member, .remoteLineChanged(.closed(id, reason: "Connection refused")))
+                schedule(.milliseconds(1), member, .remoteConnectionChanged(.closed(id, reason: "Connection refused")))
                 return
             }
             tell(XMLElement("lrmd_notify", ["lrmd_op": "lrmd_rsc_new_client"]), address.host)
-            remotes[address.host]?.lines.append(TestRemote.Line(member: member, id: id))
-            schedule(.milliseconds(1), member, .remoteLineChanged(.opened(id)))
+            remotes[address.host]?.connections.append(TestRemote.Connection(member: member, id: id))
+            schedule(.milliseconds(1), member, .remoteConnectionChanged(.opened(id)))
         case .send(let id, let message):
-            let line = TestRemote.Line(member: member, id: id)
-            guard let host = remotes.first(where: { $0.value.lines.contains(line) })?.key else { return }
-            take(message, host, line)
+            let connection = TestRemote.Connection(member: member, id: id)
+            guard let host = remotes.first(where: { $0.value.connections.contains(connection) })?.key else { return }
+            take(message, host, connection)
         case .close(let id):
-            for host in remotes.keys { remotes[host]?.lines.removeAll { $0.id == id && $0.member == member } }
+            for host in remotes.keys { remotes[host]?.connections.removeAll { $0.id == id && $0.member == member } }
         }
     }
 
     /// To all who are connected.
     func tell(_ message: XMLElement, _ host: String) {
-        for line in remotes[host]?.lines ?? [] {
-            schedule(.milliseconds(1), line.member, .remoteLineChanged(.received(line.id, message)))
+        for connection in remotes[host]?.connections ?? [] {
+            schedule(.milliseconds(1), connection.member, .remoteConnectionChanged(.received(connection.id, message)))
         }
     }
 
     /// The connections break, while the daemon keeps running.
     func resetConnections(to host: String) {
-        for line in remotes[host]?.lines ?? [] {
-            schedule(.milliseconds(1), line.member, .remoteLineChanged(.closed(line.id, reason: "reset by peer")))
+        for connection in remotes[host]?.connections ?? [] {
+            schedule(
+                .milliseconds(1), connection.member,
+                .remoteConnectionChanged(.closed(connection.id, reason: "reset by peer")))
         }
-        remotes[host]?.lines = []
+        remotes[host]?.connections = []
     }
 
     /// The machine dies, or with `machine: false` its daemon alone.
@@ -113,7 +115,7 @@ extension TestCluster {
         if machine { remotes[host]?.active = [] }
     }
 
-    private func take(_ message: XMLElement, _ host: String, _ line: TestRemote.Line) {
+    private func take(_ message: XMLElement, _ host: String, _ connection: TestRemote.Connection) {
         if message.name == "lrmd_ipc_proxy" { remotes[host]?.told.append(message) }
         remotes[host]?.lastCall += 1
         let call = remotes[host]?.lastCall ?? 0
@@ -122,18 +124,18 @@ extension TestCluster {
         reply["lrmd_callid"] = String(call)
         if message["lrmd_op"] == "register" { reply["lrmd_clientid"] = "client\(call)" }
         if message["lrmd_op"] == "lrmd_rsc_exec" { reply["lrmd_rc"] = String(call) }
-        schedule(.milliseconds(1), line.member, .remoteLineChanged(.received(line.id, reply)))
+        schedule(.milliseconds(1), connection.member, .remoteConnectionChanged(.received(connection.id, reply)))
         guard message["lrmd_op"] == "lrmd_rsc_exec", let wanted = message.child("lrmd_calldata")?.child("lrmd_rsc"),
             let resource = wanted["lrmd_rsc_id"], let operation = wanted["lrmd_rsc_action"]
         else { return }
-        let (code, duration) = execute(resource, operation, host, line.id.node)
+        let (code, duration) = execute(resource, operation, host, connection.id.node)
         let notice = XMLElement(
             "lrmd_notify",
             [
                 "lrmd_op": "lrmd_rsc_exec", "lrmd_exec_rc": String(code), "lrmd_exec_op_status": "0",
                 "lrmd_rsc_userdata_str": wanted["lrmd_rsc_userdata_str"],
             ])
-        schedule(duration, line.member, .remoteLineChanged(.received(line.id, notice)))
+        schedule(duration, connection.member, .remoteConnectionChanged(.received(connection.id, notice)))
     }
 
     private func execute(
@@ -169,5 +171,7 @@ extension TestCluster {
     }
 
     /// A member dies, and with it its connection.
-    func crashRemoteLines(of member: Int, _ host: String) { remotes[host]?.lines.removeAll { $0.member == member } }
+    func crashRemoteConnections(of member: Int, _ host: String) {
+        remotes[host]?.connections.removeAll { $0.member == member }
+    }
 }

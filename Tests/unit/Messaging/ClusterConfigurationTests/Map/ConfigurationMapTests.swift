@@ -3,7 +3,7 @@ import Testing
 @testable import ClusterConfiguration
 
 @Suite struct ConfigurationMapTests {
-    @Test func keysAreKeptInOrder() throws {
+    @Test func keysAreListedInSortedOrder() throws {
         var map = ConfigurationMap()
         for key in ["b.x", "a.y", "a.x.z", "a.x", "a-x", "a.x.a"] { try map.set(key, to: .uint8(1)) }
         #expect(map.entries.map(\.key) == ["a-x", "a.x", "a.x.a", "a.x.z", "a.y", "b.x"])
@@ -15,7 +15,7 @@ import Testing
         #expect(map.key(after: "b.x") == nil)
     }
 
-    @Test func changesTellTheOldAndTheNewValue() throws {
+    @Test func setAndRemoveReportOldAndNewValues() throws {
         var map = ConfigurationMap()
         #expect(try map.set("a.b", to: .uint8(1)) == MapChange(key: "a.b", old: nil, new: .uint8(1)))
         #expect(try map.set("a.b", to: .uint8(1)) == nil)
@@ -26,20 +26,20 @@ import Testing
     }
 
     @Test(arguments: ["ab", "", "a b c", "a.b\u{e9}", "a.b=c", "a;bc", String(repeating: "a", count: 256)])
-    func aKeyThatBreaksTheRulesIsRefused(key: String) {
+    func invalidKeyNameIsRejected(key: String) {
         var map = ConfigurationMap()
         #expect(throws: MapFailure.invalidKey) { try map.set(key, to: .uint8(1)) }
         #expect(map.entries.isEmpty)
     }
 
     @Test(arguments: ["abc", "a.b_c-d/e:f0", "Z9.", String(repeating: "a", count: 255)])
-    func aKeyWithinTheRulesIsTaken(key: String) throws {
+    func validKeyNameIsAccepted(key: String) throws {
         var map = ConfigurationMap()
         try map.set(key, to: .uint8(1))
         #expect(map[key] == .uint8(1))
     }
 
-    @Test func valuesHaveTheLengthOfTheirKind() {
+    @Test func valueLengthMustMatchTheValueType() {
         #expect(MapValue(kind: .uint16, bytes: [1, 2]) != nil)
         #expect(MapValue(kind: .uint16, bytes: [1]) == nil)
         #expect(MapValue(kind: .double, bytes: [1, 2, 3, 4]) == nil)
@@ -51,7 +51,7 @@ import Testing
         #expect(MapValue.string("hi").bytes == [0x68, 0x69, 0])
     }
 
-    @Test func integersAreAdjustedWithinTheirKind() {
+    @Test func incrementWrapsAroundAndAppliesOnlyToIntegers() {
         #expect(MapValue.uint8(255).adjusted(by: 1) == .uint8(0))
         #expect(MapValue.int8(-128).adjusted(by: -1) == .int8(127))
         #expect(MapValue.uint32(5).adjusted(by: -2) == .uint32(3))
@@ -60,7 +60,7 @@ import Testing
         #expect(MapValue.float(1).adjusted(by: 1) == nil)
     }
 
-    @Test func trackersHearOfWhatTheyAskedFor() {
+    @Test func trackersAreNotifiedOnlyOfMatchingKeysAndEvents() {
         var tracking = MapTracking<Int>()
         tracking.add(1, key: "a.b", events: [.add, .delete, .modify])
         tracking.add(2, key: "a.", events: [.modify, .prefix])
@@ -75,7 +75,7 @@ import Testing
         #expect(tracking.trackers(of: added).isEmpty)
     }
 
-    @Test func whatCorosyncProtectsIsReadOnly() {
+    @Test func keysThatCorosyncProtectsAreReadOnly() {
         let rules = ReadOnlyKeys.corosync
         let protected = [
             "runtime.config.totem.token", "nodelist.node.0.name", "totem.version", "quorum.wait_for_all", "system.x",
@@ -85,7 +85,7 @@ import Testing
         #expect(!free.contains { rules.contains($0) })
     }
 
-    @Test func aReplacedPartTellsRemovalsFirst() throws {
+    @Test func replacingKeysUnderPrefixReportsRemovalsFirst() throws {
         var old = ConfigurationMap()
         var new = ConfigurationMap()
         for (key, value) in [("totem.a", 1), ("totem.b", 1), ("totem.c", 1), ("user.a", 1)] {
@@ -104,7 +104,7 @@ import Testing
         #expect(old.entries.map(\.key) == ["totem.b", "totem.c", "totem.d", "user.a"])
     }
 
-    @Test func thereIsALimitToTheNumberOfKeys() throws {
+    @Test func newKeyIsRejectedAtTheKeyCountLimit() throws {
         var map = ConfigurationMap()
         for number in 0..<ConfigurationMap.countLimit { map.put("key.\(10_000_000 + number)", .uint8(0)) }
         #expect(throws: MapFailure.tooManyKeys) { try map.set("one.more", to: .uint8(0)) }

@@ -6,7 +6,7 @@ import Testing
 /// Compares the configuration map for a file with the output of `corosync-cmapctl` on Corosync 3.1.7, plus the
 /// effective `mcastport` keys of 3.1.10.
 @Suite struct ConfiguredKeysTests {
-    @Test func theMapIsThatOfCorosync() throws {
+    @Test func initialCmapMatchesCorosyncCmapctlOutput() throws {
         let settings = try ClusterSettings.parse(text, file: "corosync.conf").settings
         let map = ConfigurationMap.initial(settings, text: text, localNode: NodeID(9), users: [0])
         let shown = map.entries.map { "\($0.key) (\($0.value.kind.name)) = \($0.value.rendered)" }
@@ -16,7 +16,7 @@ import Testing
         #expect(Set(expected).subtracting(shown).isEmpty)
     }
 
-    @Test func aFileOfAnySizeAndContentIsRead() {
+    @Test func corruptConfigurationFileYieldsOnlyValidCmapKeys() {
         var generator = SeededGenerator(seed: 3)
         let bytes = Array(text.utf8)
         for _ in 0..<300 {

@@ -26,7 +26,7 @@ import Testing
             ]),
     ])
 
-    @Test func theStatusOfANodeHasTheLayoutOfCorosync() {
+    @Test func nodeStatusReplyMatchesCorosyncLayout() {
         var world = ServiceHarness()
         let client = world.connect(.configuration)
         let request: (inout WireWriter) -> Void = {
@@ -47,7 +47,7 @@ import Testing
         #expect(bytes[560...].allSatisfy { $0 == 0 })
     }
 
-    @Test func addressesAndTheOldLinkStatus() {
+    @Test func nodeAddressAndLegacyLinkStatusRepliesMatchCorosyncLayout() {
         var world = ServiceHarness()
         let client = world.connect(.configuration)
         #expect(world.ask(client, Function.addresses) { $0.padded(2) } == nil)
@@ -62,7 +62,7 @@ import Testing
         #expect(answers[1].text(32 + 16 * 128) == "n3" && answers[1].bytes.count == 10272)
     }
 
-    @Test func aReloadGoesRoundTheRingAndIsAnsweredWhenItIsDone() {
+    @Test func reloadRequestIsAnsweredOnlyAfterTheReloadFinishes() {
         var world = ServiceHarness()
         let client = world.connect(.configuration)
         #expect(world.ask(client, Function.reload) == nil)
@@ -73,7 +73,7 @@ import Testing
         #expect(world.daemon.configurationMap.map["config.totemconfig_reload_in_progress"] == .uint8(0))
     }
 
-    @Test func whyAReloadFailedIsKeptUntilTheNext() {
+    @Test func reloadErrorStaysInCmapUntilTheNextReload() {
         var world = ServiceHarness()
         world.receive(.reloaded(nil, requester: 0, complaint: "line 3"))
         #expect(world.daemon.configurationMap.map["config.reload_error_message"] == .string("line 3"))
@@ -81,7 +81,7 @@ import Testing
         #expect(world.daemon.configurationMap.map["config.reload_error_message"] == nil)
     }
 
-    @Test func newKeysAreUsedWhenAllNodesHaveThemAndUnusedKeysAreRemoved() {
+    @Test func authkeyRotationAdvancesOnlyWhenAllMembersAreReady() {
         let (own, other, third) = (NodeID(1), NodeID(2), NodeID(3))
         var change = KeyRotation()
         func next(_ members: [NodeID] = [NodeID(1), NodeID(2)]) -> KeyRotation.Step? {
@@ -109,7 +109,7 @@ import Testing
         #expect(next() == nil)
     }
 
-    @Test func aNodeThatIsNoMemberCannotBeKilled() {
+    @Test func killRequestIsRefusedForNonMemberAndExecutedForMember() {
         var world = ServiceHarness()
         let client = world.connect(.configuration)
         for (node, error) in [(UInt32(9), ServiceError.notExist), (1, .ok)] {
@@ -124,7 +124,7 @@ import Testing
         #expect(world.requests == [.end(reason: "killed by node 1: because")])
     }
 
-    @Test func aShutdownAsksThoseWhoTrack() {
+    @Test func shutdownProceedsOnlyIfNoTrackingClientVetoes() {
         var world = ServiceHarness()
         let (tracker, other, requester) = (
             world.connect(.configuration), world.connect(.configuration), world.connect(.configuration)
@@ -148,7 +148,7 @@ import Testing
         #expect(world.requests == [.leave])
     }
 
-    @Test func whoDoesNotAnswerRefusesUnlessTheShutdownIsForced() {
+    @Test func unansweredShutdownQueryCountsAsVetoUnlessForced() {
         for (flags, error, requests) in [
             (UInt32(0), ServiceError.busy, [DaemonRequest]()), (1, .ok, [.leave]), (2, .ok, [.leave]),
         ] {
@@ -167,5 +167,7 @@ import Testing
         ([0xFE, 0x80, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 2], "fe80::1:0:0:2"), ([1, 2], ""),
         ([0x20, 1, 0xD, 0xB8, 0, 1, 0, 2, 0, 3, 0, 4, 0, 0, 0, 6], "2001:db8:1:2:3:4:0:6"),
     ])
-    func addressesAreWrittenAsUsual(bytes: [UInt8], text: String) { #expect(AddressText.text(bytes) == text) }
+    func ipv4AndIPv6AddressesUseStandardNotation(bytes: [UInt8], text: String) {
+        #expect(AddressText.text(bytes) == text)
+    }
 }

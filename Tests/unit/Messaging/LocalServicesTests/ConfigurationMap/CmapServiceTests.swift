@@ -30,7 +30,7 @@ import Totem
         }
     }
 
-    @Test func aValueIsSetReadAndDeleted() {
+    @Test func valueCanBeSetReadAndDeleted() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "a.b", Self.uint32, [5, 0, 0, 0]) == .ok)
@@ -45,7 +45,7 @@ import Totem
         #expect(world.ask(client, Function.delete) { $0.mapName(Array("a.b".utf8)) }?.error == .notExist)
     }
 
-    @Test func whatIsWrongIsRefusedAsCorosyncDoes() {
+    @Test func invalidRequestsReturnTheSameErrorsAsCorosync() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "ab", Self.uint32, [5, 0, 0, 0]) == .nameTooLong)
@@ -56,7 +56,7 @@ import Totem
         #expect(world.ask(client, 77)?.error == .invalidParameter)
     }
 
-    @Test func integersCountUpAndDown() {
+    @Test func integerValueCanBeIncrementedAndDecremented() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "a.b", Self.uint32, [5, 0, 0, 0]) == .ok)
@@ -70,7 +70,7 @@ import Totem
         #expect(get(&world, client, "a.b", room: 4)?.number(40) == 6)
     }
 
-    @Test func iteratorsShowWhatWasThereWhenTheyBegan() {
+    @Test func iteratorReturnsTheKeysPresentWhenIterationBegan() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         for key in ["x.b", "x.a", "y.a"] { #expect(set(&world, client, key, 2, [1]) == .ok) }
@@ -90,7 +90,7 @@ import Totem
         #expect(world.ask(client, Function.next) { $0.uint64(UInt64(empty?.number(24) ?? 0)) }?.error == .noSections)
     }
 
-    @Test func trackersHearOfChangesByOthers() {
+    @Test func trackingClientIsNotifiedOfChangesByOtherClients() {
         var world = ServiceHarness()
         let (tracker, other) = (world.connect(.configurationMap), world.connect(.configurationMap))
         let answer = world.ask(tracker, Function.track) {
@@ -118,7 +118,7 @@ import Totem
         #expect(world.takeEvents(tracker).isEmpty)
     }
 
-    @Test func statisticsAreGatheredOnDemandAndCannotBeSet() {
+    @Test func statisticsAreCollectedOnDemandAndCanBeClearedButNotSet() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(world.ask(client, Function.chooseMap) { $0.padded(1) }?.error == .ok)
@@ -138,7 +138,7 @@ import Totem
         #expect(get(&world, client, "stats.srp.gather_entered", room: 8)?.number(40) == 0)
     }
 
-    @Test func theMapIsChangedOnlyWithoutOpenHandles() {
+    @Test func switchingMapsFailsWithOpenTrackerOrUnknownMap() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         _ = world.ask(client, Function.track) {
@@ -151,7 +151,7 @@ import Totem
         #expect(world.ask(second, Function.chooseMap) { $0.padded(2) }?.error == .notExist)
     }
 
-    @Test func membersAreListed() {
+    @Test func runtimeMembersKeysShowStatusAddressAndJoinCount() {
         var map = ConfigurationMap(readOnly: .corosync)
         map.put("nodelist.node.0.nodeid", .uint32(1))
         map.put("nodelist.node.0.ring0_addr", .string("10.0.0.1"))
@@ -162,7 +162,7 @@ import Totem
         #expect(shown["runtime.members.1.join_count"] == .uint32(1))
     }
 
-    @Test func noRequestStopsTheService() {
+    @Test func randomRequestsDoNotCrashTheServiceOrCreateInvalidKeys() {
         var generator = SeededGenerator(seed: 5)
         var world = ServiceHarness()
         for service in [LocalServiceKind.configurationMap, .configuration] {
@@ -183,7 +183,7 @@ import Totem
         #expect(world.daemon.configurationMap.map.entries.allSatisfy { ConfigurationMap.isValid(key: $0.key) })
     }
 
-    @Test func whoTracksStatisticsIsToldOfProgramsAndLinksAtOnce() {
+    @Test func statisticsTrackingReactsImmediatelyToClientAndLinkChanges() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         world.receive(.linkChanged)
@@ -221,7 +221,7 @@ import Totem
             .tuned(.init(map: map, ring: ring, quorum: QuorumRules(expectedVotes: 1), version: 0)))
     }
 
-    @Test func aSettingIsTriedBeforeItIsStored() {
+    @Test func runtimeSettingIsAppliedBeforeBeingStored() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "totem.token", Self.uint32, [0x88, 0x13, 0, 0]) == nil, "not answered yet")
@@ -235,7 +235,7 @@ import Totem
         #expect(world.daemon.configurationMap.map["runtime.config.totem.token"] == .uint32(5000))
     }
 
-    @Test func anImpossibleSettingIsRefusedAndForgotten() {
+    @Test func invalidRuntimeSettingIsRejectedAndDiscarded() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "totem.token", Self.uint32, [1, 0, 0, 0]) == nil)
@@ -248,7 +248,7 @@ import Totem
         #expect(world.requests.last == .tune(changes))
     }
 
-    @Test func settingsOfSeveralProgramsAreTriedOneByOneAndAddUp() {
+    @Test func concurrentRuntimeSettingsApplySeriallyAndAccumulateUntilReload() {
         var world = ServiceHarness()
         let (first, second) = (world.connect(.configurationMap), world.connect(.configurationMap))
         #expect(set(&world, first, "totem.merge", Self.uint32, [200, 0, 0, 0]) == nil)
@@ -274,7 +274,7 @@ import Totem
         #expect(world.requests.last == .tune(hold))
     }
 
-    @Test func theMapSaysWhatHoldsAndNotWhatOnlyARestartChanges() throws {
+    @Test func reloadKeepsOldValuesOfKeysThatRequireRestart() throws {
         var world = ServiceHarness()
         func reload(transport: String, token: UInt32, keptKeys: Set<String>) throws {
             var map = ConfigurationMap()
@@ -295,7 +295,7 @@ import Totem
         }
     }
 
-    @Test func keysThatAreNoSettingsAreJustStored() {
+    @Test func keysThatAreNotRuntimeSettingsAreStoredWithoutReconfiguring() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         for key in [

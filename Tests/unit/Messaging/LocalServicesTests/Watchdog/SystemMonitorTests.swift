@@ -8,7 +8,7 @@ import Testing
     private let load = SystemResource.load15Minutes
     private let memory = SystemResource.memoryUsed
 
-    @Test func `what has no limit is not looked at`() {
+    @Test func resourceWithoutLimitIsNotPolled() {
         var world = WatchdogHarness()
         world.start()
         world.run(for: .seconds(60))
@@ -16,7 +16,7 @@ import Testing
         #expect(world.text(load.key("state")) == "stopped")
     }
 
-    @Test func `a resource is looked at once a period, and the map says what it is`() {
+    @Test func resourceIsPolledOncePerPeriodAndPublishedInCmap() {
         var world = WatchdogHarness([
             memory.key("max"): .string("90"), memory.key("poll_period"): .uint64(1000),
         ])
@@ -34,7 +34,7 @@ import Testing
     @Test(arguments: [
         MapValue.string("0.1"), .string(" 0.1 percent"), .double(0.1), .float(0.1), .uint32(0), .string("-1"),
     ])
-    func `a limit that is set below the load fails at once`(limit: MapValue) {
+    func settingLimitBelowCurrentLoadFailsTheResourceImmediately(limit: MapValue) {
         var world = WatchdogHarness()
         world.start()
         world.set(load.key("max"), limit)
@@ -42,7 +42,7 @@ import Testing
         #expect(world.map.map[load.key("current")] == .double(0.5))
     }
 
-    @Test func `a failure lasts until the limit is set anew`() {
+    @Test func failedStatePersistsUntilTheLimitIsSetAgain() {
         var world = WatchdogHarness([load.key("max"): .string("0.1")])
         world.start()
         #expect(world.text(load.key("state")) == "failed")
@@ -54,7 +54,7 @@ import Testing
         #expect(world.text(load.key("state")) == "running")
     }
 
-    @Test func `the limit itself is within the limit`() {
+    @Test func resourceFailsOnlyWhenTheReadingExceedsTheLimit() {
         var world = WatchdogHarness([memory.key("max"): .string("40")])
         world.start()
         #expect(world.text(memory.key("state")) == "running")
@@ -63,7 +63,7 @@ import Testing
         #expect(world.text(memory.key("state")) == "failed")
     }
 
-    @Test func `without a limit, or with one that means nothing, it stops`() {
+    @Test func monitoringStopsWhenTheLimitIsDeletedOrInvalid() {
         var world = WatchdogHarness([load.key("max"): .string("80"), memory.key("max"): .string("80")])
         world.start()
         world.delete(load.key("max"))
@@ -72,7 +72,7 @@ import Testing
         #expect(world.timers.isEmpty)
     }
 
-    @Test func `a period out of range changes nothing but the log`() {
+    @Test func invalidPollPeriodIsLoggedAndIgnored() {
         var world = WatchdogHarness([load.key("max"): .string("80")])
         world.start()
         for value in [
@@ -86,7 +86,7 @@ import Testing
         #expect(world.timers == [.systemMonitor(load): world.now + .milliseconds(500)])
     }
 
-    @Test func `what the system does not say is said once, and asked again`() {
+    @Test func unavailableReadingIsLoggedOnceAndPollingContinues() {
         var world = WatchdogHarness([load.key("max"): .string("80")])
         world.readings = [:]
         world.start()

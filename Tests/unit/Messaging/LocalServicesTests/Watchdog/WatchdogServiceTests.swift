@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test(arguments: [nil, MapValue.string(""), .string("off"), .uint32(1)])
-    func `without a device nothing is watched`(value: MapValue?) {
+    func serviceIsInactiveWithoutWatchdogDevice(value: MapValue?) {
         var world = WatchdogHarness(value.map { [SelfMonitoringSettings.deviceKey: $0] } ?? [:])
         world.start()
         supervise(&world, state: "failed")
@@ -42,7 +42,7 @@ import Testing
         #expect(world.requests.isEmpty && world.pings.isEmpty && world.timers.isEmpty && world.reports.isEmpty)
     }
 
-    @Test func `the device is pinged twice in its timeout`() {
+    @Test func watchdogIsPingedTwicePerTimeout() {
         var world = world([SelfMonitoringSettings.timeoutKey: .uint32(4)])
         world.start()
         world.run(for: .seconds(6))
@@ -50,7 +50,7 @@ import Testing
         #expect(world.pings == [.zero, .seconds(2), .seconds(4), .seconds(6)])
     }
 
-    @Test func `without quorum the device is not pinged, if others count on that`() {
+    @Test func quorumLossStopsPingsOnlyWithWatchdogFencing() {
         for (isForFencing, isPingedWithout) in [(true, false), (false, true)] {
             var world = fenced(by: isForFencing ? WatchdogLease(grace: .seconds(3600)) : nil)
             world.start()
@@ -72,7 +72,7 @@ import Testing
         WatchdogHarness([SelfMonitoringSettings.deviceKey: .string("/dev/watchdog")], lease: lease)
     }
 
-    @Test func `the pings end when no quorate ring is confirmed, although quorum was never reported lost`() {
+    @Test func pingsStopWhenQuorumIsNotConfirmedWithinTheGracePeriod() {
         var world = fenced(by: WatchdogLease(grace: .seconds(10)))
         world.start()
         world.quorumChanged(true)
@@ -82,7 +82,7 @@ import Testing
         #expect(world.pings.last == .seconds(60))
     }
 
-    @Test func `a daemon that stood still beyond its lease does not ping when it wakes`() {
+    @Test func daemonStalledBeyondItsLeaseDoesNotResumePings() {
         var world = fenced(by: WatchdogLease(grace: .seconds(3)))
         world.start()
         world.quorumChanged(true)
@@ -91,7 +91,7 @@ import Testing
         #expect(world.pings == [.zero])
     }
 
-    @Test func `a watchdog that the previous daemon left armed is not touched without quorum`() {
+    @Test func watchdogLeftArmedByPreviousDaemonIsNotPingedUntilQuorum() {
         var world = fenced(by: WatchdogLease(grace: .seconds(10), wasLeftArmed: true))
         world.start()
         world.quorumChanged(false)
@@ -101,7 +101,7 @@ import Testing
         #expect(world.pings == [.seconds(3)])
     }
 
-    @Test func `the wait covers the grace, and a quorum device that stalls`() {
+    @Test func watchdogFencingWaitCoversGracePeriodAndQuorumDeviceTimeouts() {
         let (token, consensus) = (Duration.seconds(1), Duration.milliseconds(1200))
         let plain = WatchdogTimeouts(timeout: .seconds(5), token: token, consensus: consensus, device: nil)
         #expect(plain.shortestSetting == .seconds(10) && plain.shortestWait == .seconds(13))
@@ -111,7 +111,7 @@ import Testing
         #expect(device.shortestSetting == .seconds(66) && device.shortestWait == .seconds(72))
     }
 
-    @Test func `a device that has another timeout is pinged in that`() {
+    @Test func pingIntervalFollowsTheTimeoutReportedByTheDevice() {
         var world = world()
         world.device = { if case .open = $0 { .armed(timeout: .seconds(2)) } else { nil } }
         world.start()
@@ -119,7 +119,7 @@ import Testing
         #expect(world.pings == [.zero, .seconds(1), .seconds(2)])
     }
 
-    @Test func `a device that cannot be opened is a line in the log`() {
+    @Test func failureToOpenTheDeviceIsLoggedAndDisablesTheWatchdog() {
         var world = world()
         world.device = { _ in .failed("/dev/watchdog: No such file or directory") }
         world.start()
@@ -128,7 +128,7 @@ import Testing
         #expect(!isPinged(&world) && world.timers.isEmpty)
     }
 
-    @Test func `the timeout changes while the daemon runs, unless it is out of range`() {
+    @Test func timeoutCanBeChangedAtRuntimeButInvalidValuesAreReverted() {
         var world = world()
         world.start()
         world.set(SelfMonitoringSettings.timeoutKey, .uint32(20))
@@ -145,7 +145,7 @@ import Testing
         #expect(world.pings.count == beginning + 2)
     }
 
-    @Test func `a load above its limit ends the pings when the watchdog is its recovery`() {
+    @Test func excessiveLoadStopsPingsOnlyWhenRecoveryIsWatchdog() {
         for (recovery, isPingedAfterwards) in [("watchdog", false), ("none", true)] {
             var world = world([load.key("max"): .string("80"), load.key("recovery"): .string(recovery)])
             world.start()
@@ -159,7 +159,7 @@ import Testing
         }
     }
 
-    @Test func `a process that sends heartbeats keeps the pings going, and ends them by silence`() {
+    @Test func pingsStopWhenSupervisedProcessStopsSendingHeartbeats() {
         var world = world()
         world.start()
         supervise(&world)
@@ -178,8 +178,9 @@ import Testing
     @Test(arguments: [
         ("failed", "quit", false), ("disabled", "quit", false), ("failed", "restart", true), ("stopped", "quit", true),
     ])
-    func `what follows from a state depends on the recovery`(state: String, recovery: String, isPingedAfterwards: Bool)
-    {
+    func failedOrDisabledProcessStopsPingsOnlyWhenRecoveryIsQuit(
+        state: String, recovery: String, isPingedAfterwards: Bool
+    ) {
         var world = world()
         world.start()
         supervise(&world, recovery: recovery)
@@ -189,7 +190,7 @@ import Testing
         #expect(isPinged(&world) == isPingedAfterwards)
     }
 
-    @Test func `a process that ends in good order, or waits for quorum, is not late`() {
+    @Test func processThatStoppedCleanlyOrAwaitsQuorumNeedsNoHeartbeats() {
         for change in ["stopped", "waiting for quorum", nil] {
             var world = world()
             world.start()
@@ -201,7 +202,7 @@ import Testing
         }
     }
 
-    @Test func `what is there when the daemon starts is watched, and what has no recovery is not`() {
+    @Test func resourcesPresentAtStartupAreWatchedOnlyIfRecoveryIsSet() {
         var world = world([
             process + "state": .string("failed"), process + "recovery": .string("quit"),
             process + "last_updated": .uint64(0), "resources.process.8.state": .string("failed"),
@@ -215,7 +216,7 @@ import Testing
         #expect(!isPinged(&world))
     }
 
-    @Test func `nobody is late when the daemon itself stood still`() {
+    @Test func stallOfTheDaemonItselfDoesNotCountAsMissedHeartbeats() {
         var world = world([load.key("max"): .string("80"), load.key("recovery"): .string("watchdog")])
         world.start()
         supervise(&world)
@@ -230,7 +231,7 @@ import Testing
         #expect(world.reports.contains { $0.contains("reset this node: resources.process.7 has failed") })
     }
 
-    @Test func `the pings end when the device is disarmed`() {
+    @Test func pingsStopWhenTheDeviceIsDisarmed() {
         var world = world()
         world.device = { request in
             switch request {

@@ -9,18 +9,18 @@ import Testing
         .changeKeys(phase: 1), .reenableLinks,
     ]
 
-    @Test(arguments: messages) func whatIsWrittenIsReadBack(message: CfgMessage) throws {
+    @Test(arguments: messages) func encodedMessageDecodesUnchanged(message: CfgMessage) throws {
         #expect(try ServiceMessage(message.encoded(source: NodeID(1))[...]) == .administration(message))
     }
 
     /// The lengths of corosync's structures, after the envelope of 5 bytes.
-    @Test func structuresHaveTheLengthsOfCorosyncs() {
+    @Test func messageSizesMatchCorosyncStructs() {
         #expect(Self.messages.map { $0.encoded(source: NodeID(1)).count - 5 } == [288, 16, 32, 24, 32])
         #expect(CmapMessage(version: 7, reason: 0).encoded().count == 5 + 48 + 288)
         #expect(CmapMessage(version: 0, reason: 0).encoded().count == 5 + 48 + 280)
     }
 
-    @Test func aKillIsSpelledAsCorosyncDoes() {
+    @Test func killNodeMessageMatchesCorosyncEncoding() {
         let bytes = CfgMessage.killNode(NodeID(0x0203), reason: "x").encoded(source: NodeID(1))
         let start: [UInt8] = [1, 0, 0x01, 0, 0, 0, 0, 0, 0x20, 1, 0, 0, 0, 0, 0, 0]
         #expect(Array(bytes[5..<21]) == [1, 0, 1, 0, 0, 0, 0, 0] + start[8...])
@@ -28,7 +28,7 @@ import Testing
         #expect(Array(bytes[29..<39]) == [1, 0, 0, 0, 0, 0, 0, 0, 0x78, 0])
     }
 
-    @Test(arguments: [0, 1, 7, UInt64.max]) func theVersionArrives(version: UInt64) throws {
+    @Test(arguments: [0, 1, 7, UInt64.max]) func configVersionSurvivesEncodingAndDecoding(version: UInt64) throws {
         let bytes = CmapMessage(version: version, reason: 1).encoded()
         guard case .configurationMap(let message, let isSwapped) = try ServiceMessage(bytes[...]) else {
             Issue.record("not a message of the configuration map")
@@ -38,7 +38,7 @@ import Testing
         #expect(message.reason == 1)
     }
 
-    @Test func truncatedAndRandomMessagesAreRefused() {
+    @Test func truncatedMessagesAreRejectedAndCorruptOnesDoNotCrash() {
         var generator = SeededGenerator(seed: 11)
         let samples =
             Self.messages.map { $0.encoded(source: NodeID(1)) }
@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func onlyTheFirstMeetingDecidesAboutAnOldConfiguration() {
+    @Test func configVersionIsCheckedOnlyOnFirstJoinWithOtherNodes() {
         var versions = ConfigurationVersions(own: 3)
         versions.synchronizationBegan(members: [NodeID(1)])
         var stays = [versions.activate()]
@@ -72,7 +72,7 @@ import Testing
     }
 
     @Test(arguments: [(3, 3, true), (3, 2, true), (0, 9, true), (3, 4, false)])
-    func anOlderConfigurationLeaves(own: UInt64, other: UInt64, stays: Bool) {
+    func nodeWithOlderNonzeroConfigVersionLeavesTheCluster(own: UInt64, other: UInt64, stays: Bool) {
         var versions = ConfigurationVersions(own: own)
         versions.synchronizationBegan(members: [NodeID(1), NodeID(2)])
         versions.delivered(own, isOwn: true)

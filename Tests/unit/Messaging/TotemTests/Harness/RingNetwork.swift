@@ -1,4 +1,5 @@
 import ClusterTypes
+import HeapModule
 import Testing
 import Totem
 
@@ -29,12 +30,15 @@ struct RingNetwork {
         case observe(NodeID, isComing: Bool)
     }
 
-    private struct Scheduled {
+    private struct Scheduled: Comparable {
         var time: Instant
         var order: UInt64
         var node: NodeID
         var incarnation: Int
         var action: Action
+
+        static func == (a: Scheduled, b: Scheduled) -> Bool { a.order == b.order }
+        static func < (a: Scheduled, b: Scheduled) -> Bool { (a.time, a.order) < (b.time, b.order) }
     }
 
     struct Node {
@@ -59,7 +63,7 @@ struct RingNetwork {
     private(set) var now = Instant.origin
     private(set) var packetCount = 0
     private var generator: SeededGenerator
-    private var queue: [Scheduled] = []
+    private var queue = Heap<Scheduled>()
     private var scheduledCount: UInt64 = 0
     /// Nodes with different numbers cannot reach each other.
     private var partition: [NodeID: Int] = [:]
@@ -206,11 +210,11 @@ struct RingNetwork {
         let packetLimit = packetCount + 200_000
         while !isDone(self) {
             // A node that sends this much in one step is flooding the network; the test will report that the ring did not converge.
-            guard let next = queue.first, next.time <= end, packetCount < packetLimit else {
+            guard let next = queue.min, next.time <= end, packetCount < packetLimit else {
                 now = end
                 break
             }
-            pop()
+            queue.removeMin()
             now = max(now, next.time)
             perform(next)
         }
@@ -326,36 +330,10 @@ struct RingNetwork {
         schedule(probe, on: target, after: generator.duration(in: faults.latency))
     }
 
-    // MARK: A heap by time, then by order of scheduling.
-
     private mutating func schedule(_ action: Action, on id: NodeID, after delay: Duration) {
         let incarnation = nodes[id]?.incarnation ?? 0
-        queue.append(
+        queue.insert(
             Scheduled(time: now + delay, order: scheduledCount, node: id, incarnation: incarnation, action: action))
         scheduledCount += 1
-        var child = queue.count - 1
-        while child > 0, precedes(child, (child - 1) / 2) {
-            queue.swapAt(child, (child - 1) / 2)
-            child = (child - 1) / 2
-        }
-    }
-
-    private mutating func pop() {
-        queue.swapAt(0, queue.count - 1)
-        queue.removeLast()
-        var parent = 0
-        while true {
-            var least = parent
-            for child in [2 * parent + 1, 2 * parent + 2] where child < queue.count && precedes(child, least) {
-                least = child
-            }
-            if least == parent { return }
-            queue.swapAt(parent, least)
-            parent = least
-        }
-    }
-
-    private func precedes(_ left: Int, _ right: Int) -> Bool {
-        (queue[left].time, queue[left].order) < (queue[right].time, queue[right].order)
     }
 }

@@ -1,0 +1,122 @@
+import CIB
+import ClusterTypes
+import Foundation
+import JSONText
+import Testing
+import ToolReports
+import XMLTree
+
+@testable import ClusterCommands
+@testable import ClusterSession
+@testable import ClusterShell
+@testable import CommandLineSupport
+@testable import WebConsole
+
+@Suite struct WebUITests {
+    private func testSession(on connection: any ClusterConnection) -> Session {
+        Session(
+            programName: "crm", console: Console { _, _ in },
+            facilities: SessionServices(
+                connect: { _ in connection }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 1_000_000_000) },
+                pause: { _ in }, hostName: "n1"), dispatcher: CommandTable())
+    }
+
+    @Test func metricsAreWrittenInPrometheusAndOpenMetricsTextFormat() {
+        var metrics = MetricsText()
+        metrics.begin(.cibWritable)
+        metrics.add(["name": "a\"b\\c\nd"], true)
+        metrics.add(-.infinity)
+        metrics.begin(.failCount)
+        metrics.begin(.recovery)
+        metrics.add(("to", "x"), [0.25, 2, 2], limits: [1, 2])
+        metrics.finish()
+        #expect(
+            metrics.text == """
+                # HELP lockstep_cib_writable Whether an online node can write the CIB to its disk
+                # TYPE lockstep_cib_writable gauge
+                lockstep_cib_writable{name="a\\"b\\\\c\\nd"} 1
+                lockstep_cib_writable -Inf
+                # HELP ha_cluster_pacemaker_fail_count Fail count of the resource on the node
+                # HELP lockstep_recovery_seconds Duration of each outage of the resource
+                # TYPE lockstep_recovery_seconds histogram
+                lockstep_recovery_seconds_bucket{to="x",le="1.0"} 1
+                lockstep_recovery_seconds_bucket{to="x",le="2.0"} 3
+                lockstep_recovery_seconds_bucket{to="x",le="+Inf"} 3
+                lockstep_recovery_seconds_sum{to="x"} 4.25
+                lockstep_recovery_seconds_count{to="x"} 3
+                # EOF
+
+                """)
+    }
+
+    @Test func buttonActionsMapToFixedCommandsAndRejectOtherInput() throws {
+        func words(_ text: String, on cluster: TestCluster) throws -> [String] {
+            let session = testSession(on: cluster)
+            return try WebAction(try JSON(parsing: Array(text.utf8))).words(session)
+        }
+        let cluster = try TestCluster(["primitive web ocf:pacemaker:Dummy"])
+        #expect(
+            try words(#"{"action":"move","object":"web","node":"n2"}"#, on: cluster) == [
+                "resource", "move", "web", "n2",
+            ])
+        #expect(try words(#"{"action":"standby","object":"n1"}"#, on: cluster) == ["node", "standby", "n1"])
+        for text in [
+            #"{"action":"delete","object":"web"}"#, #"{"action":"stop","object":"--force"}"#, #"{"action":"stop"}"#,
+            #"{"action":"stop","object":"a b"}"#, #"{"action":"stop","object":"other"}"#,
+            #"{"action":"standby","object":"reboot"}"#, #"{"action":"move","object":"web","node":"force"}"#, "7",
+        ] {
+            #expect(throws: CommandFailure.self) { try words(text, on: cluster) }
+        }
+    }
+
+    @Test func dryRunEnforcesACLsAndLeavesTheLiveCIBUnchanged() throws {
+        let cluster = try TestCluster([
+            "primitive web ocf:pacemaker:Dummy", "role look read cib", "acl_target reader look",
+            "property enable-acl=true",
+        ])
+        let reader = DryRunConnection(
+            cluster.stored, live: cluster, subject: ACLSubject(user: "reader"))
+        let everybody = DryRunConnection(cluster.stored, live: cluster, subject: nil)
+        for (stage, isAllowed) in [(reader, false), (everybody, true)] {
+            let session = testSession(on: stage)
+            session.reportsImpact = false
+            if isAllowed {
+                try runWords(["resource", "stop", "web"], session)
+                #expect(try !stage.query(xpath: "//nvpair[@name='target-role']").isEmpty)
+            } else {
+                let failure = #expect(throws: CommandFailure.self) {
+                    try runWords(["resource", "stop", "web"], session)
+                }
+                #expect(failure?.code == .insufficientPrivileges)
+            }
+        }
+        #expect(try cluster.query(xpath: "//nvpair[@name='target-role']").isEmpty)
+    }
+
+    @Test func timelineIsReadIncrementallyAcrossLogRotation() throws {
+        try withDirectory { directory in
+            let path = directory + "/timeline"
+            func write(_ text: String, _ seconds: Int, to path: String) throws {
+                let line =
+                    "{\"time\":\(seconds),\"event\":\"action-finished\",\"operation\":\"web_\(text)\",\"resource\":\"web\",\"node\":\"n1\",\"code\":0}\n"
+                if !FileManager.default.fileExists(atPath: path) { try Data().write(to: URL(filePath: path)) }
+                let file = try #require(FileHandle(forWritingAtPath: path))
+                try file.seekToEnd()
+                try file.write(contentsOf: Data(line.utf8))
+                try file.close()
+            }
+            let timeline = TimelineFollower(path: path)
+            #expect(timeline.outages().isEmpty)
+            try write("start_0", 1, to: path)
+            try write("stop_0", 2, to: path)
+            #expect(timeline.outages().map(\.isOver) == [false])
+            try write("start_0", 5, to: path)
+            try FileManager.default.moveItem(atPath: path, toPath: path + ".old")
+            try write("stop_0", 7, to: path)
+            #expect(timeline.outages().map(\.isOver) == [true, false])
+            try write("start_0", 9, to: path)
+            #expect(timeline.outages().map(\.seconds) == [3, 2])
+            #expect(TimelineFollower(path: path).outages().map(\.seconds) == [3, 2])
+        }
+    }
+}
