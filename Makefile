@@ -2,16 +2,20 @@
 SWIFT ?= swift
 PREFIX ?= /usr/local
 DESTDIR ?=
-SEEDS ?= 100
-DEVICE_SEEDS ?= 25
-WATCHDOG_SEEDS ?= 15
-WITNESS_SEEDS ?= 40
-AIS_SEEDS ?= 20
-MESSAGING_SEEDS ?= 100
+# The number of simulator seeds for each kind of cluster. They are counted from FIRST_SEED.
+FIRST_SEED ?= 1
+SEEDS ?= 300
+DEVICE_SEEDS ?= 100
+WATCHDOG_SEEDS ?= 40
+WITNESS_SEEDS ?= 100
+AIS_SEEDS ?= 100
+MESSAGING_SEEDS ?= 300
 DECODER_SEEDS ?= 500
 MINUTES ?= 5
 FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
+# The number of integration tests that run at a time. They mostly wait, so a core can serve several.
+TEST_JOBS ?= $(shell echo $$((4 * $(JOBS))))
 # COMPAT=no installs Lockstep without the Pacemaker and Corosync command names (crm, crm_mon, corosync-cfgtool, and so on).
 COMPAT ?= yes
 
@@ -19,13 +23,17 @@ COMPAT ?= yes
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only
 BIN = .build/release
-# Failed and flaky integration tests are written here, and repeated at the end of `make test`.
-REPORT = .build/integration-report
+# Debian's Python has the packages that tools/packages installs; one from a version manager may not.
+PYTEST = /usr/bin/python3 -m pytest --verbose --numprocesses $(TEST_JOBS)
+# The files of the integration tests in ONLY. pytest rejects a name that has no file.
+named_tests = $(foreach name,$(ONLY),$(firstword $(wildcard Tests/integration/$(name).sh Tests/integration/test_$(subst -,_,$(name)).py) Tests/integration/$(name)))
+seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 # Most Python scripts have no file name extension.
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
-.PHONY: help demo check-compiler programs libraries build test test-long test-clean test-machines test-recorded test-cluster test-offline test-low-priority lint unit agents \
-	simulate fuzz integration chaos compare-scenarios bench reference install uninstall package docs clean
+.PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
+	test-clean test-machines test-recorded test-low-priority lint unit \
+	simulate fuzz integration try chaos compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -58,27 +66,35 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@tools/packages test
 	@$(MAKE) --no-print-directory libraries
 	@$(MAKE) --no-print-directory --jobs 2 --old-file libraries build lint
-	@$(MAKE) --no-print-directory agents
-	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target test-cluster test-offline test-low-priority || { cat $(REPORT)-* 2>/dev/null; exit 1; }
-	@if grep -h . $(REPORT)-*; then echo "make test: nothing failed, but the tests above are flaky"; else echo "make test: everything passed"; fi
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority
+	@echo "make test: nothing failed"
 
-test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, chaos
+PARTS ?= simulator checkers integration chaos
+test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
+	@$(MAKE) --no-print-directory $(PARTS:%=long-%)
+	@echo "make test-long: nothing failed"
+
+long-simulator:
 	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+
+long-checkers:
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/simulator/reintroduced-bugs/run
 	@$(BIN)/lockstep-witness-model large rules
 	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/simulator/witness-guards
-	@Tests/integration/run --group long
-	@KILLS=30 CIBS=5000 Tests/integration/run kills scheduler-fuzz
-	@ROUNDS=50 Tests/integration/run lock-failures
-	@ROUNDS=100 Tests/integration/run witness-failures
+
+long-integration:
+	@$(PYTEST) --numprocesses $(JOBS) --junitxml .build/test-results/long.xml -m long Tests/integration
+	@KILLS=30 CIBS=5000 ROUNDS=50 $(PYTEST) --timeout 7200 $(patsubst %,Tests/integration/%.sh,kills scheduler-fuzz lock-failures)
+	@ROUNDS=100 $(PYTEST) --timeout 7200 Tests/integration/witness-failures.sh
+
+long-chaos:
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@for nodes in 2 3 5; do Tests/chaos/run --scenario overload --nodes $$nodes --times 10 || exit; done
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
-	@echo "make test-long: nothing failed"
 
 test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
 	@tools/packages machines
@@ -90,7 +106,7 @@ test-machines: package ## follow the guides on machines with their own kernel, a
 
 test-recorded: build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
-	@LOCKSTEP_CASES=$(abspath $(CASES)) Tests/integration/run --group recorded
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test --filter InCases
 
 # Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
@@ -100,7 +116,7 @@ test-low-priority:
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/machines/clean-system Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
@@ -117,36 +133,31 @@ reference: programs ## regenerate the pages in docs/reference that come from the
 unit: ## run the unit tests
 	@$(SWIFT) test --skip InCases
 
-agents: ## test Lockstep's resource and fence agents
-	@Tests/integration/agents.sh
-
-simulate: ## simulate SEEDS clusters (100), plus the regression seeds
+simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --self-tests
 	@nice $(BIN)/lockstep-simulator --merges
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator/seeds.txt
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(DEVICE_SEEDS) --hard --quorum-device
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --hard --watchdog
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog --quorum-device
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WITNESS_SEEDS) --hard --witness
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(AIS_SEEDS) --hard --ais
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging --seeds 1..$(MESSAGING_SEEDS)
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)
-	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools --seeds 1..$(DECODER_SEEDS)
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(SEEDS)) --hard
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(DEVICE_SEEDS)) --hard --quorum-device
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(WATCHDOG_SEEDS)) --hard --watchdog
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(WATCHDOG_SEEDS)) --watchdog --quorum-device
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(WITNESS_SEEDS)) --hard --witness
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(AIS_SEEDS)) --hard --ais
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging $(call seeds,$(MESSAGING_SEEDS))
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders $(call seeds,$(DECODER_SEEDS))
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport $(call seeds,$(DECODER_SEEDS))
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools $(call seeds,$(DECODER_SEEDS))
 
 fuzz: ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
 	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
 integration: ## run the integration tests; ONLY="NAME ..." selects some
-	@Tests/integration/run $(ONLY)
+	@$(PYTEST) --junitxml .build/test-results/integration.xml $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
 
-test-cluster:
-	@Tests/integration/run --group cluster --report $(REPORT)-cluster
-
-# These tests start no daemons and do not depend on timing, so they can run at low priority.
-test-offline:
-	@nice Tests/integration/run --group offline --report $(REPORT)-offline
+try: check-compiler ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
+	@test -n "$(ONLY)" || { echo 'Name the tests to run, for example: make try ONLY=systemd-units'; exit 64; }
+	@$(SWIFT) build
+	@LOCKSTEP_BIN=$(CURDIR)/.build/debug $(MAKE) --no-print-directory integration
 
 chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=, SEED=, ONLY=KIND,...
 	@tools/packages test

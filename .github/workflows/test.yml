@@ -34,6 +34,15 @@ jobs:
           persist-credentials: false
       - run: make docs
       - run: make test
+      - uses: actions/upload-artifact@v6
+        if: ${{ !cancelled() }}
+        with:
+          name: test-results
+          path: |
+            .build/test-results
+            .build/test-logs/**/*.log
+            .build/test-logs/**/*.journal
+          include-hidden-files: true
       - run: make package
       - uses: actions/upload-artifact@v6
         with:

@@ -13,7 +13,7 @@ build_variant() {
     sed -e "s/\(static let versions.*= \).*/\1$2...$3/" \
         -e "/func write(to writer/a if version > $current { writer.write(UInt8(170)) }" \
         -e "/init(from reader/a if version > $current { _ = try reader.read(UInt8.self) }" "$top/$messages" >"$copy/$messages"
-    swift build --package-path "$copy" --product lockstepd >"$scratch/build.log" 2>&1 || fail "$(tail -n 20 "$scratch/build.log")"
+    with_mirror swift build --package-path "$copy" --product lockstepd >"$scratch/build.log" 2>&1 || fail "$(tail -n 20 "$scratch/build.log")"
     mkdir "$scratch/$1"
     cp "$copy/.build/debug/lockstepd" "$bin/lockstep" "$scratch/$1"
 }

@@ -38,7 +38,7 @@ build_packages() {
 
 # use_debian SUITE [PACKAGE...]: selects the system that first_boot installs.
 use_debian() {
-    tree=$("$top/Tests/harness/debian-tree" "$@" 2>"$scratch/tree.log") || skip "cannot install Debian $1: $(tail -n 1 "$scratch/tree.log")"
+    tree=$(with_mirror "$top/Tests/harness/debian-tree" "$@" 2>"$scratch/tree.log") || skip "cannot install Debian $1: $(tail -n 1 "$scratch/tree.log")"
 }
 
 # new_disk NODE: powers the node off and gives it a fresh installation, with Lockstep's package files in /root.
@@ -78,13 +78,16 @@ has_booted() { [[ $(at "$1" systemctl is-system-running 2>/dev/null) =~ running|
 
 is_off() { ! init "$1"; }
 
-enter() { nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --wdns=/root "${@:2}"; }
+container=(--mount --pid --ipc --uts --cgroup --wdns=/root)
+enter() { nsenter --target "$(init "$1")" "${container[@]}" "${@:2}"; }
 
 # at NODE COMMAND...: runs a command as root on the node.
 at() { enter "$1" --net -- env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
 
 # apt_get NODE WORDS...: runs apt-get on the node, using the host's network.
-apt_get() { enter "$1" -- env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -y --no-install-recommends "${@:2}"; }
+apt_get() {
+    with_mirror nsenter --target "$(init "$1")" "${container[@]}" -- env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -y --no-install-recommends "${@:2}"
+}
 
 # install_packages NODE PACKAGE...: installs Lockstep's or Debian's packages by name, or fails the test.
 install_packages() {

@@ -9,10 +9,16 @@ import socket
 
 FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 GUARD = []
+# Holds the descriptor of the socket to an outer sandbox's guard.
+VARIABLE = "LOCKSTEP_FREEZE_GUARD"
 
 
 def start():
     """Starts a guard and returns a socket to it. The guard acts once every copy of the socket is closed."""
+    if VARIABLE in os.environ:
+        # A new guard would be inside the outer sandbox, and die with it.
+        GUARD.append(socket.socket(fileno=os.dup(int(os.environ[VARIABLE]))))
+        return GUARD[-1]
     ours, its = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
     if os.fork() == 0:
         try:
@@ -24,6 +30,11 @@ def start():
     its.close()
     GUARD.append(ours)
     return ours
+
+
+def for_child():
+    """Returns the options of `subprocess` that let a program which creates its own sandbox use our guard."""
+    return {"pass_fds": [GUARD[-1].fileno()], "env": os.environ | {VARIABLE: str(GUARD[-1].fileno())}} if GUARD else {}
 
 
 def _guard(connection):

@@ -1,9 +1,10 @@
 """Files that container nodes see on top of the host's /usr, /etc and /var. Nothing is installed into the host."""
+import glob
 import os
 import shutil
 import stat
 
-from harness import BINARIES, REPOSITORY, run
+from harness import BINARIES, REPOSITORY, run, write_file
 
 
 class Layer:
@@ -18,6 +19,32 @@ class Layer:
     def install_lockstep(self, *parts, binaries=BINARIES):
         """Installs the given parts of packaging/install under /usr."""
         run(f"{REPOSITORY}/packaging/install", *parts, env=os.environ | {"DESTDIR": self.path, "PREFIX": "/usr", "LOCKSTEP_BIN": binaries})
+
+    def prepare_for_systemd(self):
+        """Makes the host look like a new installation without Corosync and Pacemaker, on which only the journal and D-Bus start at boot.
+
+        Call it after `install_lockstep`.
+        """
+        # The units were installed in /lib, which is a link to /usr/lib.
+        run("cp", "-a", f"{self.path}/lib", f"{self.path}/usr/")
+        for pattern in ("/etc/systemd/system/*", "/usr/lib/systemd/system/*.wants", "/usr/lib/systemd/system/*.requires",
+                        "/usr/lib/systemd/system-generators/*", "/usr/lib/systemd/system/corosync.service", "/usr/lib/systemd/system/pacemaker.service",
+                        "/etc/init.d/corosync", "/etc/init.d/pacemaker", "/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/lockstep",
+                        "/etc/pacemaker/authkey", "/etc/fstab", "/usr/sbin/policy-rc.d"):
+            for path in glob.glob(pattern):
+                self.hide(path)
+        # An empty file gives each boot a new ID. Without the file, systemd would enable every unit.
+        write_file(f"{self.path}/etc/machine-id", "")
+        write_file(f"{self.path}/etc/systemd/journald.conf", "[Journal]\nStorage=persistent\nReadKMsg=no\nAudit=\n")
+        write_file(f"{self.path}/usr/lib/systemd/system/multi-user.target.d/test.conf",
+                   "[Unit]\nWants=systemd-journald.service systemd-journal-flush.service systemd-sysusers.service dbus.service\n"
+                   "Wants=systemd-tmpfiles-setup.service\n")
+        # Only these directories are the node's own.
+        write_file(f"{self.path}/usr/lib/systemd/system/systemd-tmpfiles-setup.service.d/test.conf",
+                   "[Service]\nExecStart=\nExecStart=systemd-tmpfiles --create --boot --prefix=/run --prefix=/var\n")
+        for unit, target in (("default.target", "/usr/lib/systemd/system/multi-user.target"), ("systemd-journald-audit.socket", "/dev/null"),
+                             ("systemd-remount-fs.service", "/dev/null")):
+            os.symlink(target, self._prepare(f"/usr/lib/systemd/system/{unit}"))
 
     def add(self, source, target):
         shutil.copy(source, self._prepare(target))

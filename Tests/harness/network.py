@@ -43,9 +43,14 @@ class Network:
         """Returns the name of the bridge's end of a node's cable."""
         return f"{self.name}{chr(ord('v') + link)}{self.hosts[node]}"
 
+    def mac(self, node, link):
+        """Returns a MAC address that, as on a real machine, stays the same after a reboot."""
+        return f"52:54:00:00:{link:02x}:{self.hosts[node]:02x}"
+
     def create(self):
         for link in range(self.links):
-            run("ip", "link", "add", "name", self.bridge(link), "up", "type", "bridge")
+            # Without an address of its own, a bridge changes its MAC address when a cable is pulled.
+            run("ip", "link", "add", "name", self.bridge(link), "address", f"52:54:00:00:{link:02x}:fe", "up", "type", "bridge")
         for node in self.hosts:
             self.attach(node)
 
@@ -65,7 +70,8 @@ class Network:
         outside, inside = [f"netns add {namespace}"], ["link set lo up"]
         for link, address in enumerate(self.addresses[node]):
             port = self.port(node, link)
-            outside += [f"link add {port} type veth peer name eth{link} netns {namespace}", f"link set {port} master {self.bridge(link)} up"]
+            outside += [f"link add {port} type veth peer name eth{link} address {self.mac(node, link)} netns {namespace}",
+                        f"link set {port} master {self.bridge(link)} up"]
             inside += [f"address add {address}/24 dev eth{link}", f"link set eth{link} up"]
         run("ip", "-batch", "-", input="\n".join(outside))
         run("ip", "-n", namespace, "-batch", "-", input="\n".join(inside))
@@ -90,8 +96,8 @@ class Network:
 
     # Faults. All cuts are combined into one nftables chain, so they can overlap.
 
-    def set_cable(self, node, is_plugged):
-        run("ip", "link", "set", self.port(node), "up" if is_plugged else "down")
+    def set_cable(self, node, is_plugged, link=0):
+        run("ip", "link", "set", self.port(node, link), "up" if is_plugged else "down")
 
     def cut(self, pairs, percent=100, links=None, passes_arp=False):
         """Drops packets until the returned cut is passed to `restore`."""
@@ -151,9 +157,6 @@ class Network:
 class TapNetwork(Network):
     """A network of virtual machines, which have tap devices instead of namespaces. The host has an address on each link."""
 
-    def mac(self, node, link):
-        return f"52:54:00:00:{link:02x}:{self.hosts[node]:02x}"
-
     def host_address(self, link):
         return next(iter(self.addresses.values()))[link].rpartition(".")[0] + ".254"
 
@@ -161,8 +164,6 @@ class TapNetwork(Network):
         super().create()
         run("ip", "link", "set", "lo", "up")
         for link in range(self.links):
-            # Otherwise, the bridge's MAC address changes when a cable is pulled.
-            run("ip", "link", "set", self.bridge(link), "address", f"52:54:00:00:{link:02x}:fe")
             run("ip", "address", "add", f"{self.host_address(link)}/24", "dev", self.bridge(link))
 
     def attach(self, node):
@@ -175,8 +176,8 @@ class TapNetwork(Network):
         for link in range(self.links):
             run("ip", "link", "delete", self.port(node, link), check=False)
 
-    def set_cable(self, node, is_plugged):
-        run("ip", "link", "set", self.port(node), *(["master", self.bridge()] if is_plugged else ["nomaster"]))
+    def set_cable(self, node, is_plugged, link=0):
+        run("ip", "link", "set", self.port(node, link), *(["master", self.bridge(link)] if is_plugged else ["nomaster"]))
 
 
 def both_ways(some, others):

@@ -67,9 +67,13 @@ class Container(Node):
     pid = None
     _background = ()
 
-    def boot_overlay(self, layer, shared):
-        """Powers the node on with the host's files, a `Layer` on top, and `shared` mounted at /run/lab. No daemon is started."""
-        self._boot(["--mount-proc", f"{HARNESS}/boot-overlay", self.name, self.directory, layer, shared], "run/ready")
+    def boot_overlay(self, layer, shared, has_systemd=False):
+        """Powers the node on with the host's files, a `Layer` on top, and `shared` mounted at /run/lab.
+
+        Without systemd, no daemon is started. With it, the node needs a cgroup, and the layer needs `prepare_for_systemd`.
+        """
+        words = ["--mount-proc", f"{HARNESS}/boot-overlay", self.name, self.directory, layer, shared]
+        self._boot(["--cgroup", *words, "systemd"] if has_systemd else words, "run/ready")
 
     def boot_systemd(self, root):
         """Powers the node on and starts the systemd that is installed below `root`."""

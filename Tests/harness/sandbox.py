@@ -4,27 +4,39 @@ import glob
 import os
 import signal
 import sys
+import tempfile
 import traceback
 
-from harness import freeze_guard, run
+from harness import BINARIES, REPOSITORY, cgroup, freeze_guard, read_file, run, write_file
 
 LIBC = ctypes.CDLL(None, use_errno=True)
-CLONE_NEWNS, CLONE_NEWPID, CLONE_NEWNET = 0x00020000, 0x20000000, 0x40000000
+CLONE_NEWNS, CLONE_NEWCGROUP, CLONE_NEWIPC, CLONE_NEWPID, CLONE_NEWNET = 0x00020000, 0x02000000, 0x08000000, 0x20000000, 0x40000000
 PR_SET_PDEATHSIG, PR_CAPBSET_DROP = 1, 24
 CAP_SYS_BOOT, CAP_SYS_TIME = 22, 25
+# The host's network namespace, through which a test with a private /tmp can reach the package mirror.
+HOST_NETWORK = "/run/host-network"
 
 
-def run_in_sandbox(work, tmpfs=None, allows_reboot=False):
+def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None):
     """Calls `work()` in a process with its own network, mounts and process IDs, and returns its result as an exit status.
 
     The directory `tmpfs` is backed by memory. With `allows_reboot`, containers may call reboot(2), which only ends the container.
+
+    With `tmp`, the sandbox stands in for a whole host: that directory is its /tmp, and it also has its own /dev/shm, cgroups and loopback.
     """
+    group = tmp and tempfile.mkdtemp(prefix="lockstep-test.", dir=cgroup.systemd_hierarchy())
+    host_network, resolver = os.open("/proc/self/ns/net", os.O_RDONLY), read_file("/etc/resolv.conf")
+
     def begin():
         os.setsid()
         signal.signal(signal.SIGINT, signal.SIG_DFL)
         _protect_host(allows_reboot)
         if tmpfs:
             run("mount", "-t", "tmpfs", "tmpfs", tmpfs)
+        if tmp:
+            _replace_cgroups(group)
+            _replace_temporary_directories(tmp)
+            _set_up_network(host_network, resolver)
         return work() or 0
 
     sys.stdout.flush()
@@ -38,6 +50,10 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False):
         os.kill(guard, signal.SIGKILL)
         os.waitpid(guard, 0)
         raise
+    finally:
+        os.close(host_network)
+        if group:
+            cgroup.remove_tree(group)
 
 
 def _dying_with_parent(work):
@@ -54,13 +70,17 @@ def _dying_with_parent(work):
 
 def _enter(work):
     guard = freeze_guard.start()
-    if LIBC.unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWNET) != 0:
-        raise OSError(ctypes.get_errno(), "cannot create namespaces")
+    _unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWNET)
     init = os.fork()
     if init == 0:
         os._exit(_dying_with_parent(lambda: _act_as_init(work)))
     guard.close()
     return os.waitstatus_to_exitcode(os.waitpid(init, 0)[1]) & 0xFF
+
+
+def _unshare(flags):
+    if LIBC.unshare(flags) != 0:
+        raise OSError(ctypes.get_errno(), "cannot create namespaces")
 
 
 def _act_as_init(work):
@@ -84,3 +104,41 @@ def _protect_host(allows_reboot):
     LIBC.prctl(PR_CAPBSET_DROP, CAP_SYS_TIME)
     if not allows_reboot:
         LIBC.prctl(PR_CAPBSET_DROP, CAP_SYS_BOOT)
+
+
+def _bind(descriptor, target):
+    """Mounts an open file or directory, which may no longer have a path."""
+    run("mount", "--no-canonicalize", "--rbind", f"/proc/self/fd/{descriptor}", target, pass_fds=[descriptor])
+
+
+def _replace_cgroups(group):
+    os.chmod(group, 0o755)
+    write_file(f"{group}/cgroup.procs", "0")
+    _unshare(CLONE_NEWCGROUP)
+    run("mount", "--bind", group, cgroup.systemd_hierarchy())
+
+
+def _replace_temporary_directories(tmp):
+    """The checkout, and directories that LOCKSTEP_ variables name, stay visible even if they are below /tmp."""
+    needed = {REPOSITORY, BINARIES, *(value for name, value in os.environ.items() if name.startswith("LOCKSTEP_"))}
+    hidden = {path: os.open(path, os.O_PATH) for path in sorted(needed) if path.startswith("/tmp/") and os.path.isdir(path)}
+    os.mkdir(tmp)
+    os.chmod(tmp, 0o1777)
+    run("mount", "--bind", tmp, "/tmp")
+    for path, descriptor in hidden.items():
+        if not os.path.exists(path):
+            os.makedirs(path)
+            _bind(descriptor, path)
+    os.environ.pop("TMPDIR", None)
+    tempfile.tempdir = None
+    run("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
+    os.mkdir("/run/lock")
+
+
+def _set_up_network(host_network, resolver):
+    run("ip", "link", "set", "lo", "up")
+    write_file(HOST_NETWORK, "")
+    _bind(host_network, HOST_NETWORK)
+    # With systemd-resolved, this is a link into the host's /run.
+    if (path := os.path.realpath("/etc/resolv.conf")).startswith("/run/"):
+        write_file(path, resolver)

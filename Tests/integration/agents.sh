@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks our agents as the daemon would call them: meta-data, parameters, life cycle, exit codes.
-#   Tests/integration/agents.sh          all of them
+# pytest: offline
 set -u
 cd "$(dirname "$0")/../.." || exit
 agents=$PWD/resource-agents/lockstep

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Follows docs/how-to/backup.md: undoes a change, restores a configuration, and rebuilds a cluster whose disks were all lost.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=../harness/guide-nodes.sh
 . "$(dirname "$0")/../harness/guide-nodes.sh"
 need /usr/lib/ocf/resource.d/heartbeat/Dummy

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Compares iso8601, crm_error, crm_rule, crm_verify and the upgrade of old CIBs with Pacemaker's tools on generated input, and tries every
 # command name under which lockstep is installed.
+# pytest: offline
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need awk bzip2 cibadmin crm_error crm_rule crm_simulate crm_verify iso8601
@@ -19,16 +20,23 @@ compare() {
     "$program" "$@" >"$scratch/theirs" 2>&1 || status=$?
     (exec -a "$program" "$ours/$program" "$@") >"$scratch/mine" 2>&1 || our_status=$?
     sed -i -E '/^crm_verify: (warning|error): /d' "$scratch/mine"
-    # These options were added after Pacemaker 2.1.5. The test current-tools covers them.
-    case $program in
-    crm_verify) sed -i '/^  -q, --quiet /d' "$scratch/mine" ;;
-    iso8601) sed -i '/^  --help-output /d; /^Output Options:/,/^$/d' "$scratch/mine" ;;
-    esac
+    # The second line of the version names the authors.
+    sed -i '/^Written by /d' "$scratch/theirs" "$scratch/mine"
     if [ "$status" != "$our_status" ] || ! cmp -s "$scratch/theirs" "$scratch/mine"; then
         fail "$program $*: $(printf '\ntheirs (%s):\n%s\nours (%s):\n%s' \
             "$status" "$(cat "$scratch/theirs")" "$our_status" "$(cat "$scratch/mine")")"
     fi
 }
+
+# compare_help PROGRAM OPTION: the help lists every option that Pacemaker's lists. The descriptions are our own (see own-wording.sh).
+compare_help() {
+    local missing
+    "$1" "$2" >"$scratch/theirs" || fail "Pacemaker's $* failed"
+    "$ours/$1" "$2" >"$scratch/mine" || fail "$* failed"
+    missing=$(comm -23 <(option_names "$scratch/theirs") <(option_names "$scratch/mine"))
+    [ -z "$missing" ] || fail "$* does not list: $missing"
+}
+option_names() { grep -oE '^  (-., )?--[a-z-]+' "$1" | sort; }
 
 # A program that is called by an unknown name acts as the shell and offers commands.
 for name in $names; do
@@ -72,7 +80,7 @@ while IFS= read -r line; do
     IFS=$'\t' read -ra words <<<"$line"
     compare iso8601 "${words[@]}"
 done <"$scratch/dates"
-for word in --help --help-all -q -d '-d soon' '-D PX' '-p 2005-040'; do
+for word in -q -d '-d soon' '-D PX' '-p 2005-040'; do
     # shellcheck disable=SC2086
     compare iso8601 $word
 done
@@ -127,7 +135,6 @@ verify "$off" '' '<rsc_location id="l" rsc-pattern="(" node="n1" score="1"/>'
 verify "$off" '' '<rsc_location id="k" rsc="p" node="n1" score="1"/><rsc_location id="l" rsc="k" node="n1" score="1"/>'
 verify "$off" '' '<rsc_ticket id="t" ticket="T" rsc="p" loss-policy="fence"/>'
 verify "$off" '' '<rsc_order id="o1" first="p" then="p" score="5"/>'
-compare crm_verify --help
 compare crm_verify
 compare crm_verify -x /nonexistent
 compare crm_verify -X '<a/>'
@@ -165,7 +172,8 @@ done
 
 # What every tool answers about itself.
 for program in crm_simulate crm_verify crm_rule iso8601; do
-    for word in --version --help-all '-?' --bogus -Z; do compare "$program" "$word"; done
+    for word in --help --help-all '-?'; do compare_help "$program" "$word"; done
+    for word in --version --bogus -Z; do compare "$program" "$word"; done
     [ $program = iso8601 ] || compare "$program" --output-as=bogus
 done
 for program in attrd_updater crm_attribute crm_diff crm_error crm_mon crm_node crm_resource crm_ticket crmadmin stonith_admin; do

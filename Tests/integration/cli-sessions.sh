@@ -1,6 +1,7 @@
 #!/bin/bash
 # Runs crmsh and pcs sessions on Lockstep's tools, and on our own crm shell. Each command must have the same exit status and resulting
 # configuration as on Debian's Pacemaker. Debian's tools and ours must also answer the same queries identically.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Follows docs/how-to/cron-locks.md with Debian's cron. It takes over two minutes, because cron starts jobs only once a minute.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=../harness/guide-nodes.sh
 . "$(dirname "$0")/../harness/guide-nodes.sh"
 need cron

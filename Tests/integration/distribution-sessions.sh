@@ -4,6 +4,7 @@
 #
 # SUITES, SIDES and SESSIONS override the releases, the sides of compare-sessions and the session files. KEEP names a directory for the
 # transcripts.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
 . "$(dirname "$0")/../harness/debian-nodes.sh"
 clusterctl network "$bridge" 10.77.0 n1 n2

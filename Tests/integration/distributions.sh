@@ -2,6 +2,7 @@
 # Tests the same package files on Debian 12, 13 and testing (SUITES overrides the list), with each release's own pcs, crmsh and DLM.
 #   1. On systems that never had Pacemaker, a pair forms and fails over.
 #   2. Beside a running Pacemaker, installing Lockstep changes nothing. Once Lockstep runs the cluster, it has Pacemaker's unit names.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
 . "$(dirname "$0")/../harness/debian-nodes.sh"
 clusterctl network "$bridge" 10.0.0 alpha beta

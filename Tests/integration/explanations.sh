@@ -1,6 +1,7 @@
 #!/bin/bash
 # Every action in the recorded cases has a reason, and removing what `lockstep explain` calls decisive does change the decision.
 # EXPLANATIONS=all tries the constraints of all cases, which takes a few minutes.
+# pytest: recorded timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_cases scheduler-cases/xml

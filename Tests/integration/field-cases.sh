@@ -1,5 +1,6 @@
 #!/bin/bash
 # Runs the cases from the field study that no scenario or other integration test covers. FIELD_CASES='*' runs all of them.
+# pytest: recorded timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

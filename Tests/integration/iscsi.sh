@@ -1,6 +1,7 @@
 #!/bin/bash
 # An iSCSI target with a LUN on a shared file system and a virtual IP address, as in the public guides. It is moved, and recovers from a node
 # failure, while a client polls it.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need tgtd tgtadm iscsi-inq iscsi-readcapacity16 /usr/lib/ocf/resource.d/heartbeat/{iSCSITarget,iSCSILogicalUnit,Filesystem,IPaddr2}

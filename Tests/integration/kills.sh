@@ -4,7 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 kills=${KILLS:-4}
-RANDOM=${SEED:-$$}
+RANDOM=${SEED:-$RANDOM}
 
 write_configuration n1=127.65.2.1 n2=127.65.2.2
 start_pair

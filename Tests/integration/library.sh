@@ -2,7 +2,7 @@
 # Shared by all integration tests: a scratch directory, nodes (through Tests/harness/clusterctl), polling, and cleanup.
 #
 # A test is a script that sources this file and exits 0 on success. `skip REASON` ends it as skipped. A test that passed only on a second
-# try calls `flaky REASON`.
+# try calls `flaky REASON`. Write new tests in Python instead; see docs/development/testing.md.
 
 set -eu
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -15,6 +15,8 @@ chmod 755 "$scratch"
 bridge=lst$$
 # Additional lockstepd options for start_node.
 daemon_options=()
+# The host's network namespace. This file exists only under pytest (Tests/harness/sandbox.py).
+host_network=/run/host-network
 
 skip() {
     echo "skipped: $*"
@@ -46,6 +48,9 @@ need() {
 # need_cases PATH: skips the test unless PATH exists in $LOCKSTEP_CASES, the directory of recorded cases.
 need_cases() { [ -e "${LOCKSTEP_CASES:-/nonexistent}/$1" ] || skip "$1 was not found; run: make test-recorded CASES=DIRECTORY"; }
 
+# with_mirror COMMAND...: runs a command in the host's network, where it can download packages.
+with_mirror() { if [ -e $host_network ]; then nsenter --net=$host_network "$@"; else "$@"; fi; }
+
 clusterctl() { LOCKSTEP_BIN=$bin "$top/Tests/harness/clusterctl" "$scratch" "$@"; }
 
 # processes_of DIRECTORY: prints the PIDs of the node that lives in that directory.
@@ -59,7 +64,8 @@ is_quorate() { in_node "${1:-n1}" corosync-quorumtool -s 2>/dev/null | grep -q '
 
 clean_up() {
     clusterctl destroy
-    rm -rf "$scratch"
+    # pytest gives each test its own /tmp, and keeps it if the test has failed.
+    [ -e "$host_network" ] || rm -rf "$scratch"
 }
 trap clean_up EXIT
 trap 'exit 130' INT TERM

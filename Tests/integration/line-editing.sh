@@ -1,5 +1,6 @@
 #!/bin/bash
 # Tests the interactive shell on a real terminal: completion, history, search, Ctrl-C, pasted lines, and the next session.
+# pytest: offline
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need tmux /usr/lib/ocf/resource.d/heartbeat/IPaddr2

@@ -3,7 +3,7 @@
 # grow, and every node gets the lock again afterwards. ROUNDS=N failures on each cluster (2); SEED=N chooses the nodes; TOKEN_TIMEOUT=MS (500).
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-rounds=${ROUNDS:-2} seed=${SEED:-$$}
+rounds=${ROUNDS:-2} seed=${SEED:-$RANDOM}
 RANDOM=$seed
 need cc
 make_namespaces n1 n2 n3

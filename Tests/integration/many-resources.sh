@@ -1,5 +1,6 @@
 #!/bin/bash
 # A pair with RESOURCES (5000) resources survives the loss and the return of each node.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 count=${RESOURCES:-5000}

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Interrupts `cluster migrate` in both directions: by killing it at every step, by cutting its SSH connection, and by powering off nodes.
 # To test only one Debian release, set SUITES.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=../harness/migration-pair.sh
 . "$(dirname "$0")/../harness/migration-pair.sh"
 

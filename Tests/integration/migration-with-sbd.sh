@@ -1,5 +1,6 @@
 #!/bin/bash
 # Migrates a pair with an SBD disk and a quorum device to Lockstep and back. There is no watchdog device; sbd would reset a node itself.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=../harness/migration-pair.sh
 . "$(dirname "$0")/../harness/migration-pair.sh"
 

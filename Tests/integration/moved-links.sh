@@ -1,6 +1,7 @@
 #!/bin/bash
 # Addresses, ports, links and keys change in corosync.conf, and the nodes reload it seconds apart, in varying order or all at once. The ring
 # survives, no node is fenced, and a killed daemon is still detected at once.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Checks that tools/packages names the missing packages on distributions without APT. Their package databases are simulated.
+# pytest: offline
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 for program in rpm pacman; do

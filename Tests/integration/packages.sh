@@ -20,7 +20,7 @@ count=$(setup_commands "With a witness" | wc -l)
 [[ "$count" =~ ^[1-6]$ ]] || fail "the README needs $count commands for a protected service"
 
 # Prepare Debian while the packages are built.
-"$top/Tests/harness/debian-tree" bookworm >/dev/null 2>&1 &
+with_mirror "$top/Tests/harness/debian-tree" bookworm >/dev/null 2>&1 &
 build_packages
 use_debian bookworm
 lintian --fail-on error,warning "$packages"/*.changes >"$scratch/lintian.log" 2>&1 &
@@ -162,7 +162,7 @@ inside() { at gamma "$@"; }
 install() { apt_get gamma "$@"; }
 files() { inside find / -xdev -path /root -prune -o -path /var/cache -prune -o -path /tmp -prune -o -print | sort; }
 # Install the dependencies first, because they stay when the packages are removed.
-install_packages gamma libknet1 libmicrohttpd12 libstonithd26 libxml2 pacemaker-common pacemaker-resource-agents
+install_packages gamma libjansson4 libknet1 libmicrohttpd12 libstonithd26 libxml2 pacemaker-common pacemaker-resource-agents
 files >"$scratch/before"
 
 # After installation, the daemon stays disabled until it is configured.

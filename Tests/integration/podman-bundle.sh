@@ -1,6 +1,7 @@
 #!/bin/bash
 # A bundle runs in real podman containers. Its primitive is managed through pacemaker-remoted in the container. The cluster recovers it when
 # the container is killed, and moves it to the other node. The image is built from Debian packages, without a registry.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
@@ -9,7 +10,7 @@ need unshare nsenter podman crun iptables mmdebstrap /usr/lib/podman/netavark /u
 make_layer
 mkdir -p "$scratch/shared" "$layer"/etc/{containers,pacemaker}
 image=$scratch/shared/image
-mmdebstrap --quiet --variant=extract --include=pacemaker-remote,pacemaker-resource-agents,base-files,bash,coreutils,dash,grep,mawk,sed \
+with_mirror mmdebstrap --quiet --variant=extract --include=pacemaker-remote,pacemaker-resource-agents,base-files,bash,coreutils,dash,grep,mawk,sed \
     bookworm "$image" >"$scratch/image.log" 2>&1 || skip "the image cannot be built: $(tail -n 1 "$scratch/image.log")"
 # The packages are only unpacked, so the accounts that they would create are missing.
 printf 'root:x:0:0::/root:/bin/sh\nhacluster:x:189:189::/:/bin/false\n' >"$image/etc/passwd"

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Follows docs/how-to/postgresql.md with Debian's unmodified packages: a switchover, a failure of the primary, and its return as a standby,
 # while a client keeps inserting rows.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=../harness/guide-nodes.sh
 . "$(dirname "$0")/../harness/guide-nodes.sh"
 need /usr/lib/ocf/resource.d/heartbeat/{pgsqlms,IPaddr2} pg_createcluster

@@ -3,6 +3,7 @@
 # restarting its resource; a build with no version in common is turned away while the other node keeps working.
 #
 # The other builds are made from a copy of these sources, in which the next version has another message format.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need swift curl /usr/lib/ocf/resource.d/pacemaker/Dummy

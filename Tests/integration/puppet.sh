@@ -1,6 +1,7 @@
 #!/bin/bash
 # Debian's unmodified Puppet corosync module creates, changes and removes options, resources and constraints on a pair: once with
 # Pacemaker and crmsh, and once with Lockstep alone. The configurations must be equal, and every second run must change nothing.
+# pytest: long timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

@@ -1,6 +1,7 @@
 #!/bin/bash
 # `crm cluster init qdevice` sets up Debian's corosync-qnetd and corosync-qdevice with TLS while a resource keeps running, and
 # `crm cluster remove --qdevice` undoes that. Every failed attempt must leave the nodes as they were.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need_root

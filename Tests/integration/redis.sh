@@ -1,6 +1,7 @@
 #!/bin/bash
 # Replicated Redis with Debian's agent, which stores the primary's name in its own property set and promotion scores in node attributes: a
 # switchover, a failure of the primary, and its return, while a client increments a counter.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need redis-server redis-cli /usr/lib/ocf/resource.d/heartbeat/{redis,IPaddr2}

@@ -8,7 +8,7 @@ need unshare attrd_updater crm_attribute crm_node /usr/lib/ocf/resource.d/pacema
 remoted=$(command -v pacemaker-remoted || true)
 if [ -z "$remoted" ]; then
     # The package cannot be installed alongside pacemaker: its program is taken out of it.
-    (cd "$scratch" && apt-get download pacemaker-remote && dpkg-deb -x pacemaker-remote_*.deb package) >"$scratch/download" 2>&1 ||
+    (cd "$scratch" && with_mirror apt-get download pacemaker-remote && dpkg-deb -x pacemaker-remote_*.deb package) >"$scratch/download" 2>&1 ||
         skip "package pacemaker-remote is not installed, and cannot be downloaded"
     remoted=$scratch/package/usr/sbin/pacemaker-remoted
 fi

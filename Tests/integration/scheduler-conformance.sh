@@ -1,5 +1,6 @@
 #!/bin/bash
 # The scheduler reproduces every decision, summary, graph and score of the recorded cases.
+# pytest: recorded timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_cases bin/scheduler-conformance

@@ -1,5 +1,6 @@
 #!/bin/bash
 # For generated CIBs, the scheduler decides the same as Debian's crm_simulate 2.1.5, except for the known differences.
+# pytest: offline
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need crm_simulate "$bin/lockstep-cib-generator"

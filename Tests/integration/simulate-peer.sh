@@ -1,5 +1,6 @@
 #!/bin/bash
 # crm_simulate prints and writes the same as Pacemaker's for our own CIBs, with many combinations of options.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need crm_simulate python3

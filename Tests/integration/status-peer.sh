@@ -1,5 +1,6 @@
 #!/bin/bash
 # crm_mon prints the same as Pacemaker's for our own CIBs, with many combinations of options.
+# pytest: offline
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need /usr/sbin/crm_mon python3 xmllint

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Lockstep's tools have the options, XML output, exit codes and error phrases of the installed Pacemaker and Corosync.
+# pytest: offline
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

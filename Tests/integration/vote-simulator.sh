@@ -1,5 +1,6 @@
 #!/bin/bash
 # Lockstep's corosync-vqsim and Debian's report the same quorum decisions for the same configurations and commands.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # The web UI stays usable with 500 resources, by keyboard and at phone width. The cluster has a witness, whose health the web UI shows.
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=web-library.bash
 . "$(dirname "$0")/web-library.bash"
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Two nodes on a network with 5 % loss, 40 ms delay and 20 ms jitter keep their ring, with default timeouts.
 # WIDE_AREA_SECONDS=N lets it last (25); LOSS=N loses so many of a hundred packets (5).
+# pytest: long
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need python3

@@ -1,3 +1,3 @@
 #!/bin/bash
 # A pair with a witness and simulated watchdogs survives failures, and never runs its resource twice. See witness-failures.py.
-exec "$(dirname "$0")/witness-failures.py" --rounds "${ROUNDS:-2}" --seed "${SEED:-$$}"
+exec "$(dirname "$0")/witness-failures.py" --rounds "${ROUNDS:-2}" --seed "${SEED:-$RANDOM}"

@@ -4,10 +4,9 @@ import contextlib
 import re
 from xml.etree import ElementTree
 
-import bmc
-from checks import Failure, expect, wait_for
-from harness import run, write_file
-from machine import Machine
+from checks import Failure, expect, note, wait_for
+from harness import bmc, run, write_file
+from machine import MANAGEMENT, Machine
 from observers import AddressObserver
 
 
@@ -21,8 +20,11 @@ class Pair:
         self.address = AddressObserver(network)
         self._answers = ["[Y/n]=", "(y/n)=y", "[y/n]=y", "[fingerprint])?=yes", "name:=" + bmc.USER, "passphrase:=" + bmc.PASSWORD,
                          "Fence agent:=fence_ipmilan", "[fence_virsh]:=fence_ipmilan",
-                         *(f"for {node.name}:={bmc.BMC(node, network).address}" for node in self.nodes)]
+                         *(f"for {node.name}:={self._add_bmc(node).address}" for node in self.nodes)]
         self._disks = {"/dev/sdb": hypervisor.disks[1], "/dev/sdc": hypervisor.disks[2]}
+
+    def _add_bmc(self, node):
+        return bmc.BMC(node, f"10.0.9.{100 + node.number}", self.network.bridge(MANAGEMENT), lambda command: note(f"  BMC of {node.name}: power {command}"))
 
     def peer(self, node):
         return self.beta if node is self.alpha else self.alpha

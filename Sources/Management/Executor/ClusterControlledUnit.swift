@@ -11,6 +11,7 @@ enum ClusterControlledUnit {
     static let start =
         find + """
             if [ ! -e "$directory/50-lockstep.conf" ]; then
+                umask 022 # systemd warns about a drop-in that other users cannot read.
                 mkdir -p "$directory" && printf '%s\\n' '# Present while the cluster manages this unit.' '[Unit]' 'Before=lockstepd.service' \\
                     '[Service]' 'Restart=no' >"$directory/50-lockstep.conf" && "$program" daemon-reload
             fi

@@ -1,0 +1,36 @@
+"""The fixtures of the Python tests. They need no cleanup, because each test runs in its own sandbox (pytest_isolation.py)."""
+import shutil
+import tempfile
+
+import pytest
+
+from harness.lab import Lab
+from harness.layer import Layer
+
+
+@pytest.fixture
+def start_lab(request):
+    """A function that takes a number of hosts and returns a `Lab`. Their journals are saved with the logs of the test."""
+    for program in ("/lib/systemd/systemd", "dbus-daemon", "fence_ipmilan", "ipmi_sim", "ipmitool", "nft", "socat"):
+        if not shutil.which(program):
+            pytest.skip(f"{program} is not installed; run: tools/packages test")
+
+    def start(count=2):
+        directory = tempfile.mkdtemp(prefix="lab.")
+        layer = Layer(f"{directory}/layer")
+        layer.install_lockstep("node", "names")
+        layer.prepare_for_systemd()
+        lab = Lab(directory, layer, count)
+        request.addfinalizer(lambda: lab.save_journals(request.node.log_directory))
+        return lab
+
+    return start
+
+
+@pytest.fixture
+def pair(start_lab):
+    """A `Lab` of two hosts after `crm cluster init`, `crm cluster join` and `crm fencing setup`."""
+    lab = start_lab(2)
+    lab.form_cluster()
+    lab.set_up_fencing()
+    return lab

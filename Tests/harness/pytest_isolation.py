@@ -1,0 +1,80 @@
+"""A pytest plugin that runs each test, including its fixtures, in a sandbox of its own, so that tests can run at the same time.
+
+A test's /tmp is below `item.log_directory`, which is kept if the test fails or is flaky. What a test leaves running ends with the sandbox.
+"""
+import contextlib
+import fcntl
+import json
+import os
+import re
+import shutil
+import time
+from pathlib import Path
+
+import pytest
+from _pytest.runner import runtestprotocol  # pytest has no public way to run a test without reporting it.
+
+from harness import REPOSITORY, read_file
+from harness.sandbox import run_in_sandbox
+
+LOGS = Path(REPOSITORY, ".build/test-logs")
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True, specname="pytest_runtest_protocol")
+def pytest_wait_for_lane(item):
+    """Lets a serial test run alone. This wraps the timeout, so waiting does not count towards it."""
+    LOGS.mkdir(parents=True, exist_ok=True)
+    with open(LOGS / ".lane", "w") as lane:
+        fcntl.flock(lane, fcntl.LOCK_EX if item.get_closest_marker("serial") else fcntl.LOCK_SH)
+        yield
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_protocol(item):
+    item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
+    item.log_directory = LOGS / re.sub(r"[^\w.-]+", "-", item.name).strip("-")
+    shutil.rmtree(item.log_directory, ignore_errors=True)
+    item.log_directory.mkdir()
+    reports = _run_isolated(item) if os.geteuid() == 0 else runtestprotocol(item, log=False)
+    for report in reports:
+        if report.failed:
+            if lines := read_file(item.log_directory / "output.log").splitlines():
+                report.sections.append(("output", "\n".join(lines[-200:])))
+            report.sections.append(("logs", f"The test's files are in {item.log_directory}"))
+        item.ihook.pytest_runtest_logreport(report=report)
+    if not any(report.failed or "flaky" in dict(report.user_properties) for report in reports):
+        shutil.rmtree(item.log_directory, ignore_errors=True)
+    item.ihook.pytest_runtest_logfinish(nodeid=item.nodeid, location=item.location)
+    return True
+
+
+def pytest_runtest_setup(item):
+    if os.geteuid() != 0 and not item.get_closest_marker("offline"):
+        pytest.skip("network namespaces require root")
+
+
+def _run_isolated(item):
+    """Returns the test's reports, or that of a failure if it timed out or its process died."""
+    config, file, begin = item.config, item.log_directory / "reports.json", time.monotonic()
+
+    def work():
+        reports = runtestprotocol(item, log=False)
+        file.write_text(json.dumps([config.hook.pytest_report_to_serializable(config=config, report=report) for report in reports]))
+
+    try:
+        problem = f"the test's process exited with status {run_in_sandbox(work, allows_reboot=True, tmp=item.log_directory / 'tmp')}"
+    except pytest.fail.Exception as timeout:
+        problem = str(timeout)
+    with contextlib.suppress(FileNotFoundError):
+        return [_restore(config, report) for report in json.loads(file.read_text())]
+    return [pytest.TestReport(item.nodeid, item.location, {}, outcome, text, when, duration=duration)
+            for when, outcome, text, duration in (("call", "failed", problem, time.monotonic() - begin), ("teardown", "passed", None, 0))]
+
+
+def _restore(config, data):
+    report = config.hook.pytest_report_from_serializable(config=config, data=data)
+    # pytest insists on tuples, which JSON turns into lists.
+    report.location = tuple(report.location)
+    if isinstance(report.longrepr, list):
+        report.longrepr = tuple(report.longrepr)
+    return report
