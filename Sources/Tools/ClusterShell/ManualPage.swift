@@ -58,7 +58,7 @@ struct ManualPage {
         }
     }
 
-    /// Returns whether the line is a few words ending in a colon, such as `Help Options:`.
+    /// Returns whether the line is a few words ending in a colon, such as `Files to save:`.
     private static func isHeading(_ line: String) -> Bool {
         !line.hasPrefix(" ") && line.hasSuffix(":") && line.split(separator: " ").count < 5
     }
@@ -91,6 +91,8 @@ let manualCommand = Command("__man", "Print a manual page", words: [.anything]) 
     guard let name = arguments.word(0) else { return session.console.write(manual(session)) }
     var lines: [String] = []
     while let line = session.console.readLine() { lines.append(line) }
+    // ArgumentParser puts a label before the first sentence.
+    if let first = lines.first { lines[0] = String(first.trimmingPrefix("OVERVIEW: ")) }
     // For a program that is not in the command tables, use the first sentence of its help as the summary.
     let sentence = lines.first { $0.hasSuffix(".") && !$0.hasPrefix(" ") }.map { String($0.dropLast()) }
     let summary =

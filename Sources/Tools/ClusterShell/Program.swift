@@ -37,15 +37,11 @@ package func runProgram(
     return runCommandLine(Array(arguments.dropFirst()), session, asCrmsh: name == "crm")
 }
 
-private func standardConsole(
-    _ environment: [String: String], _ arguments: [String], _ streams: StandardStreams
-) -> Console {
-    let isTerminal = isatty(STDOUT_FILENO) == 1 && isatty(STDIN_FILENO) == 1
-    var usesColor = isatty(STDOUT_FILENO) == 1 && environment["NO_COLOR"] == nil && environment["TERM"] != "dumb"
-    // Determine color use before parsing, so that it also applies to parse errors.
-    for (index, word) in arguments.enumerated() {
-        let next = index + 1 < arguments.count ? arguments[index + 1] : ""
-        switch (word, next) {
+/// Returns whether the command line turns color on or off, or `nil` if it does neither.
+func requestedColorUse(in arguments: [String]) -> Bool? {
+    var usesColor: Bool?
+    for (word, next) in zip(arguments, arguments.dropFirst() + [""]) {
+        switch (word.replacing("--colour", with: "--color"), next) {
         case ("--color=always", _), ("--color", "always"), ("-D", "color-always"): usesColor = true
         case ("--color=never", _), ("--color", "never"), ("-D", "plain"), ("--display", "plain"),
             ("--display=plain", _):
@@ -53,6 +49,17 @@ private func standardConsole(
         default: break
         }
     }
+    return usesColor
+}
+
+private func standardConsole(
+    _ environment: [String: String], _ arguments: [String], _ streams: StandardStreams
+) -> Console {
+    let isTerminal = isatty(STDOUT_FILENO) == 1 && isatty(STDIN_FILENO) == 1
+    // Determine color use before parsing, so that it also applies to parse errors.
+    let usesColor =
+        requestedColorUse(in: arguments)
+        ?? (isatty(STDOUT_FILENO) == 1 && environment["NO_COLOR"] == nil && environment["TERM"] != "dumb")
     let lines = ShellLineReader(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
     // Prompt on standard error, because standard output may be redirected.
     let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }

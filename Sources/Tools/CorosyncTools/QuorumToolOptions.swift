@@ -88,7 +88,7 @@ struct QuorumToolOptions {
           -s             show quorum status, votes and members (the default)
           -l             list only the members
           -m             monitor quorum status and show it after every change
-          -a             show all names or addresses of each node
+          -a             include every link of each node, not only the first
           -i             show addresses instead of names
           -H             show node IDs in hexadecimal
           -o <a|n|i>     sort members by address (as delivered), name or node ID
@@ -96,7 +96,7 @@ struct QuorumToolOptions {
           -e <expected>  set the cluster's expected votes (*)
           -v <votes>     set a node's votes (*)
           -n <nodeid>    the node that -v applies to (default: this node)
-          -f             forcibly unregister the quorum device (*)
+          -f             drop the quorum device and its votes (*)
           -h             show this help
           -V             show the version
 

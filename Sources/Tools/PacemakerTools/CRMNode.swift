@@ -14,7 +14,7 @@ let crmNodeProgram = Command(
     options: [
         CommandOption("name", "n", "Show this node's name"), CommandOption("cluster-id", "i", "Show this node's ID"),
         CommandOption("list", "l", "List all nodes with ID, name and state"),
-        CommandOption("partition", "p", "List the members of this partition"),
+        CommandOption("partition", "p", "List the nodes in this node's partition"),
         CommandOption("quorum", "q", "Print 1 if this partition has quorum, otherwise 0"),
         CommandOption("name-for-id", "N", value: "ID", "Show the name of the node with this ID"),
         CommandOption("remove", "R", value: "NAME", "Permanently remove a node from the CIB"),

@@ -47,7 +47,7 @@ let crmResourceProgram = Command(
         CommandOption("cleanup", "C", "Clear the resource's failures"),
         CommandOption("refresh", "R", "Clear its history and probe again"),
         CommandOption("move", "M", "Move the resource to node -N, or off its current node"),
-        CommandOption("ban", "B", "Ban the resource from a node"),
+        CommandOption("ban", "B", "Keep the resource off a node"),
         CommandOption("clear", "U", "Remove the constraints created by -M and -B"),
         CommandOption("lifetime", "u", value: "TIME", "Lifetime of -M and -B constraints, such as PT1H"),
         CommandOption("promoted", "With -M or -B: apply to the promoted role only"),

@@ -94,7 +94,7 @@ private func readArguments(
     }
     var arguments = Arguments(words: [])
     // Also accept Lockstep's global options, such as `--root` and `--file`.
-    let options = program.options + globalOptions.filter { $0.long != "help" }
+    let options = program.options + acceptedGlobalOptions.filter { $0.long != "help" }
     let found: RemainingArguments
     do throws(UsageFailure) {
         found = try readOptions(words, options, helpTopics: ["all"]) { option, value, _ in

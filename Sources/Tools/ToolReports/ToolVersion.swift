@@ -6,7 +6,7 @@ internal import XMLTree
 package enum ToolVersion {
     package static let program = "Pacemaker"
     package static let number = compatiblePacemakerVersion
-    package static let author = "Andrew Beekhof and the Pacemaker project contributors"
+    package static let author = "the authors of Lockstep"
     package static let build = "lockstep"
     /// The Pacemaker features that Lockstep supports, under Pacemaker's names.
     package static let features = ["cibsecrets", "corosync-ge-2", "monotonic", "remote", "systemd"]

@@ -67,10 +67,10 @@ extension OptionTable {
             for: "Whether all resources are stopped"),
         .init(
             "stop-removed-resources", .flag, "true", formerly: ["stop-orphan-resources"],
-            for: "Whether resources that were removed from the configuration are stopped"),
+            for: "Whether deleting a resource from the CIB also stops it"),
         .init(
             "cancel-removed-actions", .flag, "true", formerly: ["stop-orphan-actions"],
-            for: "Whether recurring operations that were removed from the configuration are cancelled"),
+            for: "Whether deleting a recurring operation from the CIB also cancels it"),
         .init(
             "remove-after-stop", .flag, "false",
             for: "Ignored: the history of a stopped resource is always kept"),
@@ -168,7 +168,7 @@ extension OptionTable {
     package static let storeOptions: [ConfigurationOption] = [
         .init(
             "enable-acl", .flag, "false",
-            for: "Whether ACLs are enforced for users other than root and hacluster"),
+            for: "Whether ACLs are enforced; they never restrict root or hacluster"),
         .init(
             "cluster-ipc-limit", .number, "500",
             for: "Ignored: the limit for slow clients is not configurable"),

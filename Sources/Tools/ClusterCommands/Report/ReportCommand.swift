@@ -21,7 +21,7 @@ package let reportCommand = Command(
 ///
 /// - Source: crm_report(8) of Pacemaker 2.1.5.
 package let crmReportProgram = Command(
-    "crm_report", "Create archive of everything needed when reporting cluster problems",
+    "crm_report", "Collect the nodes' logs, configuration and state for a bug report",
     usage: ["-f TIME [-t TIME] [DEST]"],
     options: reportOptions + [
         CommandOption("version", "v", "Show the version"),

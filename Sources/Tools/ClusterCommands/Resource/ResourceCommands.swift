@@ -44,7 +44,7 @@ package let resourceLevel = CommandLevel(
                 """,
             words: [.resource, .node], run: moveResource),
         Command(
-            "ban", "Ban a resource from a node", usage: ["RESOURCE [NODE] [LIFETIME] [force]"],
+            "ban", "Keep a resource off a node", usage: ["RESOURCE [NODE] [LIFETIME] [force]"],
             words: [.resource, .node], run: banResource),
         Command(
             "clear", ["unmove", "unmigrate", "unban"], "Remove the constraints created by move and ban",

@@ -11,11 +11,15 @@ package let globalOptions: [CommandOption] = [
     CommandOption("timeout", value: "SECONDS", "Time limit for --wait (default: 60)"),
     CommandOption("confirm-within", value: "TIME", "Roll the change back unless it is confirmed in time"),
     CommandOption("force", "F", "Proceed despite warnings"),
-    CommandOption(
-        "color", value: "WHEN", choices: ["auto", "always", "never"],
-        "Use color: always, never or auto (on a terminal)"),
+    CommandOption("color", value: "WHEN", choices: colorChoices, "Use color: always, never or auto (on a terminal)"),
     CommandOption("help", "h", "Show help for the command"),
 ]
+
+/// The global options together with the undocumented spelling `--colour`, which version 1.0.0 used for `--color`.
+package let acceptedGlobalOptions =
+    globalOptions + [CommandOption("colour", value: "WHEN", choices: colorChoices, "")]
+
+private let colorChoices = ["auto", "always", "never"]
 
 /// The parsed values of the global options.
 package struct GlobalOptions: Sendable, Equatable {

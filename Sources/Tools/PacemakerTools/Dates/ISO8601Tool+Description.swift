@@ -2,36 +2,38 @@ internal import ToolReports
 
 extension ISO8601Tool {
     static let description = ToolDescription(
-        name: "iso8601", summary: "Display and parse ISO 8601 dates and times",
+        name: "iso8601", summary: "iso8601 - Check, convert and add times as they are written in rules",
         groups: [
             ToolDescription.outputGroup,
             .init(
-                name: "commands", title: "Commands:", help: "Show command options",
+                name: "commands", title: "Input:", help: "List the options for the input",
                 options: [
-                    .init("n", "now", "Display the current date/time"),
-                    .init(
-                        "d", "date",
-                        "Parse an ISO 8601 date/time (for example,\n'2019-09-24 00:30:00 +01:00' or '2019-040')",
-                        value: "DATE"),
+                    .init("n", "now", "Use the present time"),
+                    .init("d", "date", "Use this time, such as '2026-03-01 14:00:00Z'", value: "DATE"),
                     .init(
                         "p", "period",
-                        "Parse an ISO 8601 period (interval) with start time (for example,\n'2005-040/2005-043')",
-                        value: "PERIOD"),
-                    .init("D", "duration", "Parse an ISO 8601 duration (for example, 'P1M')", value: "DURATION"),
+                        "Show when PERIOD begins and ends. Write it as\n"
+                            + "START/END, START/DURATION or DURATION/END", value: "PERIOD"),
                     .init(
-                        "E", "expected",
-                        "Exit with error status if result does not match this text.\nRequires: -n or -d",
+                        "D", "duration", "Spell out a duration such as P2DT12H, and add it\nto the time of -n or -d",
+                        value: "DURATION"),
+                    .init(
+                        "E", "expected", "Fail unless the time from -n or -d, plus any -D,\nprints as TEXT",
                         value: "TEXT"),
                 ]),
             .init(
-                name: "modifiers", title: "Output modifiers:", help: "Show output modifiers",
+                name: "modifiers", title: "Notation:", help: "List the notations for times",
                 options: [
-                    .init("s", "seconds", "Show result as a seconds since 0000-001 00:00:00Z"),
-                    .init("S", "epoch", "Show result as a seconds since EPOCH (1970-001 00:00:00Z)"),
-                    .init("L", "local", "Show result as a 'local' date/time"),
-                    .init("O", "ordinal", "Show result as an 'ordinal' date/time"),
-                    .init("W", "week", "Show result as an 'calendar week' date/time"),
+                    .init("s", "seconds", "Count seconds from the start of the calendar"),
+                    .init("S", "epoch", "Count seconds from 1970 (Unix time)"),
+                    .init("L", "local", "Keep the time's UTC offset instead of converting to UTC"),
+                    .init("O", "ordinal", "Write the year and the day of the year: 2026-060"),
+                    .init("W", "week", "Write the year, week and weekday: 2026-W09-7"),
                 ]),
         ],
-        epilogue: "For more information on the ISO 8601 standard, see https://en.wikipedia.org/wiki/ISO_8601")
+        epilogue: """
+            Example:
+              Which day is 90 days after March 1, 2026?
+                iso8601 -d '2026-03-01 00:00:00Z' -D P90D
+            """)
 }

@@ -123,21 +123,29 @@ extension RuleCheck.Outcome {
 
 extension RuleTool {
     fileprivate static let description = ToolDescription(
-        name: "crm_rule", summary: "evaluate rules from the Pacemaker configuration",
+        name: "crm_rule", summary: "crm_rule - Tell whether a time-based rule applies",
         groups: [
             ToolDescription.outputGroup,
             .init(
-                name: "modes", title: "Modes (mutually exclusive):", help: "Show modes of operation",
-                options: [.init("c", "check", "Check whether a rule is in effect")]),
+                name: "modes", title: "Command:", help: "List the commands",
+                options: [.init("c", "check", "Evaluate the rules that -r names (required)")]),
             .init(
-                name: "data", title: "Data:", help: "Show data options",
-                options: [.init("X", "xml-text", "Use argument for XML (or stdin if '-')", value: "")]),
-            .init(
-                name: "additional", title: "Additional Options:", help: "Show additional options",
+                name: "data", title: "Input:", help: "List the options that select the CIB",
                 options: [
-                    .init("d", "date", "Whether the rule is in effect on a given date", value: ""),
-                    .init("r", "rule", "The ID of the rule to check (may be specified multiple times)", value: ""),
+                    .init("X", "xml-text", "Use this CIB, not the cluster's; - reads standard input", value: "XML")
+                ]),
+            .init(
+                name: "additional", title: "What to evaluate:", help: "List the options for the rules and the time",
+                options: [
+                    .init("d", "date", "Evaluate at this ISO 8601 time (default: now)", value: "DATE"),
+                    .init("r", "rule", "Evaluate this rule; repeat the option for more rules", value: "ID"),
                 ]),
         ],
-        epilogue: "Report bugs to users@clusterlabs.org\n")
+        epilogue: """
+            The exit status is 0 if the rule applies, 110 if its time has passed, and 111 if
+            its time is still to come.
+
+            Example:
+              crm_rule -c -r holiday-freeze -d 2026-12-24
+            """)
 }

@@ -206,42 +206,30 @@ extension VerifyTool {
     fileprivate static let description = ToolDescription(
         name: "crm_verify",
         summary: """
-            Check a Pacemaker configuration for errors
+            crm_verify - Find mistakes in a CIB
 
-            Check the well-formedness of a complete Pacemaker XML configuration,
-            its conformance to the configured schema, and the presence of common
-            misconfigurations. Problems reported as errors must be fixed before the
-            cluster will work properly. It is left to the administrator to decide
-            whether to fix problems reported as warnings.
+            Validates a whole CIB against its schema, and then looks for settings that are
+            invalid, deprecated or in conflict with each other. Add -V to list the errors,
+            or -VV to list the warnings too.
             """,
         groups: [
             ToolDescription.outputGroup,
             .init(
-                name: "data", title: "Data sources:", help: "Show data options",
+                name: "data", title: "Input (choose one):", help: "List the options that select the CIB",
                 options: [
-                    .init("L", "live-check", "Check the configuration used by the running cluster"),
-                    .init("x", "xml-file", "Check the configuration in the named file", value: "FILE"),
-                    .init("p", "xml-pipe", "Check the configuration piped in via stdin"),
-                    .init("X", "xml-text", "Check the configuration in the supplied string", value: "XML"),
+                    .init("L", "live-check", "The running cluster's CIB"),
+                    .init("x", "xml-file", "A CIB file, which may be compressed with bzip2", value: "FILE"),
+                    .init("p", "xml-pipe", "The CIB on standard input"),
+                    .init("X", "xml-text", "The CIB in this argument", value: "XML"),
                 ]),
             .init(
-                name: "additional", title: "Additional options:", help: "Show additional options",
-                options: [
-                    .init("S", "save-xml", "Save verified XML to named file (most useful with -L)", value: "FILE")
-                ]),
+                name: "additional", title: "Files to save:", help: "List the options that save files",
+                options: [.init("S", "save-xml", "A copy of the input, even if it has mistakes", value: "FILE")]),
         ],
         ownOptions: ToolDescription.commonOptions + [.init("q", "quiet", "Report the result only by the exit status")],
         epilogue: """
             Examples:
-
-            Check the consistency of the configuration in the running cluster:
-
-            \tcrm_verify --live-check
-
-            Check the consistency of the configuration in a given file and produce verbose output:
-
-            \tcrm_verify --xml-file file.xml --verbose
-
-
+              crm_verify -L -VV
+              crm_verify -x draft.xml -q && cibadmin --replace --xml-file draft.xml
             """)
 }

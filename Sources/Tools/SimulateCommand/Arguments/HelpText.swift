@@ -3,7 +3,7 @@ internal import ToolReports
 extension SimulateOption {
     /// The help text of `crm_simulate`.
     static let description = ToolDescription(
-        name: "crm_simulate", summary: "crm_simulate - simulate a Pacemaker cluster's response to events",
+        name: "crm_simulate", summary: "crm_simulate - Predict what the cluster would do, without touching it",
         groups: Group.allCases.filter { $0 != .application }.map { group in
             ToolDescription.Group(
                 name: group.rawValue, title: group.title + ":", help: group.help,
@@ -11,27 +11,17 @@ extension SimulateOption {
         }, ownOptions: application.map(\.shown), epilogue: closing)
 
     private static let closing = """
-        Operation Specification:
-
-        The OPSPEC in any command line option is of the form
-        ${resource}_${task}_${interval_in_ms}@${node}=${rc}
-        (memcached_monitor_20000@bart.example.com=7, for example).
-        ${rc} is an OCF return code.  For more information on these
-        return codes, refer to https://clusterlabs.org/pacemaker/doc/2.1/Pacemaker_Administration/html/agents.html#ocf-return-codes
+        Write OPSPEC as RESOURCE_OPERATION_INTERVAL@NODE=STATUS. INTERVAL is in
+        milliseconds, and is 0 unless the operation recurs. STATUS is the exit status
+        of the agent, such as 1 (error) or 7 (not running).
 
         Examples:
-
-        Pretend a recurring monitor action found memcached stopped on node
-        fred.example.com and, during recovery, that the memcached stop
-        action failed:
-
-        \tcrm_simulate -LS --op-inject memcached:0_monitor_20000@bart.example.com=7 --op-fail memcached:0_stop_0@fred.example.com=1 --save-output /tmp/memcached-test.xml
-
-        Now see what the reaction to the stop failed would be:
-
-        \tcrm_simulate -S --xml-file /tmp/memcached-test.xml
-
-
+          What happens if node1 crashes?
+            crm_simulate -LS -f node1
+          What if the 10-second monitor of web fails on node1, and so does the stop?
+            crm_simulate -LS -i web_monitor_10000@node1=1 -F web_stop_0@node1=1 -O next.xml
+          What does the cluster do after that?
+            crm_simulate -S -x next.xml
         """
 }
 
@@ -45,11 +35,11 @@ extension SimulateOption.Group {
     /// The description of `--help-NAME` in the main help.
     fileprivate var help: String {
         switch self {
-        case .output: "Show output help"
-        case .operations: "Show operations options"
-        case .synthetic: "Show synthetic cluster event options"
-        case .artifact: "Show artifact options"
-        case .source: "Show data source options"
+        case .output: "List the options for the output"
+        case .operations: "List the options for what to compute and show"
+        case .synthetic: "List the events that can be simulated"
+        case .artifact: "List the options that save files"
+        case .source: "List the options that select the CIB"
         case .application: ""
         }
     }

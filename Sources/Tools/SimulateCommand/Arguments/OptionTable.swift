@@ -7,12 +7,12 @@ struct SimulateOption: ToolOption, Sendable {
 
         var title: String {
             switch self {
-            case .output: "Output Options"
-            case .operations: "Operations"
-            case .synthetic: "Synthetic Cluster Events"
-            case .artifact: "Artifact Options"
-            case .source: "Data Source"
-            case .application: "Application Options"
+            case .output: "Output"
+            case .operations: "What to compute"
+            case .synthetic: "Events to simulate"
+            case .artifact: "Files to save"
+            case .source: "Input"
+            case .application: "Options"
             }
         }
     }
@@ -52,8 +52,6 @@ struct SimulateOption: ToolOption, Sendable {
 }
 
 extension SimulateOption {
-    private static let specification = "See `Operation Specification` help for more information."
-
     /// All options, in the order of the help.
     ///
     /// - Source: crm_simulate(8).
@@ -61,136 +59,133 @@ extension SimulateOption {
 
     private static let output: [SimulateOption] = [
         SimulateOption(
-            .output, nil, "output-as", "Specify output format as one of: text (default), xml",
+            .output, nil, "output-as", "Write text (the default) or xml",
             effect: .value("FORMAT") { $0.outputFormat = $1 }),
         SimulateOption(
-            .output, nil, "output-to", "Specify file name for output (or \"-\" for stdout)",
+            .output, nil, "output-to", "Write to the file DEST; - is standard output",
             effect: .value("DEST") { $0.outputFile = $1 }),
         SimulateOption(
-            .output, nil, "text-fancy", "Use more highly formatted output (requires --output-as=text)",
+            .output, nil, "text-fancy", "With -s or -U, keep section titles and list bullets",
             effect: .flag { $0.isFancy = true }),
     ]
 
     private static let operations: [SimulateOption] = [
         SimulateOption(
             .operations, "R", "run",
-            "Process the supplied input and show what actions the cluster will take in response",
+            "Run the scheduler and list the planned actions",
             effect: .flag { $0.processes = true }),
         SimulateOption(
             .operations, "S", "simulate",
-            "Like --run, but also simulate taking those actions and show the resulting new status",
+            "Play the plan through, and show the state that it leads to",
             effect: .flag { ($0.processes, $0.simulates) = (true, true) }),
         SimulateOption(
-            .operations, "X", "in-place", "Like --simulate, but also store the results back to the input file",
+            .operations, "X", "in-place", "As -S, and overwrite the input file with the final CIB",
             effect: .flag { ($0.processes, $0.simulates, $0.storesInPlace) = (true, true, true) }),
         SimulateOption(
-            .operations, "A", "show-attrs", "Show node attributes", effect: .flag { $0.showsAttributes = true }),
+            .operations, "A", "show-attrs", "Add node attributes to the status",
+            effect: .flag { $0.showsAttributes = true }),
         SimulateOption(
-            .operations, "c", "show-failcounts", "Show resource fail counts",
+            .operations, "c", "show-failcounts", "Add fail counts and failed actions to the status",
             effect: .flag { $0.showsFailCounts = true }),
         SimulateOption(
-            .operations, "s", "show-scores", "Show allocation scores",
+            .operations, "s", "show-scores", "List each resource's score on each node",
             effect: .flag { ($0.processes, $0.showsScores) = (true, true) }),
         SimulateOption(
-            .operations, "U", "show-utilization", "Show utilization information",
+            .operations, "U", "show-utilization", "List each node's capacity and what uses it",
             effect: .flag { ($0.processes, $0.showsUtilization) = (true, true) }),
         SimulateOption(
-            .operations, "P", "profile", "Process all the XML files in the named directory to create profiling data",
+            .operations, "P", "profile", "Measure the scheduler's CPU time for each *.xml file in DIR",
             effect: .value("DIR") { $0.profileDirectory = $1 }),
         SimulateOption(
-            .operations, "N", "repeat", "With --profile, repeat each test N times and print timings",
+            .operations, "N", "repeat", "Make -P schedule each file N times",
             effect: .number("N") { $0.repetitions = $1 }),
-        // Shows the transition that Lockstep runs (docs/reference/simulate.md). Hidden, so that the help matches
-        // Pacemaker's.
-        SimulateOption(.operations, nil, "lockstep-plan", effect: .flag { $0.showsLockstepPlan = true }),
+        SimulateOption(
+            .operations, nil, "lockstep-plan", "For a file, show Lockstep's plan where Pacemaker's would differ",
+            effect: .flag { $0.showsLockstepPlan = true }),
         // Pending operations are always shown, but scripts still pass this option.
         SimulateOption(.operations, "j", "pending", effect: .flag { _ in }),
     ]
 
     private static let synthetic: [SimulateOption] = [
         SimulateOption(
-            .synthetic, "u", "node-up", "Simulate bringing a node online",
+            .synthetic, "u", "node-up", "NODE joins the cluster",
             effect: .value("NODE") { $0.injections.nodesUp.append($1) }),
         SimulateOption(
-            .synthetic, "d", "node-down", "Simulate taking a node offline",
+            .synthetic, "d", "node-down", "NODE has left the cluster cleanly",
             effect: .value("NODE") { $0.injections.nodesDown.append($1) }),
         SimulateOption(
-            .synthetic, "f", "node-fail", "Simulate a node failing",
+            .synthetic, "f", "node-fail", "NODE is lost without warning",
             effect: .value("NODE") { $0.injections.nodesFailed.append($1) }),
         SimulateOption(
-            .synthetic, "i", "op-inject", "Generate a failure for the cluster to react to in the simulation.",
-            specification, effect: .value("OPSPEC") { $0.injections.operations.append($1) }),
+            .synthetic, "i", "op-inject", "An operation has ended with this result before planning",
+            effect: .value("OPSPEC") { $0.injections.operations.append($1) }),
         SimulateOption(
-            .synthetic, "F", "op-fail",
-            "If the specified task occurs during the simulation, have it fail with return code ${rc}.",
-            "The transition will normally stop at the failed action.",
-            "Save the result with --save-output and re-run with --xml-file.", specification,
+            .synthetic, "F", "op-fail", "A planned operation ends with this result, which blocks the",
+            "actions that depend on it (implies -S)",
             effect: .value("OPSPEC") {
                 ($0.processes, $0.simulates) = (true, true)
                 $0.failingOperations.append($1)
             }),
         SimulateOption(
-            .synthetic, "t", "set-datetime",
-            "Set date/time (ISO 8601 format, see https://en.wikipedia.org/wiki/ISO_8601)",
+            .synthetic, "t", "set-datetime", "The clock shows this ISO 8601 time",
             effect: .value("DATETIME") { $0.date = $1 }),
         SimulateOption(
-            .synthetic, "q", "quorum", "Set to '1' (or 'true') to indicate cluster has quorum",
+            .synthetic, "q", "quorum", "The partition is quorate (true) or not (false)",
             effect: .value("QUORUM") { $0.injections.quorum = $1 }),
         SimulateOption(
-            .synthetic, "w", "watchdog", "Set to '1' (or 'true') to indicate cluster has an active watchdog device",
+            .synthetic, "w", "watchdog", "The option have-watchdog has this value (true or false)",
             effect: .value("DEVICE") { $0.injections.watchdog = $1 }),
         SimulateOption(
-            .synthetic, "g", "ticket-grant", "Simulate granting a ticket",
+            .synthetic, "g", "ticket-grant", "This site receives TICKET",
             effect: .value("TICKET") { $0.injections.ticketsGranted.append($1) }),
         SimulateOption(
-            .synthetic, "r", "ticket-revoke", "Simulate revoking a ticket",
+            .synthetic, "r", "ticket-revoke", "This site loses TICKET",
             effect: .value("TICKET") { $0.injections.ticketsRevoked.append($1) }),
         SimulateOption(
-            .synthetic, "b", "ticket-standby", "Simulate making a ticket standby",
+            .synthetic, "b", "ticket-standby", "TICKET goes into standby",
             effect: .value("TICKET") { $0.injections.ticketsStandby.append($1) }),
         SimulateOption(
-            .synthetic, "e", "ticket-activate", "Simulate activating a ticket",
+            .synthetic, "e", "ticket-activate", "TICKET comes out of standby",
             effect: .value("TICKET") { $0.injections.ticketsActivated.append($1) }),
     ]
 
     private static let artifact: [SimulateOption] = [
         SimulateOption(
-            .artifact, "I", "save-input", "Save the input configuration to the named file",
+            .artifact, "I", "save-input", "The CIB that the scheduler reads, including the events",
             effect: .value("FILE") { $0.saveInput = $1 }),
         SimulateOption(
-            .artifact, "O", "save-output", "Save the output configuration to the named file",
+            .artifact, "O", "save-output", "The CIB at the end of the simulation",
             effect: .value("FILE") { $0.saveOutput = $1 }),
         SimulateOption(
-            .artifact, "G", "save-graph", "Save the transition graph (XML format) to the named file",
+            .artifact, "G", "save-graph", "The plan, as an XML transition graph",
             effect: .value("FILE") { ($0.processes, $0.graphFile) = (true, $1) }),
         SimulateOption(
-            .artifact, "D", "save-dotfile", "Save the transition graph (DOT format) to the named file",
+            .artifact, "D", "save-dotfile", "The plan, as a Graphviz diagram",
             effect: .value("FILE") { ($0.processes, $0.dotFile) = (true, $1) }),
         SimulateOption(
-            .artifact, "a", "all-actions",
-            "Display all possible actions in DOT graph (even if not part of transition)",
+            .artifact, "a", "all-actions", "Make -D also draw the actions that will not run",
             effect: .flag { $0.showsAllActions = true }),
     ]
 
     private static let source: [SimulateOption] = [
         SimulateOption(
-            .source, "L", "live-check", "Connect to CIB manager and use the current CIB contents as input",
+            .source, "L", "live-check", "Start from the running cluster's CIB",
             effect: .flag { $0.source = .live }),
         SimulateOption(
-            .source, "x", "xml-file", "Retrieve XML from the named file",
+            .source, "x", "xml-file", "Start from a CIB file or a saved scheduler input",
             effect: .value("FILE") { $0.source = .file($1) }),
         SimulateOption(
-            .source, "p", "xml-pipe", "Retrieve XML from stdin", effect: .flag { $0.source = .file("-") }),
+            .source, "p", "xml-pipe", "Start from the CIB on standard input", effect: .flag { $0.source = .file("-") }),
     ]
 
     static let application: [SimulateOption] = [
         SimulateOption(
-            .application, "$", "version", "Display software version and exit", effect: .flag { $0.showsVersion = true }
-        ),
+            .application, "$", "version", "Show the version", effect: .flag { $0.showsVersion = true }),
         SimulateOption(
-            .application, "V", "verbose", "Increase debug output (may be specified multiple times)",
+            .application, "V", "verbose", "Ignored (accepted for compatibility)",
             effect: .flag { $0.verbosity += 1 }),
         SimulateOption(
-            .application, "Q", "quiet", "Display only essential output", effect: .flag { $0.isQuiet = true }),
+            .application, "Q", "quiet", "Omit the status, the summary and the progress",
+            effect: .flag { $0.isQuiet = true }),
     ]
 }

@@ -70,17 +70,16 @@ package struct ToolDescription: Sendable {
 
     /// The output options of tools that support XML output.
     package static let outputGroup = Group(
-        name: "output", title: "Output Options:", help: "Show output help",
+        name: "output", title: "Output:", help: "List the options for the output",
         options: [
-            Option(
-                nil, "output-as", "Specify output format as one of: text (default), xml", value: "FORMAT"),
-            Option(nil, "output-to", "Specify file name for output (or \"-\" for stdout)", value: "DEST"),
-            Option(nil, "text-fancy", "Use more highly formatted output (requires --output-as=text)"),
+            Option(nil, "output-as", "Write text (the default) or xml", value: "FORMAT"),
+            Option(nil, "output-to", "Write to the file DEST; - is standard output", value: "DEST"),
+            Option(nil, "text-fancy", "Ignored (accepted for compatibility)"),
         ])
 
     package static let commonOptions = [
-        Option("$", "version", "Display software version and exit"),
-        Option("V", "verbose", "Increase debug output (may be specified multiple times)"),
+        Option("$", "version", "Show the version"),
+        Option("V", "verbose", "Explain problems in more detail"),
     ]
 
     package var options: [Option] { groups.flatMap(\.options) + ownOptions }
