@@ -36,6 +36,11 @@ let webFiles = [
     "resources.js", "transition.js",
 ]
 
+let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
+let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
+let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
+let nioHTTP = ["NIOCore", "NIOEmbedded", "NIOHTTP1"].map { Target.Dependency.product(name: $0, package: "swift-nio") }
+
 func library(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(name: name, dependencies: dependencies, swiftSettings: strict)
 }
@@ -61,6 +66,11 @@ let package = Package(
         .executable(name: "lockstep-simulator", targets: ["lockstep-simulator"]),
         .executable(name: "lockstep-cib-generator", targets: ["lockstep-cib-generator"]),
     ],
+    dependencies: [
+        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+    ],
     targets: [
         // General-purpose code: value types, wrappers for C libraries, and the event loop.
         layer(
@@ -68,9 +78,9 @@ let package = Package(
             [
                 library("ClusterTypes"),
                 tests("ClusterTypes"),
-                library("Replication", ["ClusterTypes"]),
+                library("Replication", ["ClusterTypes", deque]),
                 tests("Replication", ["ClusterTypes"]),
-                library("JSONText", ["ClusterTypes"]),
+                library("JSONText", ["CJansson", "ClusterTypes"]),
                 tests("JSONText"),
                 library("XMLTree", ["CLateLibraries", "CLibXML2", "ClusterTypes", "CMessageDigest"]),
                 tests("XMLTree"),
@@ -80,17 +90,18 @@ let package = Package(
                 tests("BZip2"),
                 library("RegularExpressions"),
                 tests("RegularExpressions"),
-                library("HTTPMessages", ["ClusterTypes"]),
+                library("URLText"),
+                library("HTTPMessages", ["ClusterTypes"] + nioHTTP),
                 tests("HTTPMessages", ["ClusterTypes"]),
                 library("LineEditing", ["CReadline"]),
                 library("PasswordChecking", ["CPAM"]),
                 library("SystemAccess", ["CLinux"]),
                 tests("SystemAccess"),
-                library("EventLoop", ["CLinux", "ClusterTypes", "SystemAccess"]),
+                library("EventLoop", ["CLinux", "ClusterTypes", "SystemAccess", heap]),
                 tests("EventLoop", ["ClusterTypes"]),
                 library("NetworkAddresses", ["CLinux"]),
                 library("TLSSessions", ["CGnuTLS", "EventLoop"]),
-                library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
+                library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop", "SystemAccess", deque]),
                 tests("LocalIPC", ["ClusterTypes", "EventLoop"]),
                 .target(name: "CLinux"),
                 .target(name: "CLateLibraries", dependencies: ["CBZip2", "CLibXML2", "CMessageDigest"]),
@@ -100,6 +111,7 @@ let package = Package(
                 .target(name: "CReadline", dependencies: ["CLateLibraries"]),
                 .systemLibrary(name: "CLibXML2", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
                 .systemLibrary(name: "CMessageDigest", pkgConfig: "libmd", providers: [.apt(["libmd-dev"])]),
+                .systemLibrary(name: "CJansson", pkgConfig: "jansson", providers: [.apt(["libjansson-dev"])]),
                 .systemLibrary(name: "CBZip2", providers: [.apt(["libbz2-dev"])]),
             ]),
         // The replacement for Corosync: membership, ordered messaging, quorum, and the client interfaces to them.
@@ -108,8 +120,8 @@ let package = Package(
             [
                 library("ClusterConfiguration", ["ClusterTypes"]),
                 tests("ClusterConfiguration", ["ClusterTypes"]),
-                library("Totem", ["ClusterTypes"]),
-                tests("Totem", ["ClusterTypes"], resources: ["Transcripts"]),
+                library("Totem", ["ClusterTypes", deque]),
+                tests("Totem", ["ClusterTypes", heap], resources: ["Transcripts"]),
                 library("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 tests("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 library("WitnessProtocol", ["ClusterTypes"]),
@@ -129,12 +141,13 @@ let package = Package(
                     name: "lockstep-witness",
                     dependencies: [
                         "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop", "NetworkAddresses",
-                        "SystemAccess", "WitnessAccess", "WitnessProtocol",
+                        "SystemAccess", "WitnessAccess", "WitnessProtocol", argumentParser,
                     ], swiftSettings: strict),
                 library("Messaging", ["ClusterConfiguration", "ClusterTypes", "Totem"]),
                 tests("Messaging", ["ClusterConfiguration", "ClusterTypes", "Totem"]),
                 library(
-                    "LocalServices", ["ClusterConfiguration", "ClusterTypes", "Messaging", "Totem", "WitnessProtocol"]),
+                    "LocalServices",
+                    ["ClusterConfiguration", "ClusterTypes", "Messaging", "Totem", "WitnessProtocol", deque]),
                 tests("LocalServices", ["ClusterConfiguration", "ClusterTypes", "Messaging", "Totem"]),
                 library("VoteSimulation", ["ClusterConfiguration", "ClusterTypes", "Messaging"]),
                 tests("VoteSimulation", ["ClusterConfiguration", "ClusterTypes", "Messaging"]),
@@ -156,7 +169,7 @@ let package = Package(
                         "KronosnetTransport", "SystemAccess",
                     ]),
                 tests("LibknetTransport"),
-                library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "SystemAccess"]),
+                library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "SystemAccess", deque]),
                 tests("CorosyncMessaging", ["ClusterTypes"]),
                 library("CorosyncIPC", ["Accounts", "CLinux", "LocalIPC", "LocalServices"]),
                 library(
@@ -194,13 +207,13 @@ let package = Package(
                     ]),
                 library("Fencing", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
                 tests("Fencing", ["Agents", "ClusterTypes", "XMLTree"]),
-                library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "HTTPMessages", "JSONText", "XMLTree"]),
+                library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "URLText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
                 library(
                     "ResourceManager",
                     [
                         "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "RemoteExecution",
-                        "Replication", "Scheduler", "TransitionGraph", "XMLTree",
+                        "Replication", "Scheduler", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "ResourceManager",
@@ -223,7 +236,7 @@ let package = Package(
                     "PacemakerServices",
                     [
                         "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "RegularExpressions",
-                        "ResourceManager", "TransitionGraph", "XMLTree",
+                        "ResourceManager", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "PacemakerServices",
@@ -259,7 +272,7 @@ let package = Package(
             [
                 library("AISCheckpoints", ["AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISCheckpoints", ["AISTypes", "ClusterTypes", "JSONText"]),
-                library("AISClient", ["AISTypes", "ClusterTypes", "JSONText", "LocalIPC", "SystemAccess"]),
+                library("AISClient", ["AISTypes", "ClusterTypes", "JSONText", "LocalIPC", "SystemAccess", deque]),
                 library("AISComponents", ["AISTypes", "ClusterTypes", "JSONText"]),
                 library("AISEvents", ["AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISEvents", ["AISTypes", "ClusterTypes", "JSONText"]),
@@ -267,20 +280,20 @@ let package = Package(
                     "AISIPC",
                     [
                         "AISComponents", "AISNode", "AISTypes", "CLinux", "ClusterTypes", "EventLoop", "LocalIPC",
-                        "SystemAccess",
+                        "SystemAccess", deque,
                     ]),
                 tests("AISIPC", ["AISComponents", "AISTypes", "CLinux", "ClusterTypes", "LocalIPC"]),
                 library("AISLocks", ["AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISLocks", ["AISTypes", "ClusterTypes", "JSONText"]),
                 library("AISMembership", ["AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISMembership", ["AISTypes", "ClusterTypes", "JSONText"]),
-                library("AISNode", ["AISTypes", "ClusterTypes", "JSONText", "Replication"]),
-                library("AISQueues", ["AISTypes", "ClusterTypes", "JSONText"]),
+                library("AISNode", ["AISTypes", "ClusterTypes", "JSONText", "Replication", deque]),
+                library("AISQueues", ["AISTypes", "ClusterTypes", "JSONText", deque]),
                 tests("AISQueues", ["AISTypes", "ClusterTypes", "JSONText"]),
                 library(
                     "AISRequests",
-                    ["AISCheckpoints", "AISClient", "AISLocks", "AISTypes", "ClusterTypes", "HTTPMessages", "JSONText"]),
-                library("AISTypes", ["ClusterTypes", "JSONText"]),
+                    ["AISCheckpoints", "AISClient", "AISLocks", "AISTypes", "ClusterTypes", "JSONText", "URLText"]),
+                library("AISTypes", ["ClusterTypes", "JSONText", deque]),
                 library("AMFConfiguration", ["AISComponents", "AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISComponents", ["AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISNode", ["AISLocks", "AISTypes", "ClusterTypes"]),
@@ -301,7 +314,7 @@ let package = Package(
                         "LocalServices", "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices",
                         "RemoteExecution", "RemoteTransport", "Replication", "ResourceManager", "ResourceWatching",
                         "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "WitnessAccess",
-                        "WitnessProtocol", "XMLTree",
+                        "WitnessProtocol", "XMLTree", deque, argumentParser,
                     ]),
                 tests(
                     "NodeRuntime",
@@ -314,7 +327,7 @@ let package = Package(
                     "AISRoutes",
                     [
                         "AISClient", "AISLocks", "AISRequests", "AISTypes", "APIMessages", "ClientRights", "CLinux",
-                        "ClusterTypes", "EventLoop", "HTTPMessages", "JSONText", "LocalAPI", "LocalIPC", "SystemAccess",
+                        "ClusterTypes", "EventLoop", "JSONText", "LocalAPI", "LocalIPC", "SystemAccess", "URLText",
                     ]),
                 tests(
                     "AISRoutes",
@@ -333,7 +346,7 @@ let package = Package(
                     "SimulateCommand",
                     [
                         "Agents", "BZip2", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "Scheduler",
-                        "SystemAccess", "ToolReports", "TransitionGraph", "XMLTree",
+                        "SystemAccess", "ToolReports", "TransitionGraph", "XMLTree", heap,
                     ]),
                 tests("SimulateCommand", ["ToolReports", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
                 library(
@@ -357,7 +370,7 @@ let package = Package(
                         "CLinux", "ClusterTypes", "CMicroHTTPD", "JSONText", "NetworkAddresses", "TLSSessions",
                     ],
                     resources: webFiles.map { .embedInCode("Page/\($0)") }, swiftSettings: strict),
-                tests("WebServer", ["HTTPMessages", "JSONText"]),
+                tests("WebServer", ["JSONText"]),
                 .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
                 library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
                 library(
@@ -426,8 +439,8 @@ let package = Package(
                     "AISCommands",
                     [
                         "AISClient", "AISLocks", "AISRequests", "AISTypes", "CLinux", "ClusterConfiguration",
-                        "ClusterSession", "ClusterTypes", "CommandLineSupport", "EventLoop", "HTTPMessages", "JSONText",
-                        "ProcessSupervision", "SystemAccess", "ToolReports",
+                        "ClusterSession", "ClusterTypes", "CommandLineSupport", "EventLoop", "JSONText",
+                        "ProcessSupervision", "SystemAccess", "ToolReports", "URLText",
                     ]),
                 tests("AISCommands", ["AISLocks", "AISRequests", "ClusterSession", "CommandLineSupport", "JSONText"]),
                 library(
@@ -443,7 +456,7 @@ let package = Package(
                     "Demonstration",
                     [
                         "AgentRunner", "APIMessages", "ClusterClient", "ClusterConfiguration", "ClusterTypes",
-                        "JSONText", "SystemAccess",
+                        "HTTPMessages", "JSONText", "SystemAccess",
                     ]),
                 tests("Demonstration", ["ClusterClient", "JSONText"]),
                 .executableTarget(
@@ -466,20 +479,21 @@ let package = Package(
                         "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor", "Fencing",
                         "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
                         "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
-                        "WitnessProtocol", "XMLTree",
+                        "WitnessProtocol", "XMLTree", heap, argumentParser,
                     ]),
-                tests("Simulation", ["ClusterTypes"]),
+                tests("Simulation", ["ClusterTypes", argumentParser]),
                 library("WitnessModel", ["ClusterTypes", "WitnessProtocol"]),
                 tests("WitnessModel", []),
                 .executableTarget(
-                    name: "lockstep-witness-model", dependencies: ["WitnessModel"], swiftSettings: strict),
+                    name: "lockstep-witness-model", dependencies: ["WitnessModel", argumentParser],
+                    swiftSettings: strict),
                 library("CIBGenerator", ["ClusterTypes", "Scheduler", "XMLTree"]),
                 library(
                     "SchedulerComparison",
                     [
                         "Agents", "CIB", "CIBGenerator", "ClusterTypes", "Executor", "Scheduler", "SimulateCommand",
                         "SystemAccess", "ToolReports",
-                        "TransitionGraph", "XMLTree",
+                        "TransitionGraph", "XMLTree", argumentParser,
                     ]),
                 tests(
                     "SchedulerComparison", ["CIBGenerator", "ClusterTypes", "Scheduler", "TransitionGraph", "XMLTree"]),

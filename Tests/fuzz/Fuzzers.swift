@@ -21,21 +21,21 @@ func require(_ property: Bool, _ message: @autoclosure () -> String) {
     precondition(property, message())
 }
 
-/// What is read does not depend on the pieces in which it arrives.
+/// What is read does not depend on the pieces in which it arrives, except for how much of an oversized body is seen.
 private func fuzzHTTP(_ input: [UInt8]) {
-    func read(pieceSize: Int) -> (heads: [HTTPHead<RequestLine>], body: [UInt8], hasFailed: Bool) {
-        var reader = HTTPReader<RequestLine>(headLimit: 1024, bodyLimit: 1024)
+    func read(pieceSize: Int) -> (heads: [HTTPHead<RequestLine>], body: [UInt8], failure: Int?) {
+        let reader = HTTPReader<RequestLine>(headLimit: 1024, bodyLimit: 1024)
         var (heads, body) = ([HTTPHead<RequestLine>](), [UInt8]())
         for start in stride(from: 0, to: input.count, by: pieceSize) {
             reader.append(input[start...].prefix(pieceSize))
-            do {
+            do throws(HTTPFailure) {
                 while let part = try reader.next() {
                     if case .head(let head) = part { heads.append(head) }
                     if case .body(let bytes) = part { body += bytes }
                 }
-            } catch { return (heads, body, true) }
+            } catch { return (heads, error.status == 413 ? [] : body, error.status) }
         }
-        return (heads, body, false)
+        return (heads, body, nil)
     }
     require(read(pieceSize: 1 << 20) == read(pieceSize: 7), "the pieces change what is read")
 }

@@ -1,7 +1,7 @@
 internal import AISTypes
 package import ClusterTypes
-internal import HTTPMessages
 package import JSONText
+internal import URLText
 
 /// A part of the list of a checkpoint's sections.
 package struct SectionPage: Sendable {

@@ -1,7 +1,7 @@
 internal import AISCheckpoints
 package import AISTypes
 internal import ClusterTypes
-internal import HTTPMessages
+internal import URLText
 
 /// A request to the checkpoint service that names its checkpoint instead of opening it.
 package struct SectionRequest: Sendable, Equatable {

@@ -1,75 +1,48 @@
 internal import ClusterTypes
+internal import NIOHTTP1
 
 /// The start line and header fields of an HTTP message.
-package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
-    private struct Field: Sendable, Equatable {
-        /// The field name, in lower case.
-        var name: String
-        var value: String
-    }
-
+package struct HTTPHead<Start: Sendable & Equatable>: Sendable, Equatable {
     package let start: Start
-    private var fields: [Field] = []
+    private let fields: HTTPHeaders
 
-    init(_ start: Start) { self.start = start }
+    /// - Throws: 400 if a field exceeds the `CombiningMarks` limit, and 501 for any transfer encoding but `chunked`.
+    init(_ start: Start, fields: HTTPHeaders) throws(HTTPFailure) {
+        (self.start, self.fields) = (start, fields)
+        if fields.contains(where: { CombiningMarks.areExcessive(in: $0.value) }) {
+            throw .malformed(CombiningMarks.complaint)
+        }
+        // The decoder accepts other encodings, but would pass the body on without undoing them.
+        let encodings = values("transfer-encoding").map { $0.lowercased() }
+        guard encodings.isEmpty || encodings == ["chunked"] else {
+            throw HTTPFailure(501, "only the \"chunked\" transfer encoding is supported")
+        }
+    }
 
     /// Returns the values of all fields with a name, in order and without surrounding white space.
     ///
-    /// - Parameter name: in lower case.
-    package func values(_ name: String) -> [String] { fields.filter { $0.name == name }.map(\.value) }
+    /// - Parameter name: the field name, in any case.
+    package func values(_ name: String) -> [String] {
+        fields[name].map { value in
+            // The decoder removes only leading white space.
+            var bytes = value.utf8[...]
+            while bytes.last == 0x20 || bytes.last == 0x09 { bytes.removeLast() }
+            return String(decoding: bytes, as: UTF8.self)
+        }
+    }
 
     /// Returns whether a header field with a comma-separated value, such as `Connection`, contains a token.
     ///
     /// - Parameters:
     ///   - word: the token, in lower case. The comparison ignores case.
-    ///   - name: the field name, in lower case.
+    ///   - name: the field name, in any case.
     package func lists(_ word: String, in name: String) -> Bool {
-        values(name).contains { value in
-            value.utf8.split(separator: UInt8(ascii: ",")).contains { member in
-                String(decoding: member.withoutBlanks, as: UTF8.self).lowercased() == word
-            }
-        }
+        fields[canonicalForm: name].contains { $0.lowercased() == word }
     }
 
-    /// Parses a `Name: value` line. Folded lines are rejected, as RFC 9112, 5.2 allows.
-    mutating func add(_ line: ArraySlice<UInt8>) throws(HTTPFailure) {
-        guard let colon = line.firstIndex(of: UInt8(ascii: ":")), colon > line.startIndex,
-            line[..<colon].allSatisfy(\.isTokenCharacter)
-        else { throw .malformed("malformed header field: expected \"Name: value\"") }
-        let name = String(decoding: line[..<colon], as: UTF8.self).lowercased()
-        let value = String(decoding: line[(colon + 1)...].withoutBlanks, as: UTF8.self)
-        if CombiningMarks.areExcessive(in: value) { throw .malformed(CombiningMarks.complaint) }
-        fields.append(Field(name: name, value: value))
-    }
-
-    /// Determines how the body is delimited. Ambiguous framing is rejected (RFC 9112, 6.3).
-    func body() throws(HTTPFailure) -> HTTPBody {
-        guard start.bodyWithoutLength != .none else { return .none }
-        let (codings, lengths) = (values("transfer-encoding"), values("content-length"))
-        if !codings.isEmpty {
-            guard codings.count == 1, codings[0].lowercased() == "chunked" else {
-                throw HTTPFailure(501, "only the \"chunked\" transfer encoding is supported")
-            }
-            guard lengths.isEmpty, start.allowsChunks else {
-                throw .malformed("chunked encoding requires HTTP/1.1 and no Content-Length")
-            }
-            return .chunked
-        }
-        guard let length = lengths.first else { return start.bodyWithoutLength }
-        guard lengths.count == 1, !length.isEmpty, length.utf8.allSatisfy(\.isDigit) else {
-            throw .malformed("Content-Length must be a single number")
-        }
-        // If the digits do not parse, the number has overflowed.
-        return .length(Int(length) ?? .max)
-    }
-}
-
-extension BidirectionalCollection<UInt8> {
-    /// The bytes without leading and trailing spaces and tabs.
-    fileprivate var withoutBlanks: SubSequence {
-        var rest = self[...]
-        while let first = rest.first, first == 0x20 || first == 0x09 { rest.removeFirst() }
-        while let last = rest.last, last == 0x20 || last == 0x09 { rest.removeLast() }
-        return rest
+    /// The size of the body that `Content-Length` announces, or `nil` if there is no such field.
+    var contentLength: Int? {
+        // The decoder has checked the digits, so they fail to parse only if the number overflows.
+        values("content-length").first.map { Int($0) ?? .max }
     }
 }

@@ -1,12 +1,13 @@
+internal import CJansson
 internal import ClusterTypes
 
-/// A JSON syntax error and its position.
+/// The reason why text is not valid JSON or exceeds a limit.
 package struct JSONFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package var message: String
-    /// The position in bytes from the start of the text.
-    package var offset: Int
+    /// The position in bytes from the start of the text, or `nil` if it is unknown.
+    package var offset: Int?
 
-    package var description: String { "\(message) at byte \(offset)" }
+    package var description: String { offset.map { "\(message) at byte \($0)" } ?? message }
 }
 
 /// Limits on parsed JSON.
@@ -16,195 +17,98 @@ package enum JSONLimits {
 }
 
 extension JSON {
-    /// Parses exactly one value.
+    /// Parses exactly one value, with Jansson. If an object repeats a name, the last value counts.
     ///
     /// - Parameter text: UTF-8.
-    /// - Throws: `JSONFailure` with the offset of the error.
+    /// - Throws: `JSONFailure` if the text is not JSON, is nested deeper than `JSONLimits.depth`, or contains a number
+    ///   that does not fit in 64 bits or a member name with a NUL character.
     package init(parsing text: some Sequence<UInt8>) throws(JSONFailure) {
-        var reader = Reader(bytes: Array(text), valueLimit: .max, isTrusted: true)
-        self = try reader.readDocument()
+        self = try Self.parse(Array(text), valueLimit: .max, isTrusted: true)
     }
 
-    /// Parses text from a client, and also enforces the `CombiningMarks` limit.
+    /// Parses text from a client.
     ///
     /// - Parameter valueLimit: the maximum number of values at any depth. A value takes much more memory than its text.
+    /// - Throws: `JSONFailure` in the same cases as `init(parsing:)`, and also if there are too many values, a string
+    ///   exceeds the `CombiningMarks` limit, or an object repeats a name, which makes its meaning ambiguous.
     package init(parsingUntrusted text: some Sequence<UInt8>, valueLimit: Int) throws(JSONFailure) {
-        var reader = Reader(bytes: Array(text), valueLimit: valueLimit, isTrusted: false)
-        self = try reader.readDocument()
-    }
-}
-
-private struct Reader {
-    let bytes: [UInt8]
-    let valueLimit: Int
-    let isTrusted: Bool
-    var position = 0
-    var valueCount = 0
-
-    var next: UInt8? { position < bytes.count ? bytes[position] : nil }
-
-    func failure(_ message: String) -> JSONFailure { JSONFailure(message: message, offset: position) }
-
-    mutating func readDocument() throws(JSONFailure) -> JSON {
-        let value = try readValue(depth: 0)
-        skipWhiteSpace()
-        guard next == nil else { throw failure("unexpected text after the value") }
-        return value
+        self = try Self.parse(Array(text), valueLimit: valueLimit, isTrusted: false)
     }
 
-    mutating func skipWhiteSpace() {
-        while let byte = next, [0x20, 0x09, 0x0A, 0x0D].contains(byte) { position += 1 }
-    }
-
-    mutating func take(_ byte: UInt8) -> Bool {
-        guard next == byte else { return false }
-        position += 1
-        return true
-    }
-
-    mutating func readValue(depth: Int) throws(JSONFailure) -> JSON {
-        guard depth < JSONLimits.depth else { throw failure("values are nested deeper than \(JSONLimits.depth)") }
-        valueCount += 1
-        guard valueCount <= valueLimit else { throw failure("more than the limit of \(valueLimit) values") }
-        skipWhiteSpace()
-        switch next {
-        case nil: throw failure("unexpected end of input; expected a value")
-        case UInt8(ascii: "{"): return try readObject(depth: depth)
-        case UInt8(ascii: "["): return try readArray(depth: depth)
-        case UInt8(ascii: "\""): return .string(try readString())
-        case UInt8(ascii: "t"): return try readWord("true", .bool(true))
-        case UInt8(ascii: "f"): return try readWord("false", .bool(false))
-        case UInt8(ascii: "n"): return try readWord("null", .null)
-        default: return try readNumber()
+    private static func parse(_ text: [UInt8], valueLimit: Int, isTrusted: Bool) throws(JSONFailure) -> JSON {
+        try checkLimits(text, valueLimit: valueLimit)
+        let flags = JSON_DECODE_ANY | JSON_ALLOW_NUL | (isTrusted ? 0 : JSON_REJECT_DUPLICATES)
+        var error = json_error_t()
+        let root = text.withUnsafeBytes { bytes in
+            json_loadb(bytes.baseAddress?.assumingMemoryBound(to: CChar.self), bytes.count, Int(flags), &error)
         }
-    }
-
-    mutating func readWord(_ word: String, _ value: JSON) throws(JSONFailure) -> JSON {
-        guard bytes[position...].starts(with: word.utf8) else { throw failure("expected a value") }
-        position += word.utf8.count
-        return value
-    }
-
-    mutating func readObject(depth: Int) throws(JSONFailure) -> JSON {
-        position += 1
-        var members: [JSON.Member] = []
-        skipWhiteSpace()
-        if take(UInt8(ascii: "}")) { return .object(members) }
-        while true {
-            skipWhiteSpace()
-            guard next == UInt8(ascii: "\"") else { throw failure("expected a member name") }
-            let name = try readString()
-            skipWhiteSpace()
-            guard take(UInt8(ascii: ":")) else { throw failure("expected \":\"") }
-            members.append(JSON.Member(name, try readValue(depth: depth + 1)))
-            skipWhiteSpace()
-            if take(UInt8(ascii: "}")) { return .object(members) }
-            guard take(UInt8(ascii: ",")) else { throw failure("expected \",\" or \"}\"") }
+        guard let root else {
+            let message = withUnsafeBytes(of: error.text) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+            throw JSONFailure(message: message, offset: Int(error.position))
         }
+        defer { json_decref(root) }
+        return try JSON(root, isTrusted: isTrusted)
     }
 
-    mutating func readArray(depth: Int) throws(JSONFailure) -> JSON {
-        position += 1
-        var values: [JSON] = []
-        skipWhiteSpace()
-        if take(UInt8(ascii: "]")) { return .array(values) }
-        while true {
-            values.append(try readValue(depth: depth + 1))
-            skipWhiteSpace()
-            if take(UInt8(ascii: "]")) { return .array(values) }
-            guard take(UInt8(ascii: ",")) else { throw failure("expected \",\" or \"]\"") }
-        }
-    }
-
-    mutating func readNumber() throws(JSONFailure) -> JSON {
-        let start = position
-        _ = take(UInt8(ascii: "-"))
-        let whole = takeDigits()
-        guard whole > 0, whole == 1 || bytes[position - whole] != UInt8(ascii: "0") else {
-            position = start
-            throw failure("expected a value")
-        }
-        var isInteger = true
-        if take(UInt8(ascii: ".")) {
-            isInteger = false
-            guard takeDigits() > 0 else { throw failure("expected a digit") }
-        }
-        if next == UInt8(ascii: "e") || next == UInt8(ascii: "E") {
-            isInteger = false
-            position += 1
-            if next == UInt8(ascii: "+") || next == UInt8(ascii: "-") { position += 1 }
-            guard takeDigits() > 0 else { throw failure("expected a digit") }
-        }
-        let text = String(decoding: bytes[start..<position], as: UTF8.self)
-        if isInteger, let value = Int64(text) { return .integer(value) }
-        guard let value = Double(text), value.isFinite else { throw failure("the number \(text) is too large") }
-        return .number(value)
-    }
-
-    mutating func takeDigits() -> Int {
-        let start = position
-        while let byte = next, (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) { position += 1 }
-        return position - start
-    }
-
-    mutating func readString() throws(JSONFailure) -> String {
-        let start = position
-        position += 1
-        var text: [UInt8] = []
-        while let byte = next {
-            position += 1
-            switch byte {
-            case UInt8(ascii: "\""):
-                guard let string = String(validating: text, as: UTF8.self) else {
-                    position = start
-                    throw failure("a string is not UTF-8")
+    /// Enforces the limits before Jansson sees the text, because Jansson has no setting for them: it would recurse 2,048
+    /// levels deep and allocate any number of values. The syntax is left to Jansson, which stops at the first error.
+    private static func checkLimits(_ text: [UInt8], valueLimit: Int) throws(JSONFailure) {
+        var (depth, valueCount) = (0, 0)
+        var (isInString, isEscaped, startsElement) = (false, false, true)
+        for (offset, byte) in text.enumerated() {
+            // Jansson 2.14 overlooks a NUL byte that follows a number or a keyword.
+            guard byte != 0 else { throw JSONFailure(message: "unexpected NUL byte", offset: offset) }
+            let character = Unicode.Scalar(byte)
+            if isInString {
+                isInString = isEscaped || character != "\""
+                isEscaped = !isEscaped && character == "\\"
+            } else if character == "]" || character == "}" {
+                (depth, startsElement) = (depth - 1, false)
+            } else if character > " " {
+                if startsElement { valueCount += 1 }
+                guard depth < JSONLimits.depth else {
+                    throw JSONFailure(message: "values are nested deeper than \(JSONLimits.depth)", offset: offset)
                 }
-                guard isTrusted || !CombiningMarks.areExcessive(in: string) else {
-                    throw failure(CombiningMarks.complaint)
+                guard valueCount <= valueLimit else {
+                    throw JSONFailure(message: "more than the limit of \(valueLimit) values", offset: offset)
                 }
-                return string
-            case UInt8(ascii: "\\"): try readEscape(into: &text)
-            case 0..<0x20: throw failure("a control character must be escaped")
-            default: text.append(byte)
+                let opens = character == "[" || character == "{"
+                if opens { depth += 1 }
+                (isInString, startsElement) = (character == "\"", opens || character == ",")
             }
         }
-        throw failure("unterminated string")
     }
 
-    mutating func readEscape(into text: inout [UInt8]) throws(JSONFailure) {
-        guard let byte = next else { throw failure("unterminated string") }
-        position += 1
-        switch byte {
-        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(byte)
-        case UInt8(ascii: "b"): text.append(0x08)
-        case UInt8(ascii: "f"): text.append(0x0C)
-        case UInt8(ascii: "n"): text.append(0x0A)
-        case UInt8(ascii: "r"): text.append(0x0D)
-        case UInt8(ascii: "t"): text.append(0x09)
-        case UInt8(ascii: "u"): try readCodePoint(into: &text)
-        default: throw failure("unknown escape sequence in a string")
+    /// Copies one of Jansson's values. Jansson iterates over an object's members in the order of the text.
+    private init(_ value: UnsafeMutablePointer<json_t>, isTrusted: Bool) throws(JSONFailure) {
+        func string(_ start: UnsafePointer<CChar>?, count: Int) throws(JSONFailure) -> String {
+            let string = String(decoding: UnsafeRawBufferPointer(start: start, count: count), as: UTF8.self)
+            guard isTrusted || !CombiningMarks.areExcessive(in: string) else {
+                throw JSONFailure(message: CombiningMarks.complaint)
+            }
+            return string
         }
-    }
-
-    mutating func readCodePoint(into text: inout [UInt8]) throws(JSONFailure) {
-        var code = try readFourDigits()
-        if (0xD800..<0xDC00).contains(code) {
-            guard take(UInt8(ascii: "\\")), take(UInt8(ascii: "u")) else { throw failure("unpaired UTF-16 surrogate") }
-            let low = try readFourDigits()
-            guard (0xDC00..<0xE000).contains(low) else { throw failure("unpaired UTF-16 surrogate") }
-            code = 0x10000 + (code - 0xD800) << 10 + (low - 0xDC00)
+        switch value.pointee.type {
+        case JSON_OBJECT:
+            var members: [Member] = []
+            var position = json_object_iter(value)
+            while position != nil {
+                let name = try string(json_object_iter_key(position), count: json_object_iter_key_len(position))
+                members.append(Member(name, try JSON(json_object_iter_value(position), isTrusted: isTrusted)))
+                position = json_object_iter_next(value, position)
+            }
+            self = .object(members)
+        case JSON_ARRAY:
+            self = .array(
+                try (0..<json_array_size(value)).map { index throws(JSONFailure) in
+                    try JSON(json_array_get(value, index), isTrusted: isTrusted)
+                })
+        case JSON_STRING: self = .string(try string(json_string_value(value), count: json_string_length(value)))
+        case JSON_INTEGER: self = .integer(json_integer_value(value))
+        case JSON_REAL: self = .number(json_real_value(value))
+        case JSON_TRUE: self = .bool(true)
+        case JSON_FALSE: self = .bool(false)
+        default: self = .null
         }
-        guard let scalar = Unicode.Scalar(code) else { throw failure("unpaired UTF-16 surrogate") }
-        text.append(contentsOf: String(Character(scalar)).utf8)
-    }
-
-    mutating func readFourDigits() throws(JSONFailure) -> UInt32 {
-        guard bytes.count - position >= 4,
-            let digits = String(validating: bytes[position..<position + 4], as: UTF8.self),
-            digits.utf8.allSatisfy({ $0 != UInt8(ascii: "+") && $0 != UInt8(ascii: "-") }),
-            let code = UInt32(digits, radix: 16)
-        else { throw failure("expected four hexadecimal digits") }
-        position += 4
-        return code
     }
 }

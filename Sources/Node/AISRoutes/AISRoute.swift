@@ -3,7 +3,7 @@ internal import AISRequests
 internal import AISTypes
 internal import APIMessages
 internal import ClusterTypes
-internal import HTTPMessages
+internal import URLText
 
 /// What a request for a path below /v1/ais asks for.
 ///

@@ -4,9 +4,9 @@ internal import AISTypes
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
-internal import HTTPMessages
 internal import JSONText
 internal import ToolReports
+internal import URLText
 
 /// The `ais` level.
 package let aisLevel = CommandLevel(

@@ -1,5 +1,6 @@
 internal import ClusterTypes
 internal import Glibc
+internal import HTTPMessages
 
 /// The result of one request to the service.
 struct ServiceResponse: Equatable, Sendable {
@@ -57,18 +58,10 @@ struct ServiceProbe: Sendable {
 
 /// Returns the body of an HTTP 200 response, or `nil` for anything else.
 package func successfulBody(of response: [UInt8]) -> String? {
-    let text = String(decoding: response, as: UTF8.self)
-    guard text.hasPrefix("HTTP/1."), text.dropFirst(8).hasPrefix(" 200"),
-        let end = response.firstHeaderEnd
-    else { return nil }
-    return String(decoding: response[end...], as: UTF8.self)
-}
-
-extension [UInt8] {
-    /// The index just past the empty line that ends the HTTP headers.
-    fileprivate var firstHeaderEnd: Int? {
-        let mark = Array("\r\n\r\n".utf8)
-        guard count >= mark.count else { return nil }
-        return (0...(count - mark.count)).first { Array(self[$0..<$0 + mark.count]) == mark }.map { $0 + mark.count }
-    }
+    let reader = HTTPReader<StatusLine>()
+    reader.append(response[...])
+    guard case .head(let head) = try? reader.next(), head.start.status == 200 else { return nil }
+    var body: [UInt8] = []
+    while case .body(let bytes) = try? reader.next() { body += bytes }
+    return String(decoding: body, as: UTF8.self)
 }

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Fencing
-internal import HTTPMessages
 internal import JSONText
+internal import URLText
 internal import XMLTree
 
 /// A client request in the form in which it is sent over HTTP. `Route` decodes it on the server.

@@ -1,5 +1,5 @@
 internal import ClusterTypes
-internal import HTTPMessages
+internal import URLText
 
 /// The decoded path segments and query parameters of a request URL.
 struct RequestTarget: Equatable {

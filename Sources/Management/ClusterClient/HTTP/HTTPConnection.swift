@@ -6,7 +6,7 @@ struct HTTPConnection: ~Copyable {
     private static let bodyLimit = 512 << 20
 
     private var socket: UnixSocket
-    private var reader = HTTPReader<StatusLine>()
+    private let reader = HTTPReader<StatusLine>()
 
     init(socketPath: String) throws(RequestFailure) { socket = try UnixSocket(path: socketPath) }
 

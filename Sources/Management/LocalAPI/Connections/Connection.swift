@@ -48,7 +48,7 @@ final class Connection {
     private let loop: EventLoop
     let peer: PeerCredentials
     private var state = State.idle
-    private var reader: HTTPReader<RequestLine>
+    private let reader: HTTPReader<RequestLine>
     private var request: Request?
     private(set) var outgoing = OutgoingBytes()
     private var watched: Readiness?
