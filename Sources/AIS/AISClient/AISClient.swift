@@ -1,5 +1,6 @@
 package import AISTypes
 package import ClusterTypes
+internal import DequeModule
 internal import Glibc
 package import JSONText
 internal import LocalIPC
@@ -12,7 +13,7 @@ package final class AISClient {
     package let descriptor: Int32
     private var input: [UInt8] = []
     /// Frames that arrived while `call` was waiting for its reply.
-    private var backlog: ArraySlice<ServerFrame> = []
+    private var backlog = Deque<ServerFrame>()
     private var lastID: UInt64 = 0
 
     /// Takes ownership of a connected socket. `hello` must be the first request.

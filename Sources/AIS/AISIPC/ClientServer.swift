@@ -2,6 +2,7 @@ internal import AISNode
 internal import AISTypes
 internal import CLinux
 internal import ClusterTypes
+internal import DequeModule
 internal import EventLoop
 internal import Glibc
 internal import LocalIPC
@@ -45,7 +46,7 @@ final class ClientServer {
     private var quota = ConnectionQuota(limit: connectionLimit)
     private var lastSession: UInt64
     /// The clients whose rights have not been checked yet. The first one's check is under way.
-    private var candidates: [NewClient] = []
+    private var candidates = Deque<NewClient>()
     private var connections: [SessionID: ClientConnection] = [:]
     private var unflushed: Set<SessionID> = []
     private var bufferedBytes = 0

@@ -1,31 +1,31 @@
 internal import AISTypes
 internal import ClusterTypes
+internal import DequeModule
 internal import JSONText
 
 /// The messages of one queue, in the order in which they will be received.
 struct MessageBuffer: Sendable {
-    /// The messages of one priority. Two stacks make both ends cheap, and free a message as soon as it is removed.
+    /// The messages of one priority.
     private struct PriorityArea {
-        /// The older messages, with the oldest at the end.
-        private var front: [Envelope] = []
-        /// The newer messages, with the newest at the end.
-        private var back: [Envelope] = []
+        /// The messages, oldest first.
+        private(set) var all = Deque<Envelope>()
         private(set) var used: UInt64 = 0
+        /// The most messages that the storage of `all` has held.
+        private var peakCount = 0
 
-        var count: Int { front.count + back.count }
-        var first: Envelope? { front.last ?? back.first }
-        var all: [Envelope] { front.reversed() + back }
+        var count: Int { all.count }
+        var first: Envelope? { all.first }
 
         mutating func add(_ envelope: Envelope, atFront: Bool) {
-            if atFront { front.append(envelope) } else { back.append(envelope) }
+            if atFront { all.prepend(envelope) } else { all.append(envelope) }
             used += UInt64(envelope.size)
+            peakCount = max(peakCount, count)
         }
 
         mutating func removeFirst() {
-            if front.isEmpty { (front, back) = (back.reversed(), []) }
-            used -= UInt64(front.popLast()?.size ?? 0)
+            used -= UInt64(all.popFirst()?.size ?? 0)
             // Spare capacity is not counted against the memory limit, so it must not pile up.
-            if front.capacity > 2 * front.count + 16 { front = front.map { $0 } }
+            if peakCount > 2 * count + 16 { (all, peakCount) = (Deque(Array(all)), count) }
         }
     }
 

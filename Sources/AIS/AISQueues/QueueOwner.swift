@@ -1,5 +1,6 @@
 internal import AISTypes
 internal import ClusterTypes
+internal import DequeModule
 
 /// A `QueueOperation.receive` request that has not been answered.
 struct Receiver: Sendable {
@@ -15,7 +16,7 @@ struct QueueOwner: Sendable {
     let handle: ClientKey
     private let wantsCallbacks: Bool
     /// The waiting requests, oldest first.
-    private var receivers: [Receiver] = []
+    private var receivers = Deque<Receiver>()
     /// The last message that each slot received. It is kept in case the client had already stopped waiting.
     private var received: [UInt8: (ticket: UInt64, envelope: Envelope)] = [:]
 
@@ -88,7 +89,7 @@ struct QueueOwner: Sendable {
     func write(to writer: inout ByteWriter) {
         handle.write(to: &writer)
         writer.write(wantsCallbacks)
-        writer.writeList(receivers) { writer, receiver in
+        writer.writeList(Array(receivers)) { writer, receiver in
             writer.write(receiver.caller.id)
             writer.write(receiver.slot)
             writer.write(receiver.ticket)

@@ -1,11 +1,12 @@
 package import ClusterTypes
+internal import DequeModule
 
 /// The pending timeouts of a service, with at most one per key. Timeouts that end at the same time are ordered by key,
 /// so that all nodes handle them in the same order.
 package struct Deadlines<Key: Hashable & Comparable & Sendable>: Sendable {
     private var times: [Key: Instant] = [:]
     /// The timeouts, earliest first. Most new timeouts are the latest, so inserting them is cheap.
-    private var sorted: ArraySlice<(time: Instant, key: Key)> = []
+    private var sorted = Deque<(time: Instant, key: Key)>()
 
     /// The time at which the first timeout ends. It is stored because it is read several times for every request.
     package private(set) var earliest: Instant?

@@ -1,4 +1,5 @@
 internal import CLinux
+internal import DequeModule
 internal import EventLoop
 internal import Glibc
 
@@ -23,8 +24,7 @@ final class Connection {
     /// The number of requests that are waiting in the ring buffer, as counted by the notification bytes that the client
     /// has written to the socket.
     private(set) var notifiedRequests = 0
-    private var waitingEvents: [[UInt8]] = []
-    private var firstWaiting = 0
+    private var waitingEvents = Deque<[UInt8]>()
     private(set) var waitingBytes = 0
     /// The number of events that are in the ring buffer, but whose notification bytes have not been written to the
     /// socket yet.
@@ -63,7 +63,7 @@ final class Connection {
     }
 
     /// Whether events are waiting for space in the ring buffer.
-    var hasWaitingEvents: Bool { firstWaiting < waitingEvents.count }
+    var hasWaitingEvents: Bool { !waitingEvents.isEmpty }
     /// Whether the client has yet to be notified of some events, because its socket was full.
     var mustNotify: Bool { unnotifiedEvents > 0 }
 
@@ -133,17 +133,11 @@ final class Connection {
     /// Moves as many queued events into the ring buffer as fit, and notifies the client of the new events through the
     /// socket.
     func flush() throws(Failure) {
-        while hasWaitingEvents, try put(waitingEvents[firstWaiting]) {
-            waitingBytes -= waitingEvents[firstWaiting].count
-            waitingEvents[firstWaiting] = []
-            firstWaiting += 1
-        }
-        if !hasWaitingEvents, firstWaiting > 0 {
-            waitingEvents = []
-            firstWaiting = 0
-        } else if firstWaiting > 1024, firstWaiting * 2 > waitingEvents.count {
-            waitingEvents.removeFirst(firstWaiting)
-            firstWaiting = 0
+        while let event = waitingEvents.first, try put(event) {
+            waitingBytes -= event.count
+            waitingEvents.removeFirst()
+            // A burst can leave a large buffer behind, which the client's quota does not cover.
+            if waitingEvents.isEmpty { waitingEvents = [] }
         }
         while unnotifiedEvents > 0 {
             let count = Self.notification.withUnsafeBytes {

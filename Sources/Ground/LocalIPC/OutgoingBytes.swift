@@ -1,19 +1,18 @@
 internal import CLinux
+internal import DequeModule
 internal import Glibc
 
 /// A queue of output for a client, which may read it at its own pace.
 package struct OutgoingBytes {
-    private var pieces: [[UInt8]] = []
-    /// The number of queued buffers that have been sent completely. `sentBytes` counts the bytes sent from the next
-    /// one.
-    private var sentPieces = 0
+    private var pieces = Deque<[UInt8]>()
+    /// The number of bytes of the first buffer that have been sent.
     private var sentBytes = 0
 
     package init() {}
 
-    package var isEmpty: Bool { sentPieces == pieces.count }
+    package var isEmpty: Bool { pieces.isEmpty }
     /// The number of queued buffers that have not been sent completely.
-    package var count: Int { pieces.count - sentPieces }
+    package var count: Int { pieces.count }
 
     /// The total size in bytes of the queued buffers that have not been sent completely.
     package private(set) var size = 0
@@ -27,9 +26,7 @@ package struct OutgoingBytes {
     ///
     /// - Returns: `false` if the connection is broken.
     package mutating func flush(to descriptor: Int32) -> Bool {
-        defer { forgetSentPieces() }
-        while !isEmpty {
-            let piece = pieces[sentPieces]
+        while let piece = pieces.first {
             let offset = sentBytes
             let count = piece.withUnsafeBytes { bytes in
                 let rest = UnsafeRawBufferPointer(rebasing: bytes.dropFirst(offset))
@@ -41,16 +38,9 @@ package struct OutgoingBytes {
             }
             sentBytes += count
             if sentBytes < piece.count { continue }
-            pieces[sentPieces] = []
-            (sentPieces, sentBytes, size) = (sentPieces + 1, 0, size - piece.count)
+            pieces.removeFirst()
+            (sentBytes, size) = (0, size - piece.count)
         }
         return true
-    }
-
-    private mutating func forgetSentPieces() {
-        // Compact in batches. That is cheap, and still bounds memory use for a client that never quite catches up.
-        guard isEmpty || sentPieces >= 256 else { return }
-        pieces.removeFirst(sentPieces)
-        sentPieces = 0
     }
 }

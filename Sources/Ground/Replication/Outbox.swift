@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import DequeModule
 
 /// Holds this member's outgoing messages, from the call to `GroupChannel.send` until the process group delivers them
 /// back to this member.
@@ -6,13 +7,12 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
     /// The messages that have not been multicast since the last membership change, oldest first.
     private var waiting: [Message] = []
     /// The messages that this member has multicast since the last membership change. Each was decoded from its own
-    /// encoding, so it is identical to what the other members receive. The first `deliveredCount` messages have already
+    /// encoding, so it is identical to what the other members receive. A message is removed when it has
     /// been delivered back to this member.
-    private var inFlight: [Message] = []
-    private var deliveredCount = 0
+    private var inFlight = Deque<Message>()
 
     func contains(where predicate: (Message) -> Bool) -> Bool {
-        waiting.contains(where: predicate) || inFlight[deliveredCount...].contains(where: predicate)
+        waiting.contains(where: predicate) || inFlight.contains(where: predicate)
     }
 
     mutating func append(_ message: Message) { waiting.append(message) }
@@ -59,25 +59,15 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
 
     /// Removes and returns the oldest message in flight. Call it when that message's last fragment has been delivered
     /// back to this member.
-    mutating func takeDelivered() -> Message? {
-        guard deliveredCount < inFlight.count else { return nil }
-        let message = inFlight[deliveredCount]
-        deliveredCount += 1
-        // Removing one at a time would take quadratic time when thousands are in flight.
-        if deliveredCount * 2 >= inFlight.count {
-            inFlight.removeFirst(deliveredCount)
-            deliveredCount = 0
-        }
-        return message
-    }
+    mutating func takeDelivered() -> Message? { inFlight.popFirst() }
 
     /// Handles a membership change. All members ignore messages that were sent before the change but not yet delivered,
     /// so messages with the lifetime `.untilDelivered` are queued again.
     ///
     /// - Returns: the other undelivered messages, which are dropped.
     mutating func viewEnded() -> [Message] {
-        let open = Array(inFlight[deliveredCount...]) + waiting
-        (inFlight, deliveredCount) = ([], 0)
+        let open = Array(inFlight) + waiting
+        inFlight = []
         waiting = open.filter { $0.lifetime == .untilDelivered }
         return open.filter { $0.lifetime != .untilDelivered }
     }

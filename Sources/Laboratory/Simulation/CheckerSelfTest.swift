@@ -40,6 +40,10 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     /// An unclean node counts as fenced after twice the watchdog timeout, even if a quorum device can delay its reset
     /// for longer.
     case shortenWatchdogWait = "shorten-watchdog-wait"
+    /// One daemon exits as if it had to reset its node, although no node is fencing it.
+    case exitUnfenced = "exit-unfenced"
+    /// Once the quorum device's server has timed out a running node, it gives its vote to every partition.
+    case voteForEveryRing = "vote-for-every-ring"
     /// The witness accepts every write, whatever its record holds.
     case acceptEveryClaim = "accept-every-claim"
     /// Disks acknowledge writes of the CIB but lose them in the next crash.

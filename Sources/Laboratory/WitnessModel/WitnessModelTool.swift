@@ -26,29 +26,33 @@ package enum WitnessModelTool {
         ]
     }
 
-    /// Checks the models or the rules with the given names, and returns the exit status. The names `small`, `large`
-    /// and `rules` stand for all of their kind. `walks COUNT` takes random walks instead.
-    package static func run(arguments: [String]) -> Int32 {
-        if arguments.count == 2, arguments[0] == "walks", let count = UInt64(arguments[1]) {
-            let counterexample = PairSampling(seeds: 0..<count).counterexample
-            report("walks", counterexample, in: "\(count) walks")
-            return counterexample == nil ? 0 : 1
-        }
+    /// The models by name. `small`, `large` and `rules` stand for all of their kind.
+    private static var selections: [(name: String, models: [(name: String, model: PairModel)])] {
         let rules = PairRule.allCases.map { (name: $0.rawValue, model: $0.modelWithoutRule) }
-        let (groups, all) = (["small": small, "large": large, "rules": rules], small + large + rules)
-        let selections = arguments.map { name in groups[name] ?? all.filter { $0.name == name } }
-        guard !selections.isEmpty, !selections.contains(where: \.isEmpty) else {
-            print("usage: lockstep-witness-model NAME... | walks COUNT")
-            print("NAME is small, large, rules, or one of: \(all.map(\.name).joined(separator: ", "))")
-            return 64
-        }
-        for (name, model) in selections.joined() {
+        return [("small", small), ("large", large), ("rules", rules)] + (small + large + rules).map { ($0.name, [$0]) }
+    }
+
+    /// The names that `check` accepts.
+    package static var names: [String] { selections.map(\.name) }
+
+    /// Explores the models and rules with the given names, and prints the results. Unknown names are ignored.
+    ///
+    /// - Returns: `false` as soon as a model has a counterexample, or a removed rule turns out to be unnecessary.
+    package static func check(_ names: [String]) -> Bool {
+        for (name, model) in names.flatMap({ name in selections.filter { $0.name == name }.flatMap(\.models) }) {
             let exploration = PairExploration(of: model)
             let title = model.removedRule == nil ? name : "without \(name)"
             report(title, exploration.counterexample, in: "\(exploration.stateCount) states")
-            if (exploration.counterexample == nil) != (model.removedRule == nil) { return 1 }
+            if (exploration.counterexample == nil) != (model.removedRule == nil) { return false }
         }
-        return 0
+        return true
+    }
+
+    /// Takes random walks and prints the result. Returns `false` if one of them is a counterexample.
+    package static func walk(count: UInt64) -> Bool {
+        let counterexample = PairSampling(seeds: 0..<count).counterexample
+        report("walks", counterexample, in: "\(count) walks")
+        return counterexample == nil
     }
 
     private static func report(_ title: String, _ counterexample: [String]?, in extent: String) {

@@ -1,4 +1,37 @@
-import Glibc
-import WitnessModel
+internal import ArgumentParser
+internal import WitnessModel
 
-exit(WitnessModelTool.run(arguments: Array(CommandLine.arguments.dropFirst())))
+/// The command line of `lockstep-witness-model`.
+struct ModelCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "lockstep-witness-model", abstract: "Model checks a pair of nodes with a witness.",
+        discussion: "The exit status is 0 if all checks passed, 1 if one failed, and 64 for invalid arguments.",
+        subcommands: [Check.self, Walks.self], defaultSubcommand: Check.self)
+
+    struct Check: ParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Visit every state of the named models.")
+
+        @Argument(help: "One or more of: \(WitnessModelTool.names.joined(separator: ", ")).")
+        var names: [String]
+
+        func run() throws {
+            if let unknown = names.first(where: { !WitnessModelTool.names.contains($0) }) {
+                throw ValidationError("'\(unknown)' is not a model or a rule")
+            }
+            guard WitnessModelTool.check(names) else { throw ExitCode.failure }
+        }
+    }
+
+    struct Walks: ParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Take random walks with all faults combined.")
+
+        @Argument(help: "The number of walks.")
+        var count: UInt64
+
+        func run() throws {
+            guard WitnessModelTool.walk(count: count) else { throw ExitCode.failure }
+        }
+    }
+}
+
+ModelCommand.main()

@@ -1,6 +1,7 @@
 package import APIMessages
 internal import CIB
 package import ClusterTypes
+internal import DequeModule
 package import Executor
 package import Fencing
 package import ResourceManager
@@ -86,7 +87,7 @@ package struct PacemakerDaemons: Sendable {
     private var searched: XPathDocument?
     private var executor: ClientExecutor
     /// The pending scheduler runs in order of arrival. The first is in progress.
-    private var computations: [Computation] = []
+    private var computations = Deque<Computation>()
     private var lastSchedule: UInt64 = 0
     private var lastRequest = RequestID.firstOfPacemakerClients
     private var time = WallTime(seconds: 0)
@@ -129,7 +130,8 @@ package struct PacemakerDaemons: Sendable {
             proceed(Self.checkSize(bytes) { .resumeReading }, call, nil)
         case .disconnected(let id):
             if ipcClients.removeValue(forKey: id)?.service == .executor { executor.pacemakerClientLeft(id) }
-            computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.ipcClient.id != id }
+            computations =
+                Deque(computations.prefix(1)) + computations.dropFirst().filter { $0.call.ipcClient.id != id }
         case .identified(let identity, let id): ipcClients[id]?.identity = identity
         case .remoteClientSent(let message, let remote):
             switch remotes.handle(message, of: remote) {

@@ -120,7 +120,7 @@ package struct ResourceManagerNode: Sendable {
             report(.info, "running the monitor of \(resource) because \(reason)")
             tellExecutor(of: nil, .monitorTriggered(resource: resource))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))
-        case .remoteLineChanged(let change): tellConnection(to: change.socket.node, .socketChanged(change))
+        case .remoteConnectionChanged(let change): tellConnection(to: change.socket.node, .socketChanged(change))
         case .remoteClientReply(let message, let name): tellConnection(to: name, .answered(message))
         case .secretsRead(let secrets):
             if channel.view != nil { for secret in secrets { send(.secret(secret, number: 0)) } }

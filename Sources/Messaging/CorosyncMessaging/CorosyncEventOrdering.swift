@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import DequeModule
 
 /// Merges the events of libcpg and libquorum into one ordered stream.
 ///
@@ -13,8 +14,7 @@ struct CorosyncEventOrdering: Sendable {
     private let votes: VoteTable
     private var ring: RingID?
     /// The CPG events that have not been passed on yet.
-    private var waiting: [CorosyncNotice] = []
-    private var start = 0
+    private var waiting = Deque<CorosyncNotice>()
     /// The quorum decisions that libquorum has reported for rings that libcpg has not reported yet, oldest first.
     private var ahead: [QuorumView] = []
     /// Whether corosync has a quorum provider. If not, every partition is quorate, and no event waits for a quorum
@@ -42,28 +42,23 @@ struct CorosyncEventOrdering: Sendable {
 
     private mutating func pass() -> [MessagingEvent] {
         var events: [MessagingEvent] = []
-        while start < waiting.count, let passed = passNext() { events += passed }
-        if start == waiting.count || start > 1024 {
-            waiting.removeFirst(start)
-            start = 0
-        }
+        while !waiting.isEmpty, let passed = passNext() { events += passed }
         return events
     }
 
     /// Processes the oldest queued libcpg notification and returns the events to deliver. Returns `nil` if the
     /// notification belongs to a new ring, and either that ring or its quorum decision has not been reported yet.
     private mutating func passNext() -> [MessagingEvent]? {
-        if let ring, !waiting[start].isOfNewRing {
-            defer { start += 1 }
-            return event(waiting[start], in: ring).map { [$0] } ?? []
+        if let ring, !waiting[0].isOfNewRing {
+            return event(waiting.removeFirst(), in: ring).map { [$0] } ?? []
         }
-        var end = start
+        var end = 0
         while end < waiting.count {
             if case .ringEntered(let next, let members) = waiting[end] {
                 guard let quorum = quorum(of: next, members: members) else { return nil }
                 ring = next
-                let changes = waiting[start..<end].compactMap { event($0, in: next) }
-                start = end + 1
+                let changes = waiting[..<end].compactMap { event($0, in: next) }
+                waiting.removeFirst(end + 1)
                 return quorum + changes
             }
             end += 1

@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import DequeModule
 package import EventLoop
 internal import SystemAccess
 
@@ -54,7 +55,7 @@ package final class CorosyncMessaging {
     private var connection: CorosyncConnection?
     private var alignment: CorosyncEventOrdering?
     /// The requests that corosync has not accepted yet, in order.
-    private var requests: [MessagingRequest] = []
+    private var requests = Deque<MessagingRequest>()
     private var watched: [Int32] = []
     private var pacemakerNodes: [NodeID] = []
     private var isRetrying = false

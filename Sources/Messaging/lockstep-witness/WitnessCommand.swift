@@ -1,99 +1,104 @@
+internal import ArgumentParser
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
 internal import SystemAccess
 internal import WitnessAccess
 
-/// A mistake on the command line.
-struct UsageFailure: Error, CustomStringConvertible {
-    let description: String
-    init(_ problem: String) { description = "\(problem). For help, run: lockstep-witness --help" }
-}
-
 /// The command line of `lockstep-witness`.
-struct WitnessCommand {
+///
+/// The commands are words and not subcommands, so that options may come before them and one help page covers them all.
+struct WitnessCommand: ParsableCommand {
     private struct Failure: Error, CustomStringConvertible { let description: String }
 
     private static let defaultState = "/var/lib/lockstep-witness"
-    private static let help = """
-        Usage: lockstep-witness [serve] [--state DIR] [--port N] [--bind ADDR]
-               lockstep-witness add ID [--state DIR]
-               lockstep-witness remove ID [--state DIR]
-               lockstep-witness list [--state DIR]
 
-        Decides which node of a Lockstep pair continues when the nodes lose contact.
-        One witness serves any number of clusters.
+    static let configuration = CommandConfiguration(
+        commandName: "lockstep-witness",
+        abstract: "Decides which node of a pair continues when they lose contact.",
+        usage: """
+            lockstep-witness [serve] [--state <dir>] [--port <n>] [--bind <address>]
+            lockstep-witness add <id> [--state <dir>]
+            lockstep-witness remove <id> [--state <dir>]
+            lockstep-witness list [--state <dir>]
+            """,
+        discussion: """
+            One witness serves any number of Lockstep clusters.
 
-        Commands:
-          serve          Answer the clusters' requests (the default)
-          add ID         Register a cluster; its key is read from standard input, as 64 hexadecimal digits
-          remove ID      Delete a cluster's key and record
-          list           Show each cluster, the owner of its record, and the time of the last write
+            Commands:
+              serve        Answer the clusters' requests (the default).
+              add <id>     Register a cluster. Its key is read from standard input, as 64
+                           hexadecimal digits.
+              remove <id>  Delete a cluster's key and record.
+              list         Show each cluster, the owner of its record, and the time of
+                           the last write.
+            """, version: "lockstep-witness \(lockstepVersion)")
 
-        Options:
-          --state DIR    The state directory (default: $LOCKSTEP_WITNESS_STATE, or \(defaultState))
-          --port N       The UDP port (default: \(WitnessSettings.defaultPort); 0 picks a free port)
-          --bind ADDR    Listen only on this IP address (default: all IPv4 and IPv6 addresses)
-          -h, --help     Show this help
-          --version      Show the version
-        """
+    @Option(
+        name: .customLong("state"), parsing: .unconditional,
+        help: ArgumentHelp(
+            "The state directory. The default is $LOCKSTEP_WITNESS_STATE, or \(defaultState).", valueName: "dir"))
+    private var statePath: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "The UDP port. The default is \(WitnessSettings.defaultPort), and 0 picks a free port.", valueName: "n"))
+    private var port: UInt16?
+
+    @Option(
+        help: ArgumentHelp(
+            "Listen only on this IP address. The default is all IPv4 and IPv6 addresses.", valueName: "address"))
+    private var bind: String?
+
+    /// The command and its cluster ID, which may begin with a hyphen.
+    @Argument(parsing: .allUnrecognized, help: .private)
     private var words: [String] = []
-    private var options: [String: String] = [:]
-    private let state: StateDirectory
 
-    /// Runs the program and returns its exit status.
-    static func main(_ arguments: [String]) -> Int32 {
+    private var state: StateDirectory {
+        let inherited = getenv("LOCKSTEP_WITNESS_STATE").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+        return StateDirectory(path: statePath ?? inherited ?? Self.defaultState)
+    }
+
+    /// Runs the program and returns its exit status: 64 for a usage error, and 1 for any other failure.
+    static func run(arguments: [String]) -> Int32 {
         do {
-            if arguments.contains("--help") || arguments.contains("-h") {
-                print(help)
-            } else if arguments.contains("--version") {
-                print("lockstep-witness \(lockstepVersion)")
-            } else {
-                try WitnessCommand(arguments).run()
+            // ArgumentParser would take the next argument as the value of `--state=`.
+            if let empty = arguments.first(where: ["--state=", "--port=", "--bind="].contains) {
+                throw ValidationError("\(empty.dropLast()) needs a value")
             }
+            try parse(arguments).run()
             return 0
         } catch {
-            let advice = (error as? SystemCallFailure)?.code == EACCES && getuid() != 0 ? ". Run this as root." : ""
-            writeAll(STDERR_FILENO, Array("lockstep-witness: \(error)\(advice)\n".utf8))
-            return error is UsageFailure ? EX_USAGE : 1
+            let status = exitCode(for: error)
+            if status.isSuccess {
+                print(fullMessage(for: error))
+                return 0
+            }
+            var advice = (error as? SystemCallFailure)?.code == EACCES && getuid() != 0 ? ". Run this as root." : ""
+            if status == .validationFailure { advice = "\nFor help, run: lockstep-witness --help" }
+            writeAll(STDERR_FILENO, Array("lockstep-witness: \(message(for: error))\(advice)\n".utf8))
+            return status.rawValue
         }
     }
 
-    private init(_ arguments: [String]) throws(UsageFailure) {
-        var rest = arguments[...]
-        while let word = rest.popFirst() {
-            guard word.hasPrefix("--") else {
-                words.append(word)
-                continue
-            }
-            let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-            guard ["--state", "--port", "--bind"].contains(parts[0]) else { throw .init("unknown option \(parts[0])") }
-            guard let value = parts.count == 2 ? parts[1] : rest.popFirst(), !value.isEmpty else {
-                throw .init("\(parts[0]) needs a value")
-            }
-            options[parts[0]] = value
-        }
-        let inherited = getenv("LOCKSTEP_WITNESS_STATE").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
-        state = StateDirectory(path: options["--state"] ?? inherited ?? Self.defaultState)
-    }
-
-    private func run() throws {
+    func run() throws {
+        if let word = words.first(where: { $0.hasPrefix("--") }) { throw ValidationError("unknown option \(word)") }
+        if statePath == "" || bind == "" { throw ValidationError("\(bind == "" ? "--bind" : "--state") needs a value") }
         let command = words.first ?? "serve"
-        if command != "serve", let option = options.keys.sorted().first(where: { $0 != "--state" }) {
-            throw UsageFailure("\(option) applies only to serve")
+        if command != "serve", bind != nil || port != nil {
+            throw ValidationError("\(bind != nil ? "--bind" : "--port") applies only to serve")
         }
         switch command {
         case "serve" where words.count <= 1: try serve()
         case "list" where words.count == 1: try list()
         case "add": try add(try cluster())
         case "remove": try remove(try cluster())
-        case "serve", "list": throw UsageFailure("unexpected argument '\(words[1])'")
-        default: throw UsageFailure("unknown command '\(command)'")
+        case "serve", "list": throw ValidationError("unexpected argument '\(words[1])'")
+        default: throw ValidationError("unknown command '\(command)'")
         }
     }
 
-    private func cluster() throws(UsageFailure) -> String {
+    private func cluster() throws(ValidationError) -> String {
         guard words.count == 2, WitnessSettings.isValid(id: words[1]) else {
             throw .init("\(words[0]) needs one cluster ID of 1 to 64 letters, digits, hyphens and underscores")
         }
@@ -101,9 +106,6 @@ struct WitnessCommand {
     }
 
     private func serve() throws {
-        guard let port = options["--port"].map({ UInt16($0) }) ?? WitnessSettings.defaultPort else {
-            throw UsageFailure("--port needs a number from 0 to 65535")
-        }
         try Directory.create(state.path, mode: 0o700, isDurable: true)
         // Two servers could each grant the same record.
         let lock = try File(state.path, flags: O_RDONLY | O_DIRECTORY)
@@ -111,7 +113,7 @@ struct WitnessCommand {
             guard errno == EWOULDBLOCK else { throw SystemCallFailure.latest("cannot lock \(state.path)") }
             throw Failure(description: "another witness is already serving \(state.path)")
         }
-        let listener = try WitnessServer.listen(on: options["--bind"], port: port)
+        let listener = try WitnessServer.listen(on: bind, port: port ?? WitnessSettings.defaultPort)
         try state.becomeOwner()
         // There is nothing to save. The first process of a container would ignore these signals without a handler.
         for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
@@ -124,7 +126,7 @@ struct WitnessCommand {
     private func add(_ cluster: String) throws {
         let input = try File.input("-").read(upTo: WitnessKey.fileLimit)
         guard let key = WitnessKey(text: String(decoding: input, as: UTF8.self)) else {
-            throw UsageFailure("standard input must contain the cluster's key, as 64 hexadecimal digits")
+            throw ValidationError("standard input must contain the cluster's key, as 64 hexadecimal digits")
         }
         try Directory.create(state.path, mode: 0o700, isDurable: true)
         try state.becomeOwner()

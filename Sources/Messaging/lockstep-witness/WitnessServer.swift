@@ -1,3 +1,4 @@
+internal import ArgumentParser
 internal import CLinux
 internal import ClusterTypes
 internal import EventLoop
@@ -48,7 +49,7 @@ final class WitnessServer: Sendable {
         let place = "UDP port \(port)" + (address.map { " of \($0)" } ?? "")
         let found: [HostAddress]
         do { found = try HostAddress.all(of: address ?? "::", port: port, isNumber: true) } catch {
-            throw UsageFailure("--bind needs an IP address, but got '\(address ?? "")'")
+            throw ValidationError("--bind needs an IP address, but got '\(address ?? "")'")
         }
         let socket = lockstep_open_responder(found.first?.family ?? AF_UNSPEC)
         if socket < 0, errno == EAFNOSUPPORT, address == nil { return try listen(on: "0.0.0.0", port: port) }

@@ -1,4 +1,4 @@
 internal import Glibc
 
 signal(SIGPIPE, SIG_IGN)
-exit(WitnessCommand.main(Array(CommandLine.arguments.dropFirst())))
+exit(WitnessCommand.run(arguments: Array(CommandLine.arguments.dropFirst())))

@@ -16,7 +16,7 @@ package enum Daemon {
         do {
             let options = try DaemonOptions(arguments)
             switch options.mode {
-            case .help: print(DaemonOptions.helpText, terminator: "")
+            case .help(let text): print(text)
             case .version: print("lockstepd \(lockstepVersion)")
             case .schedulerWorker:
                 // The worker is the same executable, so `kill $(pidof lockstepd)` signals it too. It must survive,

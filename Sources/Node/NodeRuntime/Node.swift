@@ -201,7 +201,7 @@ final class Node {
             security: TLSPolicy(priorities: variables.securityPriorities, minimumPrimeBits: variables.minimumPrimeBits),
             manager: manager)
         threads += remotes.threads
-        let remoteLines = remotes.mailbox
+        let remoteConnections = remotes.mailbox
         let managerSettings = managerSettings()
         let programThread = try PacemakerThread(settings, agents: managerSettings, log: log, manager: manager)
         threads.append(programThread.thread)
@@ -220,7 +220,8 @@ final class Node {
             ManagerDriver.Callbacks(
                 send: { messaging.send($0) },
                 store: { disk.post(CIBWriteRequest(id: $0, document: $1, lineage: $2)) },
-                agents: agents, watcher: watcher.mailbox, remoteLine: { remoteLines.post($0) }, respond: respond,
+                agents: agents, watcher: watcher.mailbox, remoteConnection: { remoteConnections.post($0) },
+                respond: respond,
                 publish: {
                     server.publish($0)
                     programs.post(.published($0))
@@ -262,7 +263,8 @@ final class Node {
         _ callbacks: ManagerDriver.Callbacks
     ) throws {
         let worker = SchedulerWorker.Settings(inputDirectory: settings.directory.schedulerInputs)
-        let driver = ManagerDriver(managerSettings, worker: worker, loop: loopWorker.loop, log: log, callbacks: callbacks)
+        let driver = ManagerDriver(
+            managerSettings, worker: worker, loop: loopWorker.loop, log: log, callbacks: callbacks)
         loopWorker.setReceiver { driver.receive($0) }
         threads.append(try LoopWorker.start(loopWorker, name: "manager"))
     }

@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// A command's input and output, with colors and line wrapping on a terminal.
 package final class Console {
     package enum Stream: Sendable { case output, error }

@@ -1,5 +1,6 @@
 import AISTypes
 import ClusterTypes
+import DequeModule
 
 /// This node's log entries, from the arrival of a request until its entry has been applied.
 struct Submissions: Sendable {
@@ -7,8 +8,8 @@ struct Submissions: Sendable {
     private static let window = (entries: 256, bytes: 8 << 20)
     private static let entryOverhead = 256
 
-    private var waiting: ArraySlice<LogEntry.Content> = []
-    private var sent: [LogEntry] = []
+    private var waiting = Deque<LogEntry.Content>()
+    private var sent = Deque<LogEntry>()
     private var sentBytes = 0
     private var lastID: UInt64
     /// The total size of the request bodies that have not been applied, in bytes.
@@ -31,13 +32,9 @@ struct Submissions: Sendable {
 
     /// Returns the next entry if it may be sent now.
     mutating func next(time: Instant, wallTime: Int64) -> LogEntry? {
-        guard sent.count < Self.window.entries, sentBytes < Self.window.bytes, let content = waiting.first else {
+        guard sent.count < Self.window.entries, sentBytes < Self.window.bytes, let content = waiting.popFirst() else {
             return nil
         }
-        // A slice keeps removed elements alive until its storage is replaced, so the body is released first.
-        waiting[waiting.startIndex] = .tick
-        waiting.removeFirst()
-        if waiting.isEmpty { waiting = [] }
         lastID &+= 1
         let entry = LogEntry(id: lastID, time: time, wallTime: wallTime, content: content)
         sent.append(entry)

@@ -1,5 +1,6 @@
 import AISTypes
 import ClusterTypes
+import DequeModule
 
 /// A node's copy of the shared history: the applied state, followed by the entries that have not been applied yet.
 ///
@@ -10,7 +11,7 @@ import ClusterTypes
 struct ReplicatedLog: Sendable {
     private(set) var state: ReplicatedState
     /// The entries that have not been applied, each with the position just after it.
-    private var tail: ArraySlice<(entry: LogEntry, position: LogPosition)> = []
+    private var tail = Deque<(entry: LogEntry, position: LogPosition)>()
 
     init(services: [any ReplicatedService.Type]) { state = ReplicatedState(services: services) }
 
@@ -37,17 +38,14 @@ struct ReplicatedLog: Sendable {
     /// Applies the first unapplied entry if its index is at most `limit`.
     mutating func applyNext(upTo limit: UInt64, localNode: NodeID) -> (entry: LogEntry, context: ServiceContext)? {
         guard let next = tail.first, next.position.index <= limit else { return nil }
-        // A slice keeps removed elements alive until its storage is replaced, so the body is released first.
-        tail[tail.startIndex].entry.content = .tick
         tail.removeFirst()
-        if tail.isEmpty { tail = [] }
         return (next.entry, state.apply(next.entry, localNode: localNode))
     }
 
     /// Replaces everything after `start` with another node's entries. This log must pass through `start`, or its applied
     /// state must be at one of the entries.
     mutating func replaceTail(after start: LogPosition, with entries: [LogEntry]) {
-        tail = tail.prefix { $0.position.index <= start.index }
+        tail = Deque(tail.prefix { $0.position.index <= start.index })
         let alreadyApplied = state.position.index > start.index ? state.position.index - start.index : 0
         for entry in entries.dropFirst(Int(clamping: alreadyApplied)) { append(entry) }
     }

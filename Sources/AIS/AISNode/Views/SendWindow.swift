@@ -1,10 +1,12 @@
+internal import DequeModule
+
 /// Limits how much of this node's AIS traffic is queued in the messaging layer. The resource manager shares that queue,
 /// and a large state transfer must not delay its recovery.
 struct SendWindow: Sendable {
     /// The most bytes that may have been multicast without being delivered back.
     private static let size = 1 << 20
 
-    private var waiting: ArraySlice<[UInt8]> = []
+    private var waiting = Deque<[UInt8]>()
     private var bytesInFlight = 0
 
     mutating func append(_ payload: [UInt8]) { waiting.append(payload) }
@@ -16,11 +18,7 @@ struct SendWindow: Sendable {
 
     /// Returns the next payload if it may be multicast now.
     mutating func next() -> [UInt8]? {
-        guard bytesInFlight < Self.size, let payload = waiting.first else { return nil }
-        // A slice keeps removed elements alive until its storage is replaced.
-        waiting[waiting.startIndex] = []
-        waiting.removeFirst()
-        if waiting.isEmpty { waiting = [] }
+        guard bytesInFlight < Self.size, let payload = waiting.popFirst() else { return nil }
         bytesInFlight += payload.count
         return payload
     }

@@ -16,6 +16,8 @@ struct QuorumChecker {
     private var views: [NodeID: QuorumView] = [:]
     private var ringsFormedAt: [NodeID: Instant] = [:]
     private var rings: [RingID: [NodeID]] = [:]
+    /// Until when each node may still count a vote that the quorum device's server has withdrawn without telling it.
+    private var staleVoteEnds: [NodeID: Instant] = [:]
     private(set) var violations: [Violation] = []
 
     init(_ promise: Promise) {
@@ -28,7 +30,11 @@ struct QuorumChecker {
         self.init(Promise(votes: Dictionary(uniqueKeysWithValues: nodes.map { ($0, 1) }), allowsPairs: allowsPairs))
     }
 
-    mutating func nodeStopped(_ node: NodeID) { views[node] = nil }
+    mutating func nodeStopped(_ node: NodeID) { (views[node], staleVoteEnds[node]) = (nil, nil) }
+
+    /// Records that the quorum device's server has timed out a running node. The node's partition may then be quorate
+    /// alongside another one, but only until `end`, when the node must have noticed that it has lost the vote.
+    mutating func allowStaleVote(on node: NodeID, until end: Instant) { staleVoteEnds[node] = end }
 
     mutating func changed(_ view: QuorumView, on node: NodeID, at time: Instant) {
         if let known = rings.updateValue(view.members, forKey: view.ring), known != view.members {
@@ -50,7 +56,9 @@ struct QuorumChecker {
                 .init(.oneQuorum, at: time, "\(node) is quorate with \(votes) of \(totalVotes) votes"))
         }
         for (other, otherView) in views.sorted(by: { $0.key < $1.key }) where other != node && otherView.isQuorate {
-            if !otherView.members.contains(where: { view.members.contains($0) }), !isOutdated(otherView) {
+            if !otherView.members.contains(where: { view.members.contains($0) }), !isOutdated(otherView),
+                !otherView.members.contains(where: { staleVoteEnds[$0].map { time < $0 } ?? false })
+            {
                 violations.append(
                     .init(
                         .oneQuorum, at: time,

@@ -47,7 +47,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case fencingIsRetried = "fencing is retried"
         /// A frozen disk does not block fencing, resource recovery or responses to configuration changes.
         case recoveryWithoutDisk = "recovery without disk"
-        /// A daemon exits only when it is shut down or killed.
+        /// A daemon exits only when it is shut down or killed, or when watchdog fencing requires it to reset its node.
         case noEndByItself = "no end by itself"
         /// Fail counts survive as long as any node that knew them remains in the cluster.
         case failuresRemembered = "failures remembered"
@@ -87,7 +87,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         /// The checks that apply only with `--hard`, which adds badly timed failures and administrator actions to the
         /// simulation.
         package static let onlyInHardRuns: [Promise] = [
-            .noNeedlessFencing, .oneFencing, .fencingIsRetried, .noEndByItself, .failuresRemembered, .honestAnswers,
+            .noNeedlessFencing, .oneFencing, .fencingIsRetried, .failuresRemembered, .honestAnswers,
         ]
     }
 

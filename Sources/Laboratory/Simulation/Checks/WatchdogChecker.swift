@@ -12,6 +12,8 @@ struct WatchdogChecker {
     /// The watchdog timeouts that nodes are currently waiting out, keyed by the waiting node and its fencing target.
     /// The value is `true` if the target may have been running resources ever since the wait began.
     private var waits: [Wait: Bool] = [:]
+    /// The nodes whose running daemon has been told that it is being fenced by its watchdog.
+    private var ordered: Set<NodeID> = []
     private(set) var violations: [Violation] = []
 
     mutating func becameQuorate(_ node: NodeID) { active.insert(node) }
@@ -21,6 +23,13 @@ struct WatchdogChecker {
         active.remove(node)
         for wait in waits.keys where wait.target == node { waits[wait] = false }
     }
+
+    mutating func resetOrdered(on node: NodeID) { ordered.insert(node) }
+
+    mutating func daemonStopped(on node: NodeID) { ordered.remove(node) }
+
+    /// Returns whether the node's daemon has to exit, because the others rely on the node resetting itself.
+    func mustReset(_ node: NodeID) -> Bool { ordered.contains(node) }
 
     mutating func waitBegan(for target: NodeID, on waiter: NodeID) {
         waits[Wait(waiter: waiter, target: target)] = active.contains(target)

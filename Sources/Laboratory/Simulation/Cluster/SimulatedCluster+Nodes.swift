@@ -76,6 +76,7 @@ extension SimulatedCluster {
         }
         nodes[node].clients = []
         quorumChecker.nodeStopped(nodes[node].id)
+        watchdogChecker.daemonStopped(on: nodes[node].id)
         ringChecker.nodeStopped(nodes[node].id)
         updateLinks()
     }

@@ -100,9 +100,20 @@ extension SimulatedCluster {
         let responsive = alive.filter { silence($0) ?? .zero < heartbeat * 3 / 2 }
         // The server decides on a new ring only after every client has reported or timed out.
         if qnetd.clients[node].lastVote?.ring != ring, responsive.contains(where: { silence($0) != nil }) { return nil }
-        if responsive != alive { self.qnetd?.hasTimedOutLiveNode = true }
+        for silent in alive where !responsive.contains(silent) { timeOut(silent, after: silence(silent) ?? .zero) }
+        if options.selfTest == .voteForEveryRing, qnetd.hasTimedOutLiveNode { return true }
         let chosen = qnetd.chosen(among: responsive)
         return ring == chosen && !responsive.contains { qnetd.rings[$0] != chosen && countsDeviceVote($0) }
+    }
+
+    /// Makes the server give up on a running node, which cannot know that yet.
+    private func timeOut(_ node: Int, after silence: Duration) {
+        guard let device = votes.device else { return }
+        qnetd?.hasTimedOutLiveNode = true
+        // A daemon counts the vote of a silent device for one timeout. If a new ring forms just before that ends, the
+        // daemon keeps its previous quorum while it waits for the device.
+        let remaining = device.timeout + device.synchronizationTimeout - silence
+        quorumChecker.allowStaleVote(on: nodes[node].id, until: now + remaining)
     }
 
     /// Makes the node's quorum device lose its server, stall, or both, either now or after a short delay.

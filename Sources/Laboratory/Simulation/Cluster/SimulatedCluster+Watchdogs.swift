@@ -69,9 +69,12 @@ extension SimulatedCluster {
         crashFor(.milliseconds(200 + generator.below(1500)), node)
     }
 
-    /// Notifies the checker when a resource manager starts waiting for a watchdog, and when it counts the target as
-    /// fenced.
+    /// Notifies the checker when a resource manager learns that its own node is being fenced, when it starts waiting for
+    /// a watchdog, and when it counts the target as fenced.
     func watchFencing(_ event: ClusterEvent, on node: Int) {
+        if case .fencingStarted(name(node), _, FencingConfiguration.watchdog, _) = event.kind {
+            watchdogChecker.resetOrdered(on: nodes[node].id)
+        }
         guard options.hasWatchdogs else { return }
         func id(_ target: String) -> NodeID? { nodes.indices.first { name($0) == target }.map { nodes[$0].id } }
         switch event.kind {

@@ -172,14 +172,6 @@ final class SimulatedCluster {
         outcome.violations = foundSoFar + viewChecker.violations(at: now) + retransmissionChecker.violations(at: now)
         // A run that was cut short fails the checks at its end, which would hide the check that stopped it.
         if shouldStopEarly { outcome.violations.removeAll { $0.promise != options.stopAtCheck } }
-        if qnetd?.hasTimedOutLiveNode == true {
-            // One partition may then have the device's vote before another has noticed losing it.
-            outcome.violations.removeAll { $0.promise == .oneQuorum }
-        }
-        if options.reliesOnWatchdogs {
-            // Watchdog fencing of a running member works by making that member exit.
-            outcome.violations.removeAll { $0.promise == .noEndByItself }
-        }
         if options.isMild {
             outcome.violations.removeAll { Violation.Promise.onlyInHardRuns.contains($0.promise) }
         }

@@ -113,6 +113,10 @@ extension SimulatedCluster {
         nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime, into: &effects)
         for effect in effects { perform(effect, forManagerOf: node) }
         ais?.managerChanged(node)
+        if options.selfTest == .exitUnfenced, selfTestIsDue, now > .origin + faultTime / 4, nodes[node].manager != nil {
+            selfTestIsDue = false
+            perform(.exit(.fenced(by: name(node), resetsMachine: true)), forManagerOf: node)
+        }
     }
 
     private func perform(_ effect: ResourceManagerNode.Effect, forManagerOf node: Int) {
@@ -139,10 +143,10 @@ extension SimulatedCluster {
                 node, .scheduleDone(id, SchedulerInput(cib: snapshot, now: time)),
                 after: generator.duration(in: .milliseconds(1)...(.milliseconds(10))))
         case .storeSecret, .readSecrets, .changeFiles: break  // Secrets and node list changes are not simulated.
-        case .remoteLine(.open(let line, let address)):
+        case .remoteConnection(.open(let connection, let address)):
             scheduleForManager(
-                node, .input(.remoteLineChanged(.closed(line, reason: "no simulated host at \(address)"))))
-        case .remoteLine, .remoteClientMessage, .remoteClientsDisconnected: break
+                node, .input(.remoteConnectionChanged(.closed(connection, reason: "no simulated host at \(address)"))))
+        case .remoteConnection, .remoteClientMessage, .remoteClientsDisconnected: break
         case .respond(let id, let response): answered(id, response, by: node)
         case .publish(let event):
             trace(node, "timeline \(event.name) \(event.fields.map { "\($0.name)=\($0.value)" })")
@@ -168,7 +172,13 @@ extension SimulatedCluster {
     }
 
     private func exitDaemon(_ node: Int, _ reason: ExitReason) {
-        if reason != .shutDown || !nodes[node].isAskedToStop, !protocolFaults.explains(reason, of: node) {
+        let isExpected =
+            switch reason {
+            case .shutDown: nodes[node].isAskedToStop
+            case .fenced(_, let resetsMachine): resetsMachine && watchdogChecker.mustReset(nodes[node].id)
+            case .failed, .incompatible: protocolFaults.explains(reason, of: node)
+            }
+        if !isExpected {
             violations.append(.init(.noEndByItself, at: now, "the daemon on \(nodes[node].id) exited: \(reason)"))
         }
         if reason == .shutDown { ais?.leave(node) }
@@ -197,7 +207,7 @@ extension SimulatedCluster {
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
             .filesChanged,
-            .remoteLineChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
+            .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let resource, let reason): trace(node, "\(resource): \(reason)")
         case .timerFired(let timer): trace(node, "manager's timer \(timer)")

@@ -1,3 +1,4 @@
+internal import ArgumentParser
 internal import ClusterTypes
 internal import Synchronization
 internal import SystemAccess
@@ -7,13 +8,9 @@ package enum SimulatorTool {
     /// Runs the simulator with these command-line arguments and returns the exit status.
     package static func run(arguments: [String]) async -> Int32 {
         let parsed: SimulatorArguments
-        do { parsed = try SimulatorArguments(arguments) } catch {
-            print("lockstep-simulator: \(error)")
-            return 2
-        }
-        if parsed.wantsHelp {
-            print(SimulatorArguments.help)
-            return 0
+        do { parsed = try SimulatorArguments.parse(arguments) } catch {
+            print(SimulatorArguments.fullMessage(for: error))
+            return SimulatorArguments.exitCode(for: error).isSuccess ? 0 : 2
         }
         if parsed.exploresMerges { return await exploreMerges() }
         if parsed.runsSelfTests { return runSelfTests() }
@@ -112,7 +109,7 @@ package enum SimulatorTool {
     ) -> SimulationOptions {
         var options = SimulationOptions(seed: arguments.seeds.lowerBound &+ place)
         options.scope = arguments.scope
-        options.isMild = arguments.isMild
+        options.isMild = arguments.faults == .mild
         if let listed { options = listed[Int(place)] }
         options.nodeCount = arguments.nodeCount
         options.resourceCounts = arguments.resourceCounts
@@ -120,7 +117,7 @@ package enum SimulatorTool {
         if arguments.isTracing { options.trace = { print($0) } }
         options.selfTest = arguments.selfTest
         options.stopAtCheck = arguments.stopAtCheck
-        options.allowsHostileUsers = arguments.allowsHostileUsers
+        options.allowsHostileUsers = !arguments.omitsHostileUsers
         options.hasQuorumDevice = arguments.hasQuorumDevice
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
         options.hasWitness = (arguments.hasWitness || options.hasWitness) && options.scope == .cluster

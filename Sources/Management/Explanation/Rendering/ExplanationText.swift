@@ -178,9 +178,13 @@ package struct ExplanationText {
     // MARK: - Layout
 
     private func wrapped(_ text: String, indent: Int, hanging: Int) -> [String] {
-        wrappedLines(text, indent: indent, hanging: hanging, width: width)
+        let line = String(repeating: " ", count: indent) + text
+        return ClusterTypes.wrapped(line, to: width, hanging: min(hanging, (width - 1) / 2))
+            .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     }
 }
+
+func capitalized(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }
 
 extension Candidate {
     /// Whether two rejected nodes have the same score and reasons.

@@ -1,5 +1,6 @@
 import Agents
 import ClusterTypes
+import DequeModule
 import Executor
 import Fencing
 import XMLTree
@@ -46,7 +47,7 @@ struct ClientExecutor: Sendable {
     private var calls: [Int32: Call] = [:]
     private var lastCall: Int32 = 0
     /// Events that are queued until the executor has finished handling the previous one.
-    private var inbox: [OperationExecutor.Event] = []
+    private var inbox = Deque<OperationExecutor.Event>()
     /// The current monotonic time. The caller must set this and `wallTime` before each event.
     var now = Instant.origin
     var wallTime = WallTime(seconds: 0)

@@ -1,3 +1,5 @@
+internal import DequeModule
+
 /// The actions of a transition whose inputs have completed but which have not started yet. There is a separate queue
 /// for each condition that can delay an action, such as one node's concurrency limit. When an action finishes on one
 /// node, the actions queued for other nodes therefore need not be examined.
@@ -27,7 +29,7 @@ struct ReadyActions: Sendable {
     }
 
     /// The waiting actions by condition, oldest first. Empty queues are removed.
-    private var queues: [Queue: ArraySlice<Entry>] = [:]
+    private var queues: [Queue: Deque<Entry>] = [:]
     private var lastTurn = 0
 
     /// Adds an action that has become ready.

@@ -29,7 +29,7 @@ extension ResourceManagerNode {
         /// Something has happened to a watched resource. `reason` is a phrase such as "process 815 exited".
         case resourceChanged(String, reason: String)
         case scheduleComputed(ScheduleID, ScheduleOutcome)
-        case remoteLineChanged(RemoteSocketEvent)
+        case remoteConnectionChanged(RemoteSocketEvent)
         /// A reply that must be forwarded to a client on a Pacemaker Remote node. `of` is the name of that node.
         case remoteClientReply(XMLElement, of: String)
         /// This node's stored secrets, as requested by `.readSecrets`. The event is omitted if there are none.
@@ -74,8 +74,8 @@ extension ResourceManagerNode {
         case watchResource(ResourceWatch)
         case unwatchResource(String)
         /// Performs a socket operation, such as opening the connection, for a Pacemaker Remote node. Changes in the
-        /// socket's state arrive as `.remoteLineChanged` events.
-        case remoteLine(RemoteSocketRequest)
+        /// socket's state arrive as `.remoteConnectionChanged` events.
+        case remoteConnection(RemoteSocketRequest)
         /// Handles a request from a client that runs on a Pacemaker Remote node, whose daemon has forwarded it. `of` is
         /// the name of that node. The reply arrives as a `.remoteClientReply` event.
         case remoteClientMessage(XMLElement, of: String)

@@ -85,7 +85,7 @@ struct RemoteNodes: Sendable {
         _ effect: RemoteConnection.Effect, of name: String, operations: OperationRunner, in cluster: ClusterView
     ) -> [ComponentEffect] {
         switch effect {
-        case .socket(let request): return [.emit(.remoteLine(request))]
+        case .socket(let request): return [.emit(.remoteConnection(request))]
         case .arm(let timer, let delay): return [.emit(.arm(.remote(name, timer), after: delay))]
         case .cancel(let timer): return [.emit(.cancel(.remote(name, timer)))]
         case .operated(let run, let outcome): return [.executor(.delegatedOperationFinished(run, outcome))]

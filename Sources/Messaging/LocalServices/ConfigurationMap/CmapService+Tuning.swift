@@ -1,4 +1,5 @@
 package import ClusterConfiguration
+internal import DequeModule
 
 // Runtime setting changes that clients make through the map. Each change is applied first, and stored only if it
 // succeeds.

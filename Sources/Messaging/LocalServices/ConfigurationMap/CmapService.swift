@@ -1,5 +1,6 @@
 package import ClusterConfiguration
 package import ClusterTypes
+internal import DequeModule
 package import Messaging
 
 /// The cmap service: the configuration map and the statistics map for libcmap clients.
@@ -47,7 +48,7 @@ package struct CmapService: LocalService {
     /// The settings that clients have changed since the configuration was last loaded.
     var runtimeOverrides = RuntimeOverrides()
     /// The queue of requested setting changes. The first one is being applied.
-    var tunings: [Tuning] = []
+    var tunings = Deque<Tuning>()
     /// The changes to `resources.…` keys that have not been passed to the watchdog service and the system monitors yet.
     var selfMonitoringChanges: [MapChange] = []
 

@@ -26,7 +26,7 @@ final class ManagerDriver {
         case resourceChanged(String, reason: String)
         case bootSettingRead(isEnabled: Bool)
         case secretsRead([Secret])
-        case remoteLine(RemoteSocketEvent)
+        case remoteConnection(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
         /// A reply from the Pacemaker IPC server, to be forwarded to a client on a remote node. `of` is the name of the
         /// remote node.
@@ -65,8 +65,8 @@ final class ManagerDriver {
         /// The mailbox of the thread that watches resources. Its events arrive as `.resourceChanged`.
         var watcher: Mailbox<WatcherThread.Message>
         /// Passes a request to the thread that manages the connections to remote nodes. Connection events arrive as
-        /// `.remoteLine`.
-        var remoteLine: @Sendable (RemoteSocketRequest) -> Void
+        /// `.remoteConnection`.
+        var remoteConnection: @Sendable (RemoteSocketRequest) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
         var publish: @Sendable (ClusterEvent) -> Void
         /// Passes messages from clients on remote nodes to the Pacemaker IPC server. Its replies arrive as
@@ -108,7 +108,8 @@ final class ManagerDriver {
     /// offset is looked up again in each new period. `nil` before the first lookup.
     private var utcOffsetPeriod: Int64?
 
-    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, callbacks: Callbacks) {
+    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, callbacks: Callbacks)
+    {
         nodeName = settings.nodeName
         self.loop = loop
         self.log = log
@@ -129,7 +130,7 @@ final class ManagerDriver {
         case .resourceChanged(let resource, let reason): process(.resourceChanged(resource, reason: reason))
         case .bootSettingRead(let isEnabled): process(.bootSettingRead(isEnabled: isEnabled))
         case .secretsRead(let secrets): process(.secretsRead(secrets))
-        case .remoteLine(let change): process(.remoteLineChanged(change))
+        case .remoteConnection(let change): process(.remoteConnectionChanged(change))
         case .client(let id, let request, let client): take(request, id, from: client)
         case .remoteClientReply(let message, let remote): process(.remoteClientReply(message, of: remote))
         case .ringFormed(let description, let interruption):
@@ -229,7 +230,7 @@ final class ManagerDriver {
         case .terminateAgent(let run): callbacks.agents.post(.terminate(run))
         case .watchResource(let watch): callbacks.watcher.post(.watch(watch))
         case .unwatchResource(let resource): callbacks.watcher.post(.unwatch(resource))
-        case .remoteLine(let request): callbacks.remoteLine(request)
+        case .remoteConnection(let request): callbacks.remoteConnection(request)
         case .remoteClientMessage(let message, let remote):
             callbacks.forwardToIPCServer(.remoteClientSent(message, of: remote))
         case .remoteClientsDisconnected(let remote): callbacks.forwardToIPCServer(.remoteLeft(remote))

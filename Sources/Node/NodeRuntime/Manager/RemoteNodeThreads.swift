@@ -23,18 +23,20 @@ struct RemoteNodeThreads {
         mailbox = loopWorker.mailbox
         let names = try LoopWorker<RemoteSockets.Lookup>()
         let lookups = names.mailbox
-        weak var pausedLines: RemoteSockets?
-        let handled = loopWorker.loop.makeMailbox { (line: RemoteSocketID) in pausedLines?.handled(line) }
-        let lines = RemoteSockets(
+        weak var pausedConnections: RemoteSockets?
+        let handled = loopWorker.loop.makeMailbox { (connection: RemoteSocketID) in
+            pausedConnections?.handled(connection)
+        }
+        let connections = RemoteSockets(
             loop: loopWorker.loop, security: security, readKey: { try Self.readKey(keys) },
             lookUp: { lookups.post($0) },
             deliver: { event in
-                manager.post(.remoteLine(event))
-                if case .received(let line, _) = event { manager.post(.probed { handled.post(line) }) }
+                manager.post(.remoteConnection(event))
+                if case .received(let connection, _) = event { manager.post(.probed { handled.post(connection) }) }
             })
-        pausedLines = lines
-        let found = loopWorker.loop.makeMailbox { (found: RemoteSockets.Found) in lines.receive(found) }
-        loopWorker.setReceiver { lines.receive($0) }
+        pausedConnections = connections
+        let found = loopWorker.loop.makeMailbox { (found: RemoteSockets.Found) in connections.receive(found) }
+        loopWorker.setReceiver { connections.receive($0) }
         names.setReceiver { found.post(RemoteSockets.answer($0)) }
         threads = [
             try LoopWorker.start(loopWorker, name: "remote nodes"), try LoopWorker.start(names, name: "remote names"),

@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import DequeModule
 
 /// Requests from unprivileged users that are waiting for the resource manager's thread.
 ///
@@ -10,7 +11,7 @@ struct RequestQueue<Request> {
     static var limit: Int { 256 }
 
     /// The users with waiting requests, in the order in which they will be served.
-    private var users: [(name: String, requests: [Request])] = []
+    private var users = Deque<(name: String, requests: Deque<Request>)>()
     /// When the next request may be served.
     private(set) var nextTurn = Instant.origin
 

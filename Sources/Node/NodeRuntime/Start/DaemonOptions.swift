@@ -1,3 +1,5 @@
+internal import ArgumentParser
+
 /// The command line of `lockstepd`.
 package struct DaemonOptions: Sendable, Equatable {
     package enum Mode: Sendable, Equatable {
@@ -5,7 +7,8 @@ package struct DaemonOptions: Sendable, Equatable {
         /// `--check`: validate the configuration and report the result.
         case check
         case version
-        case help
+        /// Print this text, which is the help or a shell completion script.
+        case help(String)
         /// Run as the scheduler worker. Only the daemon itself uses this mode.
         case schedulerWorker
     }
@@ -26,7 +29,10 @@ package struct DaemonOptions: Sendable, Equatable {
     package init() {}
 
     /// Parses the arguments, which exclude the program name.
+    ///
+    /// - Throws: `DaemonFailure` with the status `usage` if they are invalid.
     package init(_ arguments: [String]) throws(DaemonFailure) {
+        // The worker is not a subcommand, because the help would then offer subcommands to administrators.
         if arguments.first == Self.schedulerWorkerArgument, arguments.dropFirst().allSatisfy({ $0.hasPrefix("/") }),
             arguments.count <= 2
         {
@@ -34,69 +40,97 @@ package struct DaemonOptions: Sendable, Equatable {
             inputDirectory = arguments.dropFirst().first
             return
         }
-        var rest = arguments[...]
-        while let argument = rest.popFirst() {
-            let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            let inlineValue = parts.count == 2 && argument.hasPrefix("--") ? String(parts[1]) : nil
-            func value() throws(DaemonFailure) -> String {
-                guard let value = inlineValue ?? rest.popFirst(), !value.isEmpty else {
-                    throw DaemonFailure(.usage, "option \(parts[0]) needs a value; see lockstepd --help")
-                }
-                return value
+        do {
+            // ArgumentParser would take the next argument as the value of `--root=`.
+            if let empty = arguments.first(where: ["--root=", "--node=", "--config="].contains) {
+                throw ValidationError("option \(empty.dropLast()) needs a value")
             }
-            // Options that take a value are matched as `--name=`, so that `--flag=value` is rejected.
-            switch inlineValue == nil ? argument : parts[0] + "=" {
-            case "--root", "--root=", "-r": root = try value()
-            case "--node", "--node=", "-n": node = try value()
-            case "--config", "--config=", "-c": configuration = try value()
-            case "--corosync-ipc": servesClients = true
-            case "--no-corosync-ipc": servesClients = false
-            case "--foreground", "-f": break
-            case "--check", "-t": mode = .check
-            case "--version", "-v": mode = .version
-            case "--help", "-h": mode = .help
-            default: throw DaemonFailure(.usage, "unknown argument '\(argument)'; see lockstepd --help")
+            let command = try DaemonCommand.parse(arguments)
+            (root, node, configuration) = (command.root, command.node, command.config)
+            servesClients = command.corosyncIPC
+            mode = command.query.map { $0 == .check ? .check : .version } ?? .run
+        } catch {
+            guard DaemonCommand.exitCode(for: error).isSuccess else {
+                throw DaemonFailure(.usage, "\(DaemonCommand.message(for: error))\nFor help, run: lockstepd --help")
             }
+            mode = .help(DaemonCommand.fullMessage(for: error))
         }
     }
 
     /// The argument that makes the program a scheduler worker.
     package static let schedulerWorkerArgument = "scheduler-worker"
+}
 
-    package static let helpText = """
-        Usage: lockstepd [--root DIR] [--node NAME] [--config FILE] [--corosync-ipc]
-                         [--check]
+/// The options and the help of `lockstepd`. The manual page and the reference are generated from this help.
+private struct DaemonCommand: ParsableCommand {
+    enum Query: EnumerableFlag {
+        case check, version
 
-        Runs one cluster node: messaging, membership, resource management and fencing.
+        static func name(for value: Query) -> NameSpecification { [.customShort(value == .check ? "t" : "v"), .long] }
 
-          -r, --root DIR     Keep this node's files under DIR: etc/corosync.conf,
-                             etc/authkey, var/lib/lockstep, var/log/lockstep.log and
-                             run/lockstep.sock. The default is the system directories
-                             (/etc/corosync, /var/lib/lockstep, /var/log/lockstep,
-                             /run/lockstep).
-          -n, --node NAME    Run as this node of the configuration. By default, the
-                             node is identified by the host's addresses or name.
-          -c, --config FILE  Read this corosync.conf(5) instead of the default.
-          --corosync-ipc     Serve Corosync clients (libcpg, libquorum, libcmap) and
-                             Pacemaker clients (crm_mon, cibadmin, libcib). Disable
-                             this with --no-corosync-ipc. The sockets belong to the
-                             network namespace, not to DIR, so --root turns this off
-                             by default. Lockstep's own corosync-* tools can still
-                             reach the node if you set LOCKSTEP_ROOT=DIR.
-          -f, --foreground   Ignored: lockstepd always runs in the foreground.
-          -t, --check        Check the configuration, key and node name, report any
-                             problems, and exit.
-          -v, --version      Show the version and exit.
-          -h, --help         Show this help and exit.
+        static func help(for value: Query) -> ArgumentHelp? {
+            switch value {
+            case .check: "Check the configuration, key and node name, report any problems, and exit."
+            case .version: "Show the version and exit."
+            }
+        }
+    }
 
-        Signals: TERM or INT stops or moves all resources and then leaves the cluster.
-        A second signal exits immediately; the other nodes then fence this node if it
-        was running resources. HUP reloads the configuration and reopens the log file.
+    static let configuration = CommandConfiguration(
+        commandName: "lockstepd",
+        abstract: "Runs one cluster node: messaging, resource management and fencing.",
+        usage: "lockstepd [options]",
+        discussion: """
+            Signals: TERM or INT stops or moves all resources and then leaves the cluster. A second signal exits \
+            immediately; the other nodes then fence this node if it was running resources. HUP reloads the \
+            configuration and reopens the log file.
 
-        Exit status: 0 after a clean shutdown, 64 for a usage error, 66 or 78 for a
-        missing or invalid configuration, 69 if an address is in use or another
-        lockstepd is running for this node, 71 for an operating system error, 100 if
-        this node was fenced (a service manager should not restart it), 1 for any other
-        failure.
-        """
+            Exit status: 0 after a clean shutdown, 64 for a usage error, 66 or 78 for a missing or invalid \
+            configuration, 69 if an address is in use or another lockstepd is running for this node, 71 for an \
+            operating system error, 100 if this node was fenced (a service manager should not restart it), 1 for \
+            any other failure.
+            """)
+
+    @Option(
+        name: .shortAndLong, parsing: .unconditional,
+        help: ArgumentHelp(
+            """
+            Keep this node's files under this directory: etc/corosync.conf, etc/authkey, var/lib/lockstep, \
+            var/log/lockstep.log and run/lockstep.sock. The default is the system directories (/etc/corosync, \
+            /var/lib/lockstep, /var/log/lockstep, /run/lockstep).
+            """, valueName: "dir"))
+    var root: String?
+
+    @Option(
+        name: .shortAndLong, parsing: .unconditional,
+        help: ArgumentHelp(
+            "Run as this node of the configuration. By default, the node is identified by the host's addresses or name.",
+            valueName: "name"))
+    var node: String?
+
+    @Option(
+        name: .shortAndLong, parsing: .unconditional,
+        help: ArgumentHelp("Read this corosync.conf(5) instead of the default.", valueName: "file"))
+    var config: String?
+
+    @Flag(
+        name: .customLong("corosync-ipc"), inversion: .prefixedNo, exclusivity: .chooseLast,
+        help: """
+            Serve Corosync clients (libcpg, libquorum, libcmap) and Pacemaker clients (crm_mon, cibadmin, libcib). \
+            The sockets belong to the network namespace, so this is off by default if a root directory is given. \
+            Lockstep's own corosync-* tools can still reach the node if you set LOCKSTEP_ROOT to that directory.
+            """)
+    var corosyncIPC: Bool?
+
+    @Flag(name: .shortAndLong, help: "Ignored: lockstepd always runs in the foreground.")
+    var foreground = false
+
+    @Flag(exclusivity: .chooseLast)
+    var query: Query?
+
+    func validate() throws {
+        for (name, value) in [("--root", root), ("--node", node), ("--config", config)] where value == "" {
+            throw ValidationError("option \(name) needs a value")
+        }
+    }
 }

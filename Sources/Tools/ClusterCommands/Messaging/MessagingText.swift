@@ -1,6 +1,6 @@
 internal import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
-internal import Explanation
 
 /// Formats a `MessagingSnapshot` as a one-page text report.
 struct MessagingText {
@@ -15,14 +15,8 @@ struct MessagingText {
         lines.append(
             "Use --map to show the \(snapshot.map.count) configuration map keys, "
                 + "or --statistics to show the \(snapshot.statistics.count) statistics.")
-        return lines.map { Self.wrapLine($0, at: width) }.joined(separator: "\n") + "\n"
-    }
-
-    /// Wraps a line with a hanging indent.
-    private static func wrapLine(_ line: String, at width: Int?) -> String {
-        guard let width else { return line }
-        let indent = line.prefix { $0 == " " || $0 == "*" }.count + 2
-        return wrappedLines(line, hanging: indent, width: width).joined(separator: "\n")
+        let text = lines.joined(separator: "\n")
+        return (width.map { wrapped(text, to: $0) } ?? text) + "\n"
     }
 
     private var head: [String] {

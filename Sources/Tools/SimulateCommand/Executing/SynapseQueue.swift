@@ -1,3 +1,4 @@
+internal import HeapModule
 internal import TransitionGraph
 
 /// Yields the synapses of a transition graph in execution order. A synapse is an action together with its inputs, the
@@ -12,8 +13,8 @@ struct SynapseQueue {
     private var missing: [Int]
     /// The synapses that are waiting for each action.
     private var waiting: [TransitionGraph.ActionID: [Int]] = [:]
-    /// A min-heap of runnable synapses. Each key encodes the pass and then the position.
-    private var ready: [Int] = []
+    /// The runnable synapses. Each key encodes the pass and then the position.
+    private var ready = Heap<Int>()
     private var round = 0
     private var position = -1
 
@@ -22,7 +23,7 @@ struct SynapseQueue {
         missing = synapses.map(\.inputs.count)
         for (index, synapse) in synapses.enumerated() {
             for input in synapse.inputs { waiting[input, default: []].append(index) }
-            if synapse.inputs.isEmpty { push(index) }
+            if synapse.inputs.isEmpty { ready.insert(index) }
         }
     }
 
@@ -33,7 +34,7 @@ struct SynapseQueue {
 
     /// Returns the next synapse to execute, or `nil` if none of the remaining ones can ever run.
     mutating func next() -> TransitionGraph.Synapse? {
-        guard let key = pop() else { return nil }
+        guard let key = ready.popMin() else { return nil }
         (round, position) = key.quotientAndRemainder(dividingBy: synapses.count)
         return synapses[position]
     }
@@ -42,33 +43,7 @@ struct SynapseQueue {
     mutating func markComplete(_ action: TransitionGraph.ActionID, hasFailed: Bool) {
         for index in waiting[action] ?? [] where !hasFailed || Self.survivesAbort(synapses[index]) {
             missing[index] -= 1
-            if missing[index] == 0 { push((index > position ? round : round + 1) * synapses.count + index) }
-        }
-    }
-
-    private mutating func push(_ key: Int) {
-        ready.append(key)
-        var child = ready.count - 1
-        while child > 0, ready[child] < ready[(child - 1) / 2] {
-            ready.swapAt(child, (child - 1) / 2)
-            child = (child - 1) / 2
-        }
-    }
-
-    private mutating func pop() -> Int? {
-        guard let least = ready.first else { return nil }
-        ready[0] = ready[ready.count - 1]
-        ready.removeLast()
-        var parent = 0
-        while true {
-            var smallest = parent
-            for child in (2 * parent + 1)...(2 * parent + 2) where child < ready.count && ready[child] < ready[smallest]
-            {
-                smallest = child
-            }
-            if smallest == parent { return least }
-            ready.swapAt(parent, smallest)
-            parent = smallest
+            if missing[index] == 0 { ready.insert((index > position ? round : round + 1) * synapses.count + index) }
         }
     }
 }

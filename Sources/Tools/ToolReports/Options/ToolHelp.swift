@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import Glibc
 
 extension ToolDescription {
@@ -9,44 +10,33 @@ extension ToolDescription {
     package func help(topic: String, width: Int? = terminalWidth()) -> String {
         let text = wholeHelp(topic: topic)
         guard let width else { return text }
-        return text.split(separator: "\n", omittingEmptySubsequences: false).map { Self.wrapLine($0, to: width) }
-            .joined(separator: "\n")
+        return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            wrapped(String(line), to: width, hanging: min(Self.descriptionColumn(of: line), (width - 1) / 2))
+        }.joined(separator: "\n")
     }
 
-    /// Wraps a line, indenting continuation lines to align with the option's description.
-    private static func wrapLine(_ line: Substring, to width: Int) -> String {
-        guard line.count > width else { return String(line) }
+    /// Returns the column at which an option's description starts, or the indentation of any other line.
+    private static func descriptionColumn(of line: Substring) -> Int {
         let start = line.prefix { $0 == " " }.count
         // The description starts after the first run of two or more spaces that follows the option.
         let gap = line.dropFirst(start).hasPrefix("-") ? line.dropFirst(start).firstRange(of: "  ") : nil
         let hanging = gap.map { line.distance(from: line.startIndex, to: $0.lowerBound) }.map { form in
             form + line.dropFirst(form).prefix { $0 == " " }.count
         }
-        let indent = min(hanging ?? start, width / 2)
-        var (result, column) = (String(line.prefix(indent)), indent)
-        for word in line.dropFirst(indent).split(separator: " ", omittingEmptySubsequences: false) {
-            if column > indent, column + 1 + word.count > width {
-                result += "\n" + String(repeating: " ", count: indent) + word
-                column = indent + word.count
-            } else {
-                result += (column > indent ? " " : "") + word
-                column += (column > indent ? 1 : 0) + word.count
-            }
-        }
-        return result
+        return hanging ?? start
     }
 
     private func wholeHelp(topic: String) -> String {
         var text = "Usage:\n  \(name) [OPTION\(Self.ellipsis)]\n\n" + summary + "\n\n"
         if topic.isEmpty || topic == "all" {
-            var lines = [line("-h, --help", "Show help options"), line("--help-all", "Show all help options")]
+            var lines = [line("-h, --help", "Show this help"), line("--help-all", "List every option")]
             lines += groups.map { line("--help-\($0.name)", $0.help) }
-            text += "Help Options:\n" + lines.joined() + "\n"
+            text += "Help:\n" + lines.joined() + "\n"
         }
         for group in groups where topic == "all" || topic == group.name {
             text += "\(group.title)\n" + lines(of: group.options) + "\n"
         }
-        if topic.isEmpty || topic == "all" { text += "Application Options:\n" + lines(of: ownOptions) + "\n" }
+        if topic.isEmpty || topic == "all" { text += "Options:\n" + lines(of: ownOptions) + "\n" }
         return text + epilogue + "\n"
     }
 

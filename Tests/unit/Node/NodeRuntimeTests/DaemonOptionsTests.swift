@@ -21,7 +21,8 @@ struct DaemonOptionsTests {
 
     @Test(
         arguments: [
-            ["--rot", "x"], ["--root"], ["--root="], ["-r", ""], ["--check=yes"], ["extra"], ["scheduler-worker", "x"],
+            ["--rot", "x"], ["--root"], ["--root="], ["--root=", "-f"], ["-r", ""], ["--check=yes"], ["extra"],
+            ["scheduler-worker", "x"],
         ])
     func invalidArgumentsCauseUsageErrorThatMentionsHelp(arguments: [String]) {
         let failure = #expect(throws: DaemonFailure.self) { _ = try DaemonOptions(arguments) }
@@ -29,7 +30,11 @@ struct DaemonOptionsTests {
         #expect(failure?.description.contains("--help") == true)
     }
 
-    @Test func helpListsEveryOptionAndFits80Columns() {
+    @Test func helpListsEveryOptionAndFits80Columns() throws {
+        guard case .help(let text) = try DaemonOptions(["-h"]).mode else {
+            Issue.record("-h does not select the help")
+            return
+        }
         for option in ["--root", "--node", "--config", "--foreground", "--check", "--version", "--help"] {
             #expect(text.contains(option))
         }
