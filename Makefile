@@ -32,7 +32,7 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
-	test-clean test-machines test-recorded test-low-priority lint unit \
+	test-clean test-machines test-recorded test-low-priority previous-release lint unit \
 	simulate fuzz integration try chaos compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
@@ -65,7 +65,7 @@ build: check-compiler libraries ## build the programs, the libraries, the simula
 test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@tools/packages test
 	@$(MAKE) --no-print-directory libraries
-	@$(MAKE) --no-print-directory --jobs 2 --old-file libraries build lint
+	@$(MAKE) --no-print-directory --jobs 2 --old-file libraries build lint previous-release
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority
 	@echo "make test: nothing failed"
 
@@ -89,7 +89,7 @@ long-checkers:
 long-integration:
 	@$(PYTEST) --numprocesses $(JOBS) --junitxml .build/test-results/long.xml -m long Tests/integration
 	@KILLS=30 CIBS=5000 ROUNDS=50 $(PYTEST) --timeout 7200 $(patsubst %,Tests/integration/%.sh,kills scheduler-fuzz lock-failures)
-	@ROUNDS=100 $(PYTEST) --timeout 7200 Tests/integration/witness-failures.sh
+	@ROUNDS=100 SUITES=trixie $(PYTEST) --timeout 7200 Tests/integration/witness-failures.sh Tests/integration/migration.sh
 
 long-chaos:
 	@$(MAKE) --no-print-directory chaos MINUTES=15
@@ -109,6 +109,10 @@ test-recorded: build ## run the tests that need recorded cases, which are not in
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test --filter InCases
 
+# The upgrade test would build this itself, but would then start minutes late. Without the Git history (status 75), it uses another build.
+previous-release:
+	@SWIFT=$(SWIFT) tools/previous-release >/dev/null || [ $$? = 75 ]
+
 # Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
 test-low-priority:
 	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
@@ -116,7 +120,7 @@ test-low-priority:
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages tools/previous-release packaging/build packaging/install packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/debian/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) --no-print-directory -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash

@@ -37,7 +37,7 @@ END
 # install_pair SUITE [PACKAGE...]: gives alpha and beta fresh disks.
 install_pair() {
     local node
-    use_debian "$@" corosync crmsh openssh-server pacemaker pacemaker-cli-utils pcs
+    use_debian "$@" corosync crmsh libjansson4 openssh-server pacemaker pacemaker-cli-utils pcs
     : >"$actions"
     for node in alpha beta; do
         new_disk $node

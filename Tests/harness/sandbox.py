@@ -29,7 +29,9 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None):
 
     def begin():
         os.setsid()
-        signal.signal(signal.SIGINT, signal.SIG_DFL)
+        # These may have been ignored, for example by nohup.
+        for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):
+            signal.signal(number, signal.SIG_DFL)
         _protect_host(allows_reboot)
         if tmpfs:
             run("mount", "-t", "tmpfs", "tmpfs", tmpfs)

@@ -2,6 +2,7 @@
 # One minute of Tests/chaos on three nodes, with simultaneous node, network, operator and agent faults. Lost disks are left to `make chaos`,
 # because they can take the only copy of a change with them (docs/development/testing.md). A timeout on an overloaded host counts as flaky. SEED=N
 # repeats the same faults.
+# pytest: slow
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

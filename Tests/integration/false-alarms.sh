@@ -1,6 +1,7 @@
 #!/bin/bash
 # The ring survives a daemon that is stopped or starved for less than the token timeout, a full disk, and a sudden 20 % packet loss (wide-area
 # covers constant loss). A one-way link is a real failure, after which the membership must settle.
+# pytest: serial
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need python3 taskset

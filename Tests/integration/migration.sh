@@ -1,6 +1,7 @@
 #!/bin/bash
-# Migrates a pair from Pacemaker 2.1 (Debian 12) and 3.0 (Debian 13) to Lockstep and back, with the commands in docs/how-to/migration.md.
-# To test only one release, set SUITES.
+# Migrates a pair from Pacemaker 2.1 (Debian 12) to Lockstep and back, with the commands in docs/how-to/migration.md.
+# `make test-long` also runs it with SUITES=trixie, for Pacemaker 3.0.
+# pytest: slow timeout=1800
 # shellcheck source-path=SCRIPTDIR source=../harness/migration-pair.sh
 . "$(dirname "$0")/../harness/migration-pair.sh"
 
@@ -62,7 +63,7 @@ test_boot_warning() {
     wait_for 60 "the warning to disappear" does_not_warn
 }
 
-for suite in ${SUITES:-bookworm trixie}; do
+for suite in ${SUITES:-bookworm}; do
     install_pair "$suite"
     boot alpha beta
     add_resources

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Lockstep and Debian's Corosync in one ring: formation, encryption, compression, redundant links, packet loss, partition and merge, and clean
 # and unclean exits on either side. MIXED_RING=full runs every combination of cipher, compression, links and roles.
+# pytest: slow
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

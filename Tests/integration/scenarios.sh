@@ -1,5 +1,6 @@
 #!/bin/bash
 # Runs all scenarios on Lockstep and compares them with the results recorded on Debian's Corosync and Pacemaker (docs/development/scenarios.md).
+# pytest: slow timeout=1800
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

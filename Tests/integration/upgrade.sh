@@ -1,9 +1,10 @@
 #!/bin/bash
 # Runs the commands of docs/how-to/upgrade.md on three Debian nodes with systemd and SSH. Under HTTP load, one command upgrades their
-# package from the previous protocol version. Then the nodes are drained and rebooted, and one of them does not come back at first.
+# package from the previous release. Then the nodes are drained and rebooted, and one of them does not come back at first.
 #
-# LOCKSTEP_PREVIOUS can name a directory with the `lockstepd` and `lockstep` of the previous protocol version. By default, they are built from
-# these sources, limited to that version.
+# LOCKSTEP_PREVIOUS can name a directory with another `lockstepd` to upgrade from, and optionally its `lockstep`. In a checkout without the Git
+# history, the old daemon is built from these sources, limited to the previous protocol version.
+# pytest: slow timeout=1800
 # shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
 . "$(dirname "$0")/../harness/debian-nodes.sh"
 need ssh-keygen python3 curl
@@ -13,19 +14,23 @@ need ssh-keygen python3 curl
 . "$top/Tests/harness/upgrade-trio.sh"
 shell() { at "$1" sh -c "PATH=/usr/local/bin:\$PATH; $2"; }
 
-previous=${LOCKSTEP_PREVIOUS:-$scratch/previous}
-[ -n "${LOCKSTEP_PREVIOUS:-}" ] || build_variant previous 1 $((current - 1))
+previous=${LOCKSTEP_PREVIOUS:-$(with_mirror "$top/tools/previous-release")} || {
+    [ $? = 75 ] || fail "cannot build the previous release"
+    previous=$scratch/previous
+    build_variant previous 1 $((current - 1))
+}
 build_packages
 dpkg-deb -R "$packages"/lockstep_*.deb "$scratch/old"
 sed -i 's/^Version: .*/&~previous/' "$scratch/old/DEBIAN/control"
+mv "$scratch/old/usr/sbin/lockstepd" "$scratch/new-lockstepd"
 cp "$previous/lockstepd" "$scratch/old/usr/sbin/"
-cp "$previous/lockstep" "$scratch/old/usr/bin/"
+[ ! -e "$previous/lockstep" ] || cp "$previous/lockstep" "$scratch/old/usr/bin/"
 dpkg-deb -Znone -b "$scratch/old" "$scratch/old.deb" >/dev/null
 # A debug build needs the toolchain's libraries.
 runtime=$(ldd "$previous/lockstepd" | sed -n 's|.*=> \(.*\)/libswiftCore.so .*|\1|p')
 
 # The migration tests use the same system, so it is installed only once.
-use_debian bookworm corosync crmsh openssh-server pacemaker pacemaker-cli-utils pcs
+use_debian bookworm corosync crmsh libjansson4 openssh-server pacemaker pacemaker-cli-utils pcs
 clusterctl network "$bridge" 10.0.0 "${nodes[@]}" client=100
 ssh-keygen -q -t ed25519 -N '' -f "$scratch/key"
 for node in "${nodes[@]}"; do
@@ -56,17 +61,24 @@ guide() {
 for names, command in guides.commands("docs/how-to/upgrade.md", sys.argv[1]): print(*names, command)' "$1")
     while read -r node command; do exits 0 "$node" "$command" </dev/null; done <<<"$lines"
 }
-speaks() { curl -s --unix-socket "/proc/$(init alpha)/root/run/lockstep/lockstep.sock" http://localhost/v1/status | grep -q "\"protocol\":$1,"; }
+protocol() { curl -s --unix-socket "/proc/$(init alpha)/root/run/lockstep/lockstep.sock" http://localhost/v1/status | grep -oP '"protocol":\K\d+'; }
+# runs_everywhere FILE: succeeds if that is the daemon that every node is running.
+runs_everywhere() {
+    local pid
+    for pid in $(daemons "${nodes[@]}"); do cmp -s "/proc/$pid/exe" "$1" || return; done
+}
 services() {
     local node
     for node in "${nodes[@]}"; do pgrep --ns "$(init "$node")" --nslist pid -f '^/bin/sleep 2000000|http\.server' || true; done
 }
 
-speaks $((current - 1)) || fail "the previous daemons do not use protocol version $((current - 1))"
+runs_everywhere "$previous/lockstepd" || fail "the nodes do not run the previous daemon"
+old_protocol=$(protocol)
 running=$(services)
 start_load
 guide "Upgrading Lockstep"
-speaks "$current" || fail "the upgraded daemons do not use protocol version $current"
+runs_everywhere "$scratch/new-lockstepd" || fail "a node still runs the previous daemon"
+[ "$(protocol)" = "$current" ] || fail "the upgraded daemons do not use protocol version $current"
 guide "Restarting"
 stop_load
 [ "$(services)" = "$running" ] || fail "a service was restarted"
@@ -107,4 +119,4 @@ with_reboots 5 "Updating the kernel"
 exits 1 alpha "crm cluster upgrade --drain --run false"
 guide "Aborting"
 is_restored
-echo "upgraded from protocol version $((current - 1)) to $current with none of $requests requests failed; $boots reboots, resumed and aborted"
+echo "upgraded from protocol version $old_protocol to $current with none of $requests requests failed; $boots reboots, resumed and aborted"

@@ -43,7 +43,7 @@ import Testing
 
     @Test mutating func counterResetIsNotCountedAsLoss() {
         for second in 0..<10 {
-            #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5 - 0) == nil)
+            #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
         }
         for second in 0..<10 {
             #expect(checkForLoss(10 + second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
