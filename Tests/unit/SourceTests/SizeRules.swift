@@ -33,7 +33,7 @@ import Testing
         return sizes
     }
 
-    @Test func extensionsCountTowardTheSizeOfTheirType() {
+    @Test func sizeOfSwiftTypeIncludesTheLinesOfItsExtensions() {
         let declaration = "struct A {\n    var a = 1\n    private var b = 2\n    // c\n    var c: Int { 3 }\n}"
         let files = [declaration, "extension A {\n    func f() {}\n}"].map { $0.split(separator: "\n") }
         #expect(Self.typeSizes(in: files) == ["A": TypeSize(lines: 8, writableVariables: 1)])

@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    @Test func sourcesContainNoForcedTryForcedCastFatalErrorOrToDoMarker() {
+    @Test func sourcesContainNoDeliberateCrashesOrToDoMarkers() {
         let forbidden = ["try!", " as! ", "fatalError(", "TODO", "FIXME"]
         for file in Self.sources {
             for (number, line) in file.lines.enumerated() {
@@ -104,7 +104,7 @@ import Testing
         }
     }
 
-    @Test func everyUncheckedSendableAndNonisolatedUnsafeHasComment() {
+    @Test func everyOptOutFromSwiftConcurrencyCheckingHasComment() {
         for file in Self.sources {
             for (number, line) in file.lines.enumerated()
             where line.contains("@unchecked Sendable") || line.contains("nonisolated(unsafe)") {

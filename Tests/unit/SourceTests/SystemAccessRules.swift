@@ -16,7 +16,7 @@ import Testing
     }
 
     /// Other layers use `File`, `Directory` and `Subprocess` from SystemAccess.
-    @Test func onlyTheGroundLayerCallsFsyncRenameOpendirOrSpawn() throws {
+    @Test func onlyTheLowestLayerCallsRestrictedPOSIXFunctionsDirectly() throws {
         let calls =
             "fsync|fdatasync|rename|renameat2?|opendir|fdopendir|scandir|posix_spawnp?|v?fork|popen|lockstep_spawn"
         // Methods and enum cases may share a name with a C function.
@@ -25,7 +25,7 @@ import Testing
     }
 
     /// Other layers use `FailureAttribute`. The test tools spell the names out, so that they check it independently.
-    @Test func failCountAndLastFailureNamesAreHardCodedOnlyInTheGroundLayer() throws {
+    @Test func failureAttributeNamesAreHardCodedOnlyInTheLowestLayer() throws {
         #expect(try occurrences(of: #""(fail-count|last-failure)-"#, outside: ["Ground", "Laboratory"]) == [])
     }
 }

@@ -38,7 +38,7 @@ struct CheckpointServiceTests {
         #expect(cluster.get("a") == "new")
     }
 
-    @Test func handlesArePerSessionAndEnforceTheirAccessMode() {
+    @Test func eachSessionHasItsOwnCheckpointHandlesAndAccessModes() {
         #expect(cluster.open() == nil)
         #expect(cluster.open("other") == .badHandle)
         #expect(cluster.call(.close, .u64(1), from: bob) == .badHandle)
@@ -78,7 +78,7 @@ struct CheckpointServiceTests {
         #expect(cluster.replyBody == Field.encode([.data([0, 0, 0, 2])]))
     }
 
-    @Test func chunkedUploadIsInvisibleUntilItIsApplied() {
+    @Test func checkpointSectionKeepsItsOldDataUntilChunkedUploadIsCommitted() {
         #expect(cluster.open() == nil)
         #expect(cluster.create("a", "old") == nil)
         #expect(cluster.call(.upload, .u64(1), .u64(0), .text("abandoned")) == nil)
@@ -90,7 +90,7 @@ struct CheckpointServiceTests {
         #expect(cluster.get("a") == "new")
     }
 
-    @Test func conditionalPutWritesOnlyIfTheSectionIsAbsentOrMatches() {
+    @Test func conditionalWriteToCheckpointSectionFailsUnlessItsConditionHolds() {
         let (absent, equal) = (Field.u8(PutCondition.ifAbsent.rawValue), Field.u8(PutCondition.ifEqual.rawValue))
         #expect(cluster.call(.put, .text("c"), .text("a"), .text("1"), equal, .text("")) == .failedOperation)
         #expect(cluster.service.memory == 0)
@@ -155,7 +155,7 @@ struct CheckpointServiceTests {
         #expect(report.last?["users"]?.text == #"[{"node":"node1","pid":10}]"#)
     }
 
-    @Test func massSectionExpirySendsOneSmallCallbackPerSession() {
+    @Test func clientGetsOneSmallCallbackWhenManySectionsExpireAtOnce() {
         let harness = Harness()
         let sessions = (1...64).map { SessionID(node: NodeID(1), number: $0, processID: 10) }
         for session in sessions { #expect(harness.open("c", as: 1, .standard, from: session) == nil) }

@@ -60,7 +60,7 @@ private struct RequestGenerator {
 }
 
 struct RandomCheckpointRequestTests {
-    @Test func replicaRestoredFromSnapshotMatchesTheOriginalAndNoMemoryLeaks() throws {
+    @Test func checkpointServiceRestoredFromSnapshotBehavesLikeTheOriginal() throws {
         var generator = RequestGenerator(random: SeededGenerator(seed: 36))
         let original = Harness()
         var replica = Harness()

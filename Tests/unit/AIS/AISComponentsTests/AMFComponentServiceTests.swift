@@ -49,7 +49,7 @@ struct AMFComponentServiceTests {
         #expect(test.respond() == ["w.u1 active"])
     }
 
-    @Test func unresponsiveComponentIsMarkedFailedAndAssignmentRemovalCompletes() throws {
+    @Test func unresponsiveComponentDoesNotBlockTheRemovalOfAnAssignment() throws {
         activate()
         let request = test.assign("w", nil, to: ["u1", "u2"])
         test.advance(.seconds(10))
@@ -126,7 +126,7 @@ struct AMFComponentServiceTests {
         #expect(outcomes == ["component", "component", "unit", "component", "failover"])
     }
 
-    @Test(arguments: [UInt32(0), 1]) func exceedingTheFailoverLimitFailsOverOtherServiceUnitsOnTheNode(limit: UInt32)
+    @Test(arguments: [UInt32(0), 1]) func exceedingTheFailoverLimitEscalatesToNodeFailover(limit: UInt32)
         throws
     {
         activate { $0.unitFailovers = EscalationLimit(count: limit, probation: .seconds(60)) }
@@ -164,7 +164,7 @@ struct AMFComponentServiceTests {
         #expect(requests.allSatisfy { test.replies[$0] != nil })
     }
 
-    @Test func demotionResponseFromAnotherProcessIsRejected() throws {
+    @Test func demotionResponseIsRejectedUnlessItComesFromTheComponentsProcess() throws {
         let harness = ComponentHarness()
         harness.start("a1")
         harness.assign("w", .active, to: ["a1"])

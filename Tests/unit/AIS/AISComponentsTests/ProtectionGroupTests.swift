@@ -24,7 +24,7 @@ struct ProtectionGroupTests {
         ByteWriter.bytes { $0.write(name) } + [state, 1, 0, 0, 0]
     }
 
-    @Test func trackingClientIsNotifiedWhenMemberSessionEnds() {
+    @Test func trackingClientIsNotifiedWhenProtectionGroupMemberDisconnects() {
         var service = ProtectionGroupService()
         _ = send(1, member("a", state: 1), from: sessions[0], to: &service)
         _ = send(1, member("b", state: 2), from: sessions[1], to: &service)

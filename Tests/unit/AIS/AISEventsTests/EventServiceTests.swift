@@ -15,7 +15,7 @@ struct EventServiceTests {
         #expect(events.send(.open(1, flags: 3), from: 2) == nil)
     }
 
-    @Test func unlinkedChannelIsSeparateFromNewOneWithTheSameName() throws {
+    @Test func deletedChannelSharesNoEventsWithNewChannelOfTheSameName() throws {
         events.send(.open(1))
         events.send(.subscribe(1, 5))
         #expect(events.send(.unlink()) == nil)
@@ -60,7 +60,7 @@ struct EventServiceTests {
         return events.outputs.count == 2
     }
 
-    @Test func eachFilterIsMatchedAgainstThePatternAtTheSamePosition() {
+    @Test func subscriptionFiltersAreMatchedToEventPatternsByIndex() {
         #expect(matches([(1, "ab"), (2, "yz"), (3, "m"), (4, "q")], ["abc", "xyz", "m", "n", "extra"]))
         #expect(!matches([(1, "bc")], ["abc"]))
         #expect(!matches([(1, "abcd")], ["abc"]))
@@ -126,7 +126,7 @@ struct EventServiceTests {
         #expect(events.report["retained_bytes"]?.integer == 0)
     }
 
-    @Test func handleChannelAndSubscriptionCountsAreLimited() {
+    @Test func eventServiceRejectsRequestsBeyondItsObjectCountLimits() {
         for handle: UInt64 in 1...1024 { events.send(.open(handle, "channel \(handle)")) }
         #expect(events.send(.open(1025, "channel 1")) == .noResources)
         #expect(events.send(.open(1, "another"), from: 2) == .noResources)

@@ -27,7 +27,7 @@ struct RandomEventTests {
         return call
     }
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>) func replicaRestoredFromSnapshotMatchesTheOriginalAndNoMemoryLeaks(
+    @Test(arguments: 1...4 as ClosedRange<UInt64>) func eventServiceRestoredFromSnapshotBehavesLikeTheOriginal(
         seed: UInt64
     ) throws {
         var random = SeededGenerator(seed: seed)

@@ -35,7 +35,7 @@ struct AISClientConnectionTests {
         #expect(try permits(.respond, user: geteuid() + 1, .member))
     }
 
-    @Test func pipelinedRequestsAreReadInBoundedBatches() throws {
+    @Test func connectionReadsBacklogOfIPCRequestsInLimitedBatches() throws {
         var ends: [Int32] = [-1, -1]
         let result = lockstep_socket_pair(&ends)
         try #require(result == 0)

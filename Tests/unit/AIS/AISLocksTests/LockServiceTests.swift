@@ -26,7 +26,7 @@ import Testing
         #expect(locks.isEmpty)
     }
 
-    @Test func releaseGrantsTheLockToTheWaiterWithNewFencingToken() {
+    @Test func waiterIsGrantedTheLockWhenTheHolderReleasesIt() {
         var locks = opened()
         #expect(locks.lock(.first, 1, .exclusive) == .granted)
         #expect(locks.lock(.second, 1, .exclusive, timeout: 50) == .waiting)
@@ -38,7 +38,7 @@ import Testing
         #expect(locks.service.nextDeadline == nil)
     }
 
-    @Test func onlySharedRequestsThroughHandlesOvertakeWaitingExclusiveRequest() {
+    @Test func sharedLockRequestOvertakesExclusiveWaiterOnlyInTheHandleBasedAPI() {
         var locks = opened()
         locks.lock(.first, 1, .shared)
         locks.acquire(.second, 1, .exclusive)
@@ -192,7 +192,7 @@ import Testing
         #expect(seen.map(\.waiters.count) == [0, 1, 0, 0])
     }
 
-    @Test func reportListsHoldersWaitersAndOrphanedLocks() {
+    @Test func lockReportShowsWhoHoldsAndWhoAwaitsEachLock() {
         var locks = opened()
         locks.lock(.first, 1, .shared, flags: .orphan)
         locks.acquire(.second, 1, .shared, label: "backup")
@@ -235,7 +235,7 @@ import Testing
         #expect(Set(bodies.map { $0.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }).count == 1)
     }
 
-    @Test(arguments: [1, 2000]) func deadlockSearchGivesUpEarlierWhenLockNamesAreLong(length: Int) {
+    @Test(arguments: [1, 2000]) func deadlockDetectionGivesUpWhenItMustSearchManyLongLockNames(length: Int) {
         var locks = LockFixture()
         locks.acquire(.first, 1, .exclusive)
         locks.acquire(.second, 1, .exclusive, name: "b")

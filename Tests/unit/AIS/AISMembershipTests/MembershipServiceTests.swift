@@ -54,7 +54,7 @@ struct MembershipServiceTests {
         return parts.joined(separator: ", ")
     }
 
-    @Test mutating func nodeLookupFindsOnlyMembersWithOrWithoutQuorum() throws {
+    @Test mutating func nodeLookupSucceedsOnlyForCurrentClusterMembers() throws {
         #expect(lookUp(1) == .tryAgain)
         try form(1, 2)
         #expect([lookUp(1), lookUp(2), lookUp(3)] == [nil, nil, .notExist])
@@ -62,7 +62,7 @@ struct MembershipServiceTests {
         #expect([lookUp(1), lookUp(2)] == [nil, .notExist])
     }
 
-    @Test mutating func trackingReportsCurrentMembersAndEachDepartedNodeOnce() throws {
+    @Test mutating func membershipCallbackReportsChangesSinceThePreviousMembership() throws {
         try form(1, 2)
         track(.changes)
         #expect(try form(1, 3) == ["view 2 of 2, alpha unchanged 1, gamma joined 2, beta left 1"])
@@ -73,7 +73,7 @@ struct MembershipServiceTests {
         #expect(try form(1) == [])
     }
 
-    @Test mutating func newTrackRequestReplacesTheFlagsUnlessItAsksOnlyForCurrentMembers() throws {
+    @Test mutating func latestRequestToTrackChangesDeterminesWhatCallbacksReport() throws {
         try form(1, 2)
         track(.changes)
         track(.changesOnly)
@@ -85,7 +85,7 @@ struct MembershipServiceTests {
         #expect(try form(1, 2) == ["view 4 of 2, delta reconfigured 1"])
     }
 
-    @Test mutating func currentViewMarksMembersUnchangedAndMustFitTheClientBuffer() throws {
+    @Test mutating func requestForCurrentMembershipFailsIfTheClientBufferIsTooSmall() throws {
         try form(1, 2, 3)
         try form(1, 2)
         let expected = "view 2 of 2, alpha unchanged 1, beta unchanged 1"

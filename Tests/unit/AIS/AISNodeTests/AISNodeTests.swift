@@ -23,7 +23,7 @@ import Testing
         #expect(cluster.holds(waiter))
     }
 
-    @Test func majorityGrantsNewLocksButFreesLocksOfLostNodeOnlyAfterFencing() {
+    @Test func majorityPartitionFreesTheLocksOfLostNodeOnlyAfterFencing() {
         var cluster = cluster(of: 3)
         let (holder, waiter) = (cluster.lock("a", on: 2, handlesRevocation: true), cluster.lock("a", on: 0))
         cluster.split([[0, 1], [2]])
@@ -84,7 +84,7 @@ import Testing
         #expect(cluster.nodes[0].isAvailable)
     }
 
-    @Test func lockIsGrantedOnlyAfterAllNodesPersistTheFencingTokenReservation() {
+    @Test func lockGrantWaitsUntilEveryNodeHasSavedTheFencingTokenRangeToDisk() {
         var cluster = TestCluster(nodeCount: 2)
         cluster.isDiskWorking = false
         cluster.split([[0, 1]])
@@ -118,7 +118,7 @@ import Testing
         #expect(activation.receive(.connected(SessionID(node: NodeID(1), number: 1)))?.count == 2)
     }
 
-    @Test(arguments: 1...6) func briefPartitionEitherGrantsThePendingLockOrDisconnectsTheClient(rounds: Int) {
+    @Test(arguments: 1...6) func briefPartitionDoesNotLeaveLockClientWaitingForever(rounds: Int) {
         var cluster = cluster(of: 3)
         let (holder, waiter) = (cluster.lock("a", on: 0), cluster.lock("a", on: 2))
         cluster.split([[0, 1], [2]], rounds: rounds)
@@ -147,7 +147,7 @@ import Testing
         #expect(cluster.frames(to: session).last?.id == 2)
     }
 
-    @Test func totalSizeOfReportRepliesPerBatchIsLimited() {
+    @Test func floodOfReportRequestsProducesBoundedAmountOfReplyData() {
         var cluster = cluster(of: 1)
         let session = (0..<50).map { cluster.lock(String(repeating: "a", count: 2000) + "\($0)", on: 0) }[0]
         let operation = SessionOperation.report.rawValue

@@ -72,7 +72,7 @@ struct MessageQueueGroupTests {
         #expect(test.track(flags: 6) == .badFlags)
     }
 
-    @Test func trackingClientsAreNotifiedOfRemovedUnlinkedAndExpiredQueues() throws {
+    @Test func trackingClientsAreNotifiedWhenQueueGroupMembershipChanges() throws {
         createMembers(.roundRobin)
         #expect(test.track(flags: 3, bufferSize: 2) == .noSpace)
         #expect(test.call(.stopTracking, "g") == .notExist)

@@ -51,7 +51,7 @@ struct MessageQueueTests {
         #expect(test.drain() == [])
     }
 
-    @Test func unreachableOwnerKeepsItsQueueButReceivesNoMessages() {
+    @Test func queueStaysReservedForItsOwnerWhileTheOwnersNodeIsUnreachable() {
         test.open(from: beta)
         let waiting = test.receive(from: beta, timeout: never)
         test.run { $0.clusterChanged(unreachable: [beta.node], in: &$1) }
@@ -90,7 +90,7 @@ struct MessageQueueTests {
         #expect(test.report["queues"]?.array?.count == 1)
     }
 
-    @Test func blockingReceiveEndsOnTimeoutCancelOrClose() {
+    @Test func blockedReceiveCallReturnsAnErrorThatSaysWhyItEnded() {
         test.open()
         let (short, long) = (test.receive(timeout: 10), test.receive(slot: 1, timeout: 20))
         test.advance(10)
@@ -104,7 +104,7 @@ struct MessageQueueTests {
         #expect(test.service.nextDeadline == nil)
     }
 
-    @Test func undoOfTheLatestReceiveRequeuesItsMessageOnce() {
+    @Test func undoingTheLatestReceiveCallPutsTheMessageBackInTheQueue() {
         test.open()
         let withdrawn = test.receive(timeout: never)
         test.undo(withdrawn)
@@ -116,7 +116,7 @@ struct MessageQueueTests {
         #expect(test.drain() == ["b", "c"])
     }
 
-    @Test func receiveCallbackFiresOnlyForMessagesThatStayQueued() {
+    @Test func messageReceivedCallbackSkipsMessagesHandedDirectlyToWaitingReceiver() {
         test.open()
         for text in ["a", "b"] { test.send(text) }
         test.close()
@@ -128,7 +128,7 @@ struct MessageQueueTests {
         #expect(test.callbacks(.messagesReceived).map { $0[8] } == [2, 1])
     }
 
-    @Test func sendReceiveRequestGetsAtMostOneReply() throws {
+    @Test func synchronousSenderGetsAtMostOneReply() throws {
         test.open()
         let calls = [test.ask("a"), test.ask("b", bufferSize: 1), test.ask("c", timeout: 5), test.ask("d")]
         let senders = try calls.map { _ in try #require(test.message(test.receive())).senderID }
@@ -142,7 +142,7 @@ struct MessageQueueTests {
         for sender in senders { #expect(test.answer(sender, "late") == .notExist) }
     }
 
-    @Test func capacityReachedIsSetAtTheHighThresholdAndClearedAtTheLowThreshold() {
+    @Test func queueCapacityFlagFollowsTheHighAndLowThresholds() {
         test.open()
         let set = { (sizes: [UInt64]) in test.call(.setThresholds) { for value in [1] + sizes { $0.write(value) } } }
         let isReached = { test.report["queues"]?.array?.first?["capacity_reached"]?.bool }
@@ -157,7 +157,7 @@ struct MessageQueueTests {
         #expect(states == [false, false, true, true, false])
     }
 
-    @Test func queueSizeQueueCountMessageSizeAndTotalMemoryAreLimited() {
+    @Test func queueServiceRejectsRequestsBeyondItsResourceLimits() {
         #expect(test.open("q", QueueAttributes(isPersistent: true, size: .max)) == .tooBig)
         let large = QueueAttributes(isPersistent: true, size: UInt64(QueueLimits.queueSize / 4))
         test.createGroup(.broadcast)

@@ -33,7 +33,7 @@ struct AMFConversionTests {
         return try ServiceGroup(application.objects("safSg")[0], in: application, instances: instances, nodes: nodes)
     }
 
-    @Test func redundancyModel2NBecomesOneClonePerComponentAndOnePromotableClone() throws {
+    @Test func serviceGroupWith2NRedundancyIsConvertedToPromotableClone() throws {
         let conversion = try AMFConversion(file(units: 3, instances: 2))
         #expect(conversion.warnings.isEmpty)
         #expect(conversion.nodes == ["n1", "n2", "n3"])
@@ -46,7 +46,7 @@ struct AMFConversionTests {
         ] { #expect(conversion.text.contains(line + "\n")) }
     }
 
-    @Test func nPlusMSpreadsServiceInstancesAndPrefersTheStandbyUnitForFailover() throws {
+    @Test func serviceGroupWithNPlusMRedundancyIsConvertedToOneClonePerActiveUnit() throws {
         let text = file(units: 3, instances: 3, group: "saAmfSGRedundancyModel=nplusm;saAmfSGNumPrefActiveSUs=2")
         let workloads = try groups(text).workloads
         #expect(workloads.map { $0.map(\.rank) } == [[1, 3, 2], [3, 1, 2]])
@@ -54,7 +54,7 @@ struct AMFConversionTests {
         #expect(try AMFConversion(text).text.contains("-inf: amf-A-G-2-clone:Promoted amf-A-G-1-clone:Promoted"))
     }
 
-    @Test func conversionDetectsCSIThatMovesToAnotherResource() throws {
+    @Test func conversionDetectsThatCSIOfExistingResourceWouldBeReassigned() throws {
         let csis = try #require(groups(file(instances: 2)).workloads[0][0].values["csis"])
         let spread = file(instances: 2, group: "saAmfSGRedundancyModel=nplusm;saAmfSGNumPrefActiveSUs=2")
         #expect(try AMFConversion(spread).takesOver(csis: csis, from: "amf-A-G"))

@@ -2,7 +2,7 @@ import ClusterTypes
 import Testing
 
 @Suite struct ByteStringsTests {
-    @Test func equalityComparesContentsRegardlessOfBufferOffsets() {
+    @Test func byteStringsAreComparedByContentRatherThanByBufferOffset() {
         let block: [UInt8] = [9, 1, 2, 3, 1, 2]
         let strings = ByteStrings(in: block[1...], at: [1..<3, 3..<3, 3..<4])
         #expect(strings == ByteStrings(in: [1, 2, 3], at: [0..<2, 1..<1, 2..<3]))

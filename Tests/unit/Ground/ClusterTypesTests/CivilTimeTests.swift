@@ -53,7 +53,7 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
         #expect(failure?.message == reason)
     }
 
-    @Test func timeIsFormattedInCalendarOrdinalWeekAndEpochStyles() throws {
+    @Test func timeIsFormattedInEachSupportedOutputStyle() throws {
         let time = try CivilTime(reading: "2020-12-31 23:00:00 -02:00", clock: clock)
         #expect(time.text() == "2021-01-01 01:00:00Z")
         #expect(time.text(showsOffset: true) == "2020-12-31 23:00:00 -02:00")
@@ -121,7 +121,7 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
 /// Fuzzes the date parser. It must terminate on any input, and its results must survive formatting, reparsing and
 /// arithmetic.
 @Suite struct DateParsingFuzzTests {
-    @Test func randomTextIsRejectedOrParsesToTimeThatRoundTrips() {
+    @Test func anyTimeParsedFromRandomTextSurvivesFormattingAndReparsing() {
         var random = SeededGenerator(seed: 7)
         let letters = Array("0123456789-:+TWZP/ .,YMDHSe\u{e9}".utf8)
         var readCount = 0

@@ -2,7 +2,7 @@ import ClusterTypes
 import Testing
 
 @Suite struct ScoreTests {
-    @Test func additionSaturatesAtInfinityAndMinusInfinityWins() {
+    @Test func scoreAdditionFollowsPacemakerRulesForInfinity() {
         #expect(Score.infinity + .minusInfinity == .minusInfinity)
         #expect(Score.infinity + Score(-5) == .infinity)
         #expect(Score(600_000) + Score(600_000) == .infinity)
@@ -26,7 +26,7 @@ import Testing
 }
 
 @Suite struct SeededGeneratorTests {
-    @Test func fixedSeedYieldsKnownValueAndShuffleKeepsAllElements() {
+    @Test func randomGeneratorProducesAKnownValueForAFixedSeed() {
         var generator = SeededGenerator(seed: 1)
         #expect(generator.next() == 0x910A_2DEC_8902_5CC1)
         #expect(generator.shuffled([1, 2, 3, 4, 5]).sorted() == [1, 2, 3, 4, 5])

@@ -23,7 +23,7 @@ import Testing
         #expect(text("%3N %1N %N %9N") == "004 0 004321 004321")
     }
 
-    @Test func unknownSpecifierIsLeftUnchangedAndHugeWidthIsCapped() {
+    @Test func timeFormatterToleratesMalformedFormatStrings() {
         #expect(text("100% %Q %") == "100% %Q %")
         #expect(text("") == "")
         #expect(text("%99999999999999999999d").count == 64)

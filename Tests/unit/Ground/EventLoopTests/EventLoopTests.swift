@@ -11,7 +11,7 @@ struct EventLoopTests {
         while !isDone(), Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(100)) }
     }
 
-    @Test func messagesAreHandledInPostingOrderAcrossMailboxes() throws {
+    @Test func eventLoopHandlesMessagesForDifferentHandlersInTheOrderPosted() throws {
         let loop = try EventLoop()
         var seen: [Int] = []
         let odd = loop.makeMailbox { (number: Int) in seen.append(number) }
@@ -50,7 +50,7 @@ struct EventLoopTests {
         #expect(fired[1].after >= .milliseconds(12))
     }
 
-    @Test func handlerOfUnwatchedDescriptorIsNotCalledEvenIfAlreadyReady() throws {
+    @Test func eventLoopDropsThePendingEventOfADescriptorThatIsNoLongerWatched() throws {
         let loop = try EventLoop()
         var first: [Int32] = [0, 0]
         var second: [Int32] = [0, 0]

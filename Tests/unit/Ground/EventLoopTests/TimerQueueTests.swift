@@ -23,7 +23,7 @@ struct TimerQueueTests {
         #expect(queue.popDue(at: at(10)) == 1)
     }
 
-    @Test func cancelRemovesTheTimerAndStaleIDDoesNotRemoveNewTimer() {
+    @Test func cancellingATimerTwiceDoesNotRemoveANewerTimer() {
         var queue = TimerQueue<Int>()
         let first = queue.insert(1, at: at(10))
         #expect(queue.remove(first) == 1)
@@ -34,7 +34,7 @@ struct TimerQueueTests {
         #expect(queue.nextDeadline == nil)
     }
 
-    @Test func aTimerThatIsResetRepeatedlyLeavesFewEntries() {
+    @Test func cancelledTimersDoNotAccumulateInTheQueue() {
         var queue = TimerQueue<Int>()
         _ = queue.insert(0, at: at(1))
         for number in 1...1000 { queue.remove(queue.insert(number, at: at(Int64(1 + number)))) }
@@ -43,7 +43,7 @@ struct TimerQueueTests {
         #expect(queue.nextDeadline == nil)
     }
 
-    @Test func randomInsertsAndCancelsMatchSortedListModel() {
+    @Test func timerQueueBehavesLikeASortedListUnderRandomOperations() {
         var generator = SeededGenerator(seed: 7)
         var queue = TimerQueue<Int>()
         var model: [(deadline: Int64, number: Int, timer: TimerID)] = []

@@ -9,7 +9,7 @@ import Testing
         let done = Mutex<[Int]>([])
     }
 
-    @Test func stuckJobDoesNotBlockCallersAndTheBacklogIsBounded() throws {
+    @Test func fullWorkQueueRejectsNonessentialJobsInsteadOfBlocking() throws {
         let (queue, shared) = (try WorkQueue(name: "test", limit: 3), Shared())
         queue.submit { while !shared.isOpen.load(ordering: .acquiring) { usleep(1000) } }
         let accepted = (1...4).map { number in

@@ -78,7 +78,7 @@ private let examples = [
         ("POST / HTTP/1.1\r\nTransfer-Encoding: xchunked", "501"), ("POST / HTTP/1.1\r\nTransfer-Encoding:", "501"),
         ("POST / HTTP/1.0\r\nTransfer-Encoding: chunked", "400"),
     ])
-    func malformedAmbiguousOrOversizedRequestIsRejected(_ head: String, _ status: String) {
+    func invalidRequestHeaderIsRejectedWithTheAppropriateHTTPStatus(_ head: String, _ status: String) {
         #expect(read(Array((head + "\r\n\r\n").utf8)).last == status)
     }
 
@@ -93,7 +93,7 @@ private let examples = [
     }
 
     /// `curl --http2` and Java's client make such an offer, and continue with HTTP/1.1 if the server ignores it.
-    @Test func requestAfterAnUpgradeOfferIsStillParsed() {
+    @Test func readerKeepsParsingRequestsAfterAnUpgradeHeader() {
         let offer = "POST /a HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 2\r\n\r\n{}"
         #expect(read(Array((offer + offer).utf8)).filter { !$0.hasPrefix("HTTPHead") } == ["{}", "{}"])
     }
@@ -108,7 +108,7 @@ private let examples = [
         #expect(head.values("lockstep-user") == ["guest"] && head.values("empty") == [""])
     }
 
-    @Test func responseBodyLengthFollowsStatusAndHeaders() {
+    @Test func statusCodeAndHeadersDetermineWhereTheResponseBodyEnds() {
         func answer(_ text: String) -> [String] {
             read(Array(text.utf8), with: HTTPReader<StatusLine>(), isClosed: true).filter { !$0.hasPrefix("HTTPHead") }
         }

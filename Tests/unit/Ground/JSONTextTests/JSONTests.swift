@@ -31,12 +31,12 @@ import Testing
         #expect(throws: JSONFailure.self) { try JSON(parsing: Array(repeating: UInt8(ascii: "["), count: 100_000)) }
     }
 
-    @Test func memberOrderAndNULCharactersArePreserved() throws {
+    @Test func objectKeepsItsMemberOrderThroughSerializationAndParsing() throws {
         let value = JSON.object((0..<100).reversed().map { JSON.Member("m\($0)", .string("a\0b")) })
         #expect(try JSON(parsing: value.text.utf8) == value)
     }
 
-    @Test func numbersAtTheLimitsKeepTheirValueAndKind() throws {
+    @Test func extremeNumbersSurviveSerializationAndParsing() throws {
         let value = JSON.array([.integer(.min), .integer(.max), .number(2), .number(1e20), .number(1_798_538_483.123)])
         #expect(try JSON(parsing: value.text.utf8) == value)
     }
@@ -55,7 +55,7 @@ import Testing
         #expect(throws: JSONFailure.self) { try JSON(parsing: nested(JSONLimits.depth + 1).utf8) }
     }
 
-    @Test func valueLimitCountsValuesButNotPunctuationInStrings() throws {
+    @Test func limitOnTheNumberOfJSONValuesIgnoresPunctuationInsideStrings() throws {
         let text = #"{"a,[": [ ], "b": ["\",{[\\", 12, {}]}"#.utf8
         #expect(try JSON(parsingUntrusted: text, valueLimit: 6)["b"]?.array?.count == 3)
         #expect(throws: JSONFailure.self) { try JSON(parsingUntrusted: text, valueLimit: 5) }

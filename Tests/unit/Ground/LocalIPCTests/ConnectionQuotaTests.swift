@@ -31,7 +31,9 @@ import Testing
         #expect(fill(&quota, 7, rank) == 1)
     }
 
-    @Test(arguments: [true, false]) func ownerOfAbstractSocketIsFoundWhetherOrNotListening(isListening: Bool) throws {
+    @Test(arguments: [true, false]) func processThatOwnsAnAbstractSocketIsIdentifiedEvenIfItIsNotListening(
+        isListening: Bool
+    ) throws {
         let place = UnixSocketAddress.abstract("lockstep-test-\(getpid())-\(isListening)")
         #expect(place.holder == nil)
         var address = try #require(place.address)

@@ -12,7 +12,7 @@ import Testing
 
     private func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-    @Test func ringBuffersOfDeadDaemonAreRemovedAndThoseOfLiveDaemonKept() throws {
+    @Test func startupCleanupRemovesOnlyTheRingBuffersOfDeadDaemons() throws {
         let place = try makePlace()
         defer { rmdir(place) }
         let living = try RingBufferDirectory(in: place)
@@ -36,7 +36,7 @@ import Testing
         withExtendedLifetime(living) {}
     }
 
-    @Test func clientLimitReservesDescriptorsAndMappingsForTheDaemon() {
+    @Test func maximumClientCountStaysBelowTheKernelLimitsOnOpenFilesAndMemoryMappings() {
         #expect(ClientBudget(descriptorLimit: 1024, mappingLimit: 65530).clientLimit == 768)
         #expect(ClientBudget(descriptorLimit: 65536, mappingLimit: 65530).clientLimit == 10_088)
         #expect(ClientBudget(descriptorLimit: 64, mappingLimit: 65530).clientLimit == 0)

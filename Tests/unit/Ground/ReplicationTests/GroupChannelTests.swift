@@ -25,7 +25,7 @@ import Testing
         #expect(group[2].delivered == texts)
     }
 
-    @Test func messageBoundToOneMembershipFailsWhenMembershipChanges() {
+    @Test func messageValidOnlyInTheCurrentMembershipIsDroppedOnMembershipChange() {
         var group = TestGroup(serving: 2)
         group.send(Note("order", .view), from: 1)
         group.changeGroup()
@@ -34,7 +34,7 @@ import Testing
         #expect(group[2].delivered.isEmpty)
     }
 
-    @Test func stateIsSentFirstThenResentMessagesThenQueuedMessages() {
+    @Test func stateTransferIsSentBeforePendingMessagesAfterAMembershipChange() {
         var group = TestGroup(serving: 2)
         group.send(Note("third"), from: 1)
         group.changeGroup()
@@ -44,7 +44,7 @@ import Testing
         #expect(group[2].delivered == ["first", "second", "third"])
     }
 
-    @Test func unsendableMessageFailsOnlyOnTheSender() {
+    @Test func invalidMessageFailsOnTheSenderWithoutAffectingTheGroup() {
         var group = TestGroup(serving: 2)
         for text in [String(repeating: "x", count: 10_000), "poison", "next"] { group.send(Note(text), from: 1) }
         group.settle()
@@ -96,7 +96,7 @@ import Testing
         #expect(greeting.versions == versions && others == 2...3)
     }
 
-    @Test func versionTieIsWonByTheMostSeniorMember() {
+    @Test func mostSeniorMemberWinsATieInProtocolVersionNegotiation() {
         let negotiation = VersionNegotiation([
             (TestGroup.member(1), Greeting(versions: 2...2, seniority: 5)),
             (TestGroup.member(2), Greeting(versions: 1...1, seniority: 9)),
@@ -123,7 +123,7 @@ import Testing
         #expect(group[2].delivered == ["work"])
     }
 
-    @Test func membershipChangesDoNotRestartTheExclusionTimeout() {
+    @Test func hungMemberIsExcludedOnTimeDespiteRepeatedMembershipChanges() {
         var group = TestGroup(serving: 2)
         group.nodes[2]?.isHung = true
         for _ in 0..<timeout + 2 {
@@ -133,7 +133,7 @@ import Testing
         #expect(group[1].members == [1])
     }
 
-    @Test func newMemberDoesNotWaitForAnExcludedMember() {
+    @Test func joinCompletesWithoutWaitingForAHungMemberThatWasAlreadyExcluded() {
         var group = TestGroup(serving: 2)
         group.nodes[2]?.isHung = true
         group.wait(intervals: timeout + 2)
@@ -143,7 +143,7 @@ import Testing
         #expect(group[3].channel.version == 1)
     }
 
-    @Test func stalledRingDoesNotExcludeAnyMember() {
+    @Test func noMemberIsExcludedWhenMessageDeliveryStallsForTheWholeGroup() {
         var group = TestGroup(serving: 2)
         group.wait(intervals: 3 * timeout, delivering: false)
         group.queue = group.queue.filter { $0.sender == 1 } + group.queue.filter { $0.sender == 2 }

@@ -75,7 +75,7 @@ private func status(_ path: String) -> stat {
         #expect(try File.read(victim) == [1])
     }
 
-    @Test func replacePreservesModeAndGroupButSecretsAreNeverWorldReadable() throws {
+    @Test func replacingAFileAppliesTheRequestedPermissionPolicy() throws {
         try File.replace(path, with: [1], permissions: .preserved(orNew: 0o666))
         #expect(status(path).st_mode & 0o777 == 0o666)
         let group = geteuid() == 0 ? 4711 : getegid()
@@ -92,7 +92,7 @@ private func status(_ path: String) -> stat {
         #expect(status(path).st_mode & 0o777 == 0o400 && status(path).st_gid == getegid())
     }
 
-    @Test func directoriesAreCreatedWithParentsAndListedInSortedOrder() throws {
+    @Test func directoryEntriesAreListedInSortedOrder() throws {
         let inner = directory.path + "/a/b"
         try Directory.create(inner + "/subdirectory", mode: 0o700, isDurable: true)
         #expect(status(inner + "/subdirectory").st_mode & 0o777 == 0o700)

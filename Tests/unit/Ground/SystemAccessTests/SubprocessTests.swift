@@ -16,7 +16,7 @@ private func output(of child: Subprocess, includingErrors: Bool = false) throws 
         #expect(try shell("kill -KILL $$").run().shellStatus == 128 + SIGKILL)
     }
 
-    @Test func pathIsSearchedOnlyWhenRequested() throws {
+    @Test func executableIsLookedUpInPATHOnlyWhenRequested() throws {
         var child = Subprocess("true")
         #expect(throws: SystemCallFailure("true", code: ENOENT)) { try child.start() }
         child.searchesPath = true
@@ -55,7 +55,7 @@ private func output(of child: Subprocess, includingErrors: Bool = false) throws 
     }
 
     @Test(arguments: [Subprocess.Mode.attached, .detached, .supervised, .isolated])
-    func spawnModeControlsInheritedSignalMaskSessionAndDescriptors(mode: Subprocess.Mode) throws {
+    func spawnModeDeterminesWhatTheChildProcessInherits(mode: Subprocess.Mode) throws {
         let leaked = fcntl(STDERR_FILENO, F_DUPFD, 100)
         defer { close(leaked) }
         var (blocked, before) = (sigset_t(), sigset_t())

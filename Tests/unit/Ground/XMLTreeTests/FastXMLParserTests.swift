@@ -60,7 +60,7 @@ struct FastXMLParserTests {
     }
 
     /// Damage of all kinds: whatever is still read must be what libxml2 makes of it.
-    @Test func mutatedXMLThatIsAcceptedYieldsTheSameTreeAsLibxml2() {
+    @Test func fastParserAgreesWithLibxml2OnAnyMutatedXMLThatItAccepts() {
         var state: UInt64 = 0x5EED
         func draw(_ count: Int) -> Int {
             state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407

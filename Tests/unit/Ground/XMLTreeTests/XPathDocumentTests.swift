@@ -46,13 +46,13 @@ import XMLTree
         #expect(failure?.code == .expression)
     }
 
-    @Test func hiddenElementsAreSkippedWithoutShiftingSiblingIndexes() throws {
+    @Test func excludingElementsFromAnXPathSearchDoesNotShiftTheIndexesOfTheirSiblings() throws {
         let document = XPathDocument(try XMLElement(parsing: Self.text)) { $0.id == "b1" || $0.id == "b2" }
         var budget = WorkBudget.unlimited
         #expect(try document.select(xpath: "//b", budget: &budget) == [[1, 2]])
     }
 
-    @Test func expressionExceedingStepBudgetOrNestingLimitIsRejected() throws {
+    @Test func excessivelyComplexXPathExpressionIsRejected() throws {
         let document = XPathDocument(XMLElement("a", children: Array(repeating: XMLElement("b"), count: 200)))
         var budget = WorkBudget(steps: 20_000)
         #expect(try document.select(xpath: "//b", budget: &budget).count == 200)

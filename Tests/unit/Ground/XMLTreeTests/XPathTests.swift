@@ -20,7 +20,7 @@ import XMLTree
     }
 
     @Test(arguments: ["", "//", "//b[", "count(//b)", "'x'", "unknown(1)", "\u{0}"])
-    func malformedExpressionOrNonNodeSetResultIsAnError(_ expression: String) {
+    func xpathExpressionIsRejectedUnlessItEvaluatesToANodeSet(_ expression: String) {
         #expect { try root.select(xpath: expression) } throws: { ($0 as? XMLFailure)?.code == .expression }
     }
 
@@ -31,7 +31,7 @@ import XMLTree
         #expect(throws: XMLFailure.self) { try root.select(xpath: String(repeating: "/", count: 5000)) }
     }
 
-    @Test func editAndRemoveAffectTheElementAtTheGivenPath() throws {
+    @Test func xmlElementCanBeEditedOrRemovedByItsIndexPath() throws {
         var changed = root
         changed.edit(at: [0, 0]) { $0["id"] = "9" }
         #expect(try changed.select(xpath: "//c[@id='9']") == [[0, 0]])

@@ -12,7 +12,7 @@ import XMLTree
         #expect(first.document() == second.document())
     }
 
-    @Test func transitionGraphSerializesIdenticallyDirectlyAndViaXMLTree() {
+    @Test func bothTransitionGraphSerializersProduceIdenticalXML() {
         for seed in UInt64(1)...50 {
             var generator = CIBGenerator(seed: seed)
             let cib = generator.document()
@@ -29,7 +29,7 @@ import XMLTree
         }
     }
 
-    @Test func reducerShrinksTheCIBWhileThePredicateStillHolds() {
+    @Test func reducerRemovesCIBElementsThatAreNotNeededToReproduceTheResult() {
         var generator = CIBGenerator(seed: 3)
         let name = "node1"
         var reducer = Reducer { $0.firstDescendant(id: "1")?["uname"] == name }

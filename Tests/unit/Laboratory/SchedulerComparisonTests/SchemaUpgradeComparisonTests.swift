@@ -4,7 +4,7 @@ import Testing
 import XMLTree
 
 @Suite struct SchemaUpgradeComparisonTests {
-    @Test func legacySyntaxCIBSchedulesLikeItsUpgradedAndModernEquivalents() throws {
+    @Test func legacyCIBSyntaxDoesNotChangeTheSchedulerResult() throws {
         var equal = 0
         for seed in UInt64(1)...60 {
             var (generator, language) = (CIBGenerator(seed: seed), LegacySyntaxRewriter(seed: seed))

@@ -20,7 +20,7 @@ import XMLTree
             })
     }
 
-    @Test func checksDetectCyclesMissingInputsOfflineNodesAndDuplicateStarts() {
+    @Test func invariantChecksDetectInvalidTransitionGraphs() {
         let (first, second) = (action(1, "a", "start", on: "n1"), action(2, "a", "start", on: "n2"))
         func violations(_ inputs: [[Int]], offline: Set<String> = []) -> Int {
             InvariantChecks.violations(

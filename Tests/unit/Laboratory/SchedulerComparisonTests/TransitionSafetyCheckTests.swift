@@ -71,7 +71,7 @@ import XMLTree
         #expect(try kinds(plan, document(quorum: "0", meta: undemanding)) == [])
     }
 
-    @Test func detectsStartBeforeTheResourceStopsOnAnotherNode() throws {
+    @Test func detectsStartOfResourceThatIsStillActiveElsewhere() throws {
         let cib = try document(active: "a")
         let actions = [action(1, "a", "start", on: "n2"), action(2, "a", "stop", on: "n1")]
         #expect(kinds(graph(actions), cib) == ["twice"])
@@ -82,7 +82,7 @@ import XMLTree
         #expect(kinds(graph([action(1, "a", "start", on: "n2")]), cib) == ["twice"])
     }
 
-    @Test func detectsStartBeforeThePreviousNodeIsFenced() throws {
+    @Test func detectsRecoveryOfResourceBeforeItsOldNodeIsFenced() throws {
         let fencing = action(2, "n1", "stonith", on: "n1", kind: .cluster)
         let actions = [action(1, "a", "start", on: "n2"), fencing]
         for isLost in [true, false] {

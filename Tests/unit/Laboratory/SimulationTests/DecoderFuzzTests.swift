@@ -23,6 +23,7 @@ import Testing
         var options = SimulationOptions(seed: seed)
         options.scope = .tools
         let outcome = simulate(options)
+        #expect(outcome.violations == [])
         #expect(outcome.packetCount > 100)
     }
 }

@@ -61,7 +61,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [.agreedOrder])
     }
 
-    @Test mutating func differentMessagesBetweenTheSameMembershipChangesViolateVirtualSynchrony() {
+    @Test mutating func deliveringDifferentMessagesBeforeSharedRingChangeViolatesVirtualSynchrony() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         for member in [one, two] { move(member, to: 8) }
@@ -69,14 +69,14 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [.virtualSynchrony])
     }
 
-    @Test mutating func differentMessagesInTheFinalMembershipViolateVirtualSynchrony() {
+    @Test mutating func deliveringDifferentMessagesByTheEndOfTheRunViolatesVirtualSynchrony() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         present = [one, two]
         #expect(promises() == [.virtualSynchrony])
     }
 
-    @Test mutating func nodeThatJoinsAnotherRingMayMissMessages() {
+    @Test mutating func nodesThatSplitIntoSeparateRingsMayDeliverDifferentMessages() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         move(one, to: 8)
@@ -85,7 +85,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(promises() == [])
     }
 
-    @Test mutating func nodeThatArrivesFromAnotherRingMayMissMessages() {
+    @Test mutating func nodesThatMergeFromSeparateRingsMayHaveDeliveredDifferentMessages() {
         deliver([1, 2, 3], to: one)
         deliver([1, 2], to: two)
         move(one, to: 8, without: two)
@@ -156,7 +156,9 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
     }
 
     @Test(arguments: [(UInt32(1), 9, true), (1, 10, false), (3, 9, false)])
-    func aStaleDeviceVoteExcusesOnlyItsOwnPartitionUntilItExpires(staleNode: UInt32, second: Int, isExcused: Bool) {
+    func checkerToleratesSecondQuoratePartitionWhileItHoldsStaleQuorumDeviceVote(
+        staleNode: UInt32, second: Int, isExcused: Bool
+    ) {
         let votes = Dictionary(uniqueKeysWithValues: (1...4).map { (NodeID($0), UInt32(1)) })
         var checker = QuorumChecker(.init(votes: votes, breaksTies: true))
         checker.changed(view([1, 2], ring: 4, isQuorate: true), on: NodeID(1), at: .origin)
@@ -167,7 +169,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 }
 
 @Suite struct EventQueueTests {
-    @Test func eventsPopInTimeOrderAndThenInsertionOrder() {
+    @Test func simulatorEventQueueReturnsEventsInStableTimeOrder() {
         var queue = EventQueue<Int>()
         var generator = SeededGenerator(seed: 3)
         var expected: [(Int64, Int)] = []
@@ -182,7 +184,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(popped == expected.map(\.1))
     }
 
-    @Test func eventIsNotPoppedBeforeItIsDue() {
+    @Test func simulatorEventQueueHoldsEachEventUntilItIsDue() {
         var queue = EventQueue<Int>()
         queue.push(1, at: Instant(nanoseconds: 10))
         #expect(queue.pop(until: Instant(nanoseconds: 9)) == nil)
@@ -191,7 +193,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 }
 
 @Suite struct WideAreaNetworkSimulationTests {
-    @Test func lossDelayAndJitterCauseNoMembershipChange() {
+    @Test func simulatedWideAreaNetworkCausesNoMembershipChange() {
         var options = SimulationOptions(seed: 1)
         options.scope = .wideArea
         options.nodeCount = 2
@@ -203,7 +205,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 }
 
 @Suite struct SimulatorArgumentsTests {
-    @Test func seedsJobsAndSelfTestOptionsAreParsed() throws {
+    @Test func simulatorParsesItsCommandLineOptions() throws {
         let arguments = try SimulatorArguments.parse([
             "--seeds", "5..9", "--jobs", "2", "--self-test", "swap-deliveries",
         ])
@@ -212,7 +214,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(arguments.selfTest == .swapDeliveries)
     }
 
-    @Test func seedFileSelectsTheFaultProfileOfEachRun() throws {
+    @Test func seedFileSpecifiesWhichFaultsEachSimulationInjects() throws {
         let arguments = try SimulatorArguments.parse(["--seed-file", "seeds"])
         let listed = try SeedList(parsing: "mild 1\ncluster 2\nwitness 3").runs
         let runs = (UInt64(0)..<3).map { SimulatorTool.options(at: $0, arguments, listed: listed) }

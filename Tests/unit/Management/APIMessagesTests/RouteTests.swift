@@ -10,7 +10,7 @@ private func route(_ method: String, _ target: String, _ body: String = "") thro
 }
 
 @Suite struct RouteTests {
-    @Test func methodAndPathMapToTheExpectedRequest() throws {
+    @Test func httpMethodAndPathSelectTheMatchingAPIRequest() throws {
         #expect(try route("GET", "/v1/status") == .request(.status))
         #expect(try route("GET", "/v1/events") == .events)
         #expect(try route("GET", "/v1/cib") == .request(.queryCIB(xpath: nil)))

@@ -55,7 +55,7 @@ private func ends(_ process: Int32) -> Bool {
 }
 
 @Suite struct AgentRunnerTests {
-    @Test func agentGetsOnlyTheGivenInputAndEnvironmentAndItsOutputIsCaptured() throws {
+    @Test func agentRunsWithOnlyTheGivenEnvironmentAndStandardInput() throws {
         let result = try outcome(of: shell("echo out; echo err >&2; cat; env | sort; pwd; exit 7", input: "line\n"))
         #expect(result.ending == .exited(7))
         #expect(result.output.hasPrefix("out\nline\nPATH=/usr/bin:/bin\nPWD=/\n"))
@@ -70,7 +70,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(try outcome(of: invocation).output == "65534\n65533\n65533\n")
     }
 
-    @Test func agentInheritsNoFileDescriptorsSignalSettingsOrPriority() throws {
+    @Test func agentDoesNotInheritTheDaemonsProcessState() throws {
         let leaked = open("/dev/null", O_RDONLY)
         defer { close(leaked) }
         signal(SIGHUP, SIG_IGN)
@@ -183,8 +183,6 @@ private func ends(_ process: Int32) -> Bool {
             #expect(outcome.ending == .exited(Int32(key)))
             answered.insert(key)
         }
-        let before = open("/dev/null", O_RDONLY)
-        close(before)
         for number in 0..<40 { runner.run(number, shell("exit \(number)")) }
         let deadline = Instant.now() + .seconds(30)
         while answered.count < 40 && Instant.now() < deadline { loop.runOnce(waitingAtMost: .seconds(1)) }
@@ -192,7 +190,7 @@ private func ends(_ process: Int32) -> Bool {
     }
 
     /// The preparation blocks as a look-up on a hung file system does.
-    @Test func hungAgentLaunchTimesOutWithoutRunningOrDelayingOtherAgents() throws {
+    @Test func agentThatHangsDuringLaunchTimesOutWithoutDelayingOtherAgents() throws {
         final class Gate: Sendable { let isOpen = Atomic(false) }
         let (loop, gate) = (try EventLoop(), Gate())
         var endings: [Int: AgentOutcome.Ending] = [:]
@@ -212,7 +210,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(endings[3] == .exited(0))
     }
 
-    @Test func killAllRemovesRunningAgentsWithoutReportingResults() throws {
+    @Test func killingAllAgentsReportsNoResultsForThem() throws {
         let loop = try EventLoop()
         let runner = AgentRunner<Int>(loop: loop) { _, _ in
             Issue.record("the callback ran after the runner was released")

@@ -118,7 +118,7 @@ extension Trait where Self == ConditionTrait {
         #expect(result.digests.restartParameters == "  state  ")
     }
 
-    @Test func statefulAgentMonitorReportsRunningPromotedAfterPromote() throws {
+    @Test func statefulAgentReportsThePromotedRoleAfterPromotion() throws {
         let node = try Node()
         let agent = AgentReference(.ocf, provider: "lockstep", "Stateful")
         #expect(try node.operate("start", of: "s", agent).code == .ok)

@@ -35,7 +35,7 @@ import XMLTree
         #expect(metadata.actions[2].isOnTarget && metadata.actions[2].isAutomatic)
     }
 
-    @Test func commonSecretNamesArePrivateWhenMetadataMarksNoParameterPrivate() throws {
+    @Test func sensitiveParameterNamesArePrivateByDefault() throws {
         let metadata = try AgentMetadata(
             parsing:
                 "<resource-agent><parameters><parameter name='user'/><parameter name='ip'/></parameters></resource-agent>"
@@ -76,14 +76,14 @@ import XMLTree
         #expect(catalog.types(of: .systemd) == ["nginx", "x.mount"])
     }
 
-    @Test func lookupByTypeReturnsTheAgentsOfAllProviders() {
+    @Test func agentLookupByTypeFindsMatchesFromEveryProvider() {
         #expect(catalog.alternatives(ofType: "Dummy").map(\.provider) == ["heartbeat", "lockstep", "pacemaker"])
         #expect(catalog.alternatives(ofType: "None").isEmpty)
     }
 }
 
 @Suite struct AgentOutcomeTests {
-    @Test func lastErrorLineOmitsTheFenceAgentsTimestampAndUsageHint() {
+    @Test func fenceAgentErrorIsExtractedWithoutTimestampOrUsageHint() {
         func complaint(_ text: String) -> String? { AgentOutcome(.exited(1), errorOutput: text).lastErrorLine }
         let time = "2026-12-23 20:59:33,604 ERROR: "
         let advice = "\n\n\(time)Please use '-h' for usage\n\n"

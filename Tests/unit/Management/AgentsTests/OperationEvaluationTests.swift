@@ -43,7 +43,7 @@ import XMLTree
         #expect(OperationEvaluation(recorded: entry).isFailure == isFailure)
     }
 
-    @Test func expectedExitCodeIsReadOnlyFromWellFormedTransitionKeys() {
+    @Test func malformedTransitionKeyYieldsNoExpectedExitCode() {
         #expect(ResultCode(wantedBy: "3:1:7:uuid") == .notRunning)
         for key in ["", ":", "1:2:7", "1:2:99999999999999:x", "a:b:c:d", "1:2:-1:x"] {
             #expect(ResultCode(wantedBy: key) == nil, "\(key)")

@@ -63,7 +63,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(try directory.text("cib.xml.sig").count == 32)
     }
 
-    @Test func cibLineageIsKeptUnlessEveryCopyOfTheNewestCIBIsCorrupt() throws {
+    @Test func cibLineageIsResetWhenTheStoreFallsBackToAnOlderCIB() throws {
         var store = CIBFileStore(directory: directory.path)
         for epoch in 1...2 { try store.store(try document(epoch)) }
         try store.store(CIBLineage(40, reserved: 41))
@@ -82,7 +82,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         #expect(loaded.lineage == .none && loaded.notes.count == 1 && loaded.document != nil)
     }
 
-    @Test func backupCountIsLimitedAndNumberingContinuesAfterRestart() throws {
+    @Test func storeKeepsOnlyTheNewestCIBBackupsAcrossRestarts() throws {
         for epoch in 1...5 {
             var store = CIBFileStore(directory: directory.path, historyLimit: 3)
             try store.store(try document(epoch))

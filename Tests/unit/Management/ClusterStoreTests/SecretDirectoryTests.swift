@@ -21,7 +21,7 @@ import Testing
         for directory in ["/lrm/secrets/d", "/lrm/secrets", "/lrm", ""] { rmdir(top + directory) }
     }
 
-    @Test func stagedSecretTakesEffectBeforeItIsWrittenToDisk() throws {
+    @Test func newSecretTakesEffectBeforeItIsWrittenToDisk() throws {
         try withDirectory { directory, _ in
             let cache = SecretCache(directory)
             try directory.store(secret("stored", at: 100), isCopy: false)

@@ -13,7 +13,7 @@ import Testing
         }
     }
 
-    @Test func remoteConnectionStartIsDelegatedAndItsOutcomeIsReported() throws {
+    @Test func executorReportsTheResultOfDelegatedRemoteConnectionStart() throws {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", of: "r1", agent: connection)))
         let start = try #require(delegated(bench).first)
@@ -45,7 +45,7 @@ import Testing
         #expect(bench.results.isEmpty)
     }
 
-    @Test func secondResultWithinTheSameSecondGetsLaterTimestamp() throws {
+    @Test func twoMonitorResultsWithinOneSecondGetDistinctTimestamps() throws {
         var bench = ExecutorHarness()
         let first = try bench.begin(request("monitor", interval: 100))
         bench.end(first, 0)

@@ -84,7 +84,7 @@ func request(
         #expect(bench.runs.map(\.argument) == ["start"])
     }
 
-    @Test func recurringMonitorIsRescheduledAfterEachRunAndReportsOnlyChanges() throws {
+    @Test func recurringMonitorDoesNotReportAnUnchangedResult() throws {
         var bench = ExecutorHarness()
         let first = try bench.begin(request("monitor", interval: 10_000))
         bench.end(first, 0)
@@ -147,7 +147,7 @@ func request(
         #expect(keys == [1, 2, 3].map { request("start", transition: $0).transitionKey })
     }
 
-    @Test func cancellationStopsRecurringMonitorAndIsConfirmedEvenIfUnknown() throws {
+    @Test func cancelledRecurringMonitorDoesNotRunAgain() throws {
         var bench = ExecutorHarness()
         let key = OperationKey(resource: "d", operation: "monitor", interval: .seconds(10))
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
@@ -170,7 +170,7 @@ func request(
         #expect(bench.runs.map(\.argument) == ["monitor"])
     }
 
-    @Test func stoppingTheExecutorCancelsQueuedMonitorButReportsTheRunningStart() throws {
+    @Test func executorShutdownLetsOnlyTheRunningOperationFinish() throws {
         var bench = ExecutorHarness()
         let start = try bench.begin(request("start"))
         let monitor = request("monitor", interval: 10_000)
@@ -263,7 +263,7 @@ func request(
     }
 
     /// systemd must leave the unit alone while the machine shuts down, until the cluster has stopped it.
-    @Test func systemdUnitIsOrderedBeforeLockstepdFromStartUntilStop() throws {
+    @Test func systemdUnitIsOrderedBeforeLockstepdWhileTheResourceIsStarted() throws {
         var bench = ExecutorHarness()
         let unit = AgentReference(.systemd, "nginx")
         for (operation, words) in [("start", "Before=lockstepd.service"), ("stop", "rm -f")] {

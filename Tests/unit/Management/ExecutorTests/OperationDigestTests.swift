@@ -33,7 +33,7 @@ import XMLTree
                 == "fa945af33317edf8fabed4b50b153dae")
     }
 
-    @Test func agentMetadataSelectsTheParametersOfSecureAndRestartDigests() throws {
+    @Test func agentMetadataDeterminesWhichParametersEachDigestCovers() throws {
         let digests = OperationDigests(request("start", parameters), metadata: try AgentMetadata(parsing: metadata))
         #expect(digests.secure == "1ba3b0911f96b99a51e7d0cb19dc2736")
         #expect(digests.secureParameters == "  passwd  ")
@@ -54,7 +54,7 @@ import XMLTree
         #expect(digests.restart == nil)
     }
 
-    @Test func firstResultIsDelayedUntilTheAgentMetadataIsRead() throws {
+    @Test func operationResultIsNotReportedUntilTheAgentMetadataIsRead() throws {
         var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", parameters)))
         let runs = bench.runs

@@ -60,12 +60,12 @@ import XMLTree
         #expect(record(request("monitor", interval: 10_000)).map { $0["last-rc-change"] } == ["200"])
     }
 
-    @Test func successfulReloadIsRecordedAsStartAndFailedReloadAsMonitor() {
+    @Test func reloadIsRecordedAsStartOnSuccessAndAsMonitorOnFailure() {
         #expect(record(request("reload-agent")).map { $0["operation_key"] } == ["d_start_0"])
         #expect(record(request("reload-agent"), .timedOut, .genericError).first?["operation"] == "monitor")
     }
 
-    @Test func malformedTransitionKeyTimeoutAndIntervalFallBackToDefaults() {
+    @Test func malformedValuesInOperationRequestFallBackToDefaults() {
         for key in ["", ":", "1:2:99999999999999:x", "a:b:c"] {
             let request = OperationRequest(
                 resource: "d", agent: dummy, operation: "start",

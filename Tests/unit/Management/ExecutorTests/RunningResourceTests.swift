@@ -28,7 +28,7 @@ import XMLTree
     }
 
     /// The schedule looks at the last record, and must still see that the resource needs another start.
-    @Test func demoteWithChangedParametersKeepsTheDigestOfTheStart() throws {
+    @Test func demoteKeepsTheDigestRecordedAtStartEvenIfParametersChanged() throws {
         var bench = try started(version: "1.1", actions: ["reload-agent"])
         let digest = try #require(bench.results.last).digests.all
         bench.send(.executionRequested(request("demote", [.init("colour", "blue")])))
@@ -103,7 +103,7 @@ import XMLTree
         #expect(bench.executor.recurringOperations(of: "d").count == 1)
     }
 
-    @Test func supersededMonitorIsReportedAsAbandonedUnlessItHadResults() throws {
+    @Test func monitorSupersededBeforeItsFirstResultIsReportedAsAbandoned() throws {
         var bench = ExecutorHarness()
         let monitor = request("monitor", interval: 10_000)
         let run = try bench.begin(monitor)

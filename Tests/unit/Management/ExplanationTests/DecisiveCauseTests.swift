@@ -11,7 +11,7 @@ import XMLTree
     static let families = ["colocation-", "location-", "utilization-", "migrate-", "failed-", "maintenance-"]
 
     @Test(arguments: 1...25 as ClosedRange<UInt64>)
-    func constraintIsListedExactlyWhenRemovingItChangesTheDecision(seed: UInt64) throws {
+    func explanationListsExactlyTheConstraintsThatDecideThePlacement(seed: UInt64) throws {
         let cluster = GeneratedCluster(seed: seed)
         let original = decided(cluster.input)
         let variants = cluster.constraints.map { (removed: $0, output: decided(without($0, cluster.input))) }
@@ -29,7 +29,7 @@ import XMLTree
     @Test(
         .enabled(if: SharedCase.isAvailable),
         arguments: SharedCase.names(beginning: families))
-    func removingAnyListedConstraintChangesTheDecisionInCases(name: String) throws {
+    func everyConstraintListedInTheExplanationAffectsThePlacementInCases(name: String) throws {
         let input = try SharedCase.input(name)
         var seen: Set<String> = []
         for change in explainChanges(input) {

@@ -29,7 +29,7 @@ import XMLTree
             ])
     }
 
-    @Test func locationScoreIsSuggestedForTheColocationPrimaryIfTheDependentCannotMove() throws {
+    @Test func explanationSuggestsMovingTheColocationPrimaryToMoveItsDependent() throws {
         let input = try cluster(
             resources: primitive("db") + primitive("web"),
             constraints: """
@@ -53,7 +53,7 @@ import XMLTree
         #expect(answer.alterations.first?.result.hasPrefix("web would start on ") == true)
     }
 
-    @Test func movingTheGroupIsSuggestedForRelocatingOneOfItsMembers() throws {
+    @Test func explanationForGroupMemberSuggestsMovingTheWholeGroup() throws {
         let members = primitive("a") + primitive("b")
         let input = try cluster(
             resources: "<group id=\"g\">\(members)</group>", history: ["a": started("a"), "b": started("b")])

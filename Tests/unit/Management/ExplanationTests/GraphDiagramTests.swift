@@ -8,7 +8,7 @@ import XMLTree
 
 @Suite struct GraphDiagramTests {
     @Test(arguments: 1...40 as ClosedRange<UInt64>)
-    func everyVertexIsInLaterLayerThanItsInputs(seed: UInt64) {
+    func layoutPlacesEveryVertexAfterItsInputs(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         let count = 1 + generator.below(60)
         let inputs = (0..<count).map { vertex in

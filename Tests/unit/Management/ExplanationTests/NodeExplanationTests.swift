@@ -14,7 +14,7 @@ import XMLTree
         #expect(nodes.first?.sentence == "will be fenced: peer is no longer part of the cluster.")
     }
 
-    @Test func healthyNodeIsNotListed() throws {
+    @Test func healthyNodeGetsNoExplanation() throws {
         #expect(explainNodes(try input(second: member(2, "n2", ""))).isEmpty)
     }
 

@@ -7,7 +7,7 @@ import XMLTree
 
 /// Typical administrator questions, and the causes that each explanation must mention.
 @Suite struct ResourceExplanationTests {
-    @Test func explanationNamesTheLocationPreferenceAndTheScoreToOutweighIt() throws {
+    @Test func explanationNamesTheLocationConstraintThatDecidedThePlacement() throws {
         let answer = try ask("web", constraints: [location("likes-n2", "web", "n2", "100")])
         #expect(text(answer).contains("web (ocf:lockstep:Dummy) will start on n2."))
         #expect(text(answer).contains("n2 has the highest score (100), followed by n1 (0)."))
@@ -64,7 +64,7 @@ import XMLTree
         #expect(text(answer).contains("is-managed=false is set on web"))
     }
 
-    @Test func jsonExplanationContainsTheOutcomeScoresAndConstraints() throws {
+    @Test func jsonExplanationShowsWhichConstraintContributedToTheNodeScore() throws {
         let answer = try ask("web", constraints: [location("likes-n2", "web", "n2", "INFINITY")]).json
         let subject = try #require(answer["subjects"]?.array?.first)
         #expect(subject["outcome"]?.string == "starts")

@@ -40,7 +40,7 @@ import XMLTree
         #expect(site.timers.isEmpty)
     }
 
-    @Test func nodeThatJoinsDuringFencingTakesOverWithoutFencingAgain() throws {
+    @Test func newlyJoinedCoordinatorDoesNotRepeatTheFencingInProgress() throws {
         var site = Site(["a", "b"], configuration)
         site.tell(.devicesStarted(["d": ["b"]]))
         site.fence("d")
@@ -114,7 +114,7 @@ import XMLTree
     }
 
     /// A node that fenced another and was then isolated reports the result when it rejoins, unless the others have seen a later incarnation of the target.
-    @Test(arguments: [false, true]) func fencingResultIsSharedOnMergeUnlessTheTargetHasRejoinedSince(
+    @Test(arguments: [false, true]) func partitionMergeSharesTheFencingResultUnlessTheTargetHasRejoined(
         wasBackAtOthers: Bool
     ) throws {
         var site = Site(["a", "c"], configuration)
@@ -221,7 +221,7 @@ import XMLTree
         #expect(site.fencers["a"]?.nodesKnownToBeDown == ["b"])
     }
 
-    @Test func requestDeliveredAfterTheTargetRebootedAndRejoinedIsCancelled() throws {
+    @Test func fencingRequestMadeBeforeTheTargetRejoinedIsCancelled() throws {
         var site = Site(["a", "b"], quick)
         site.change(to: ["a"])
         let request = FencingRequest(
@@ -259,7 +259,7 @@ import XMLTree
         }
     }
 
-    @Test func onlyFenceDeviceChangesResetTheRetryDelayToOneSecond() throws {
+    @Test func reconfiguringTheFenceDeviceResetsTheRetryDelay() throws {
         let first = device("d", ["pcmk_host_list": "b", "pcmk_reboot_retries": "1"])
         var site = Site(["a"], devices(first))
         for number in 1...5 { #expect(try fail(&site, number) == .seconds(number)) }
@@ -273,7 +273,7 @@ import XMLTree
     }
 
     /// A remote node is never a member, so membership cannot confirm that fencing succeeded.
-    @Test func repeatedSuccessfulFencingOfOneNodeIsAlsoDelayed() throws {
+    @Test func repeatedFencingOfOneNodeBacksOffEvenIfEveryAttemptSucceeds() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         for number in 1...3 {
             site.tell(

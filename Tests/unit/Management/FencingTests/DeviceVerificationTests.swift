@@ -9,7 +9,7 @@ import XMLTree
         .checkRequested(DeviceCheck(device: device, target: target, executor: "b", origin: "a", number: 1))
     }
 
-    @Test func deviceCheckQueriesPowerStatusFromTheChosenNodeWithoutFencing() throws {
+    @Test func fenceDeviceCheckQueriesPowerStatusWithoutFencing() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "a,c", "ip": "1"])))
         site.tell(check(of: "a"))
         #expect(site.runs.map(\.input) == [["action=status", "nodename=a", "plug=a", "ip=1"]])
@@ -45,7 +45,7 @@ import XMLTree
         #expect(site.outcomes.map(\.wasTargetGone) == [false, true, true])
     }
 
-    @Test func fencingTestStaysValidUntilTheTestedDeviceIsReconfigured() {
+    @Test func fencingTestResultStaysValidUntilTheDeviceIsReconfigured() {
         var configuration = devices(
             device("d", ["pcmk_host_list": "a", "ip": "1"]), device("e", ["pcmk_host_list": "b", "ip": "2"]))
         #expect(configuration.testStatus(of: "c") == .impossible)

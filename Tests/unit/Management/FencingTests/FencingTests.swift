@@ -198,7 +198,9 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
     }
 
     @Test(arguments: [FencingRequest.Purpose.safety, .order])
-    func failedFenceAgentIsRetriedAfterDelayOnlyForAdministratorRequests(purpose: FencingRequest.Purpose) throws {
+    func retryOfFailedFenceAgentIsImmediateUnlessTheAdministratorRequestedFencing(purpose: FencingRequest.Purpose)
+        throws
+    {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.fence("b", purpose: purpose)
         try site.endRun(.exited(1), error: "busy")
@@ -214,7 +216,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.result) == [.noDevice])
     }
 
-    @Test func anotherNodeIsTriedWhenTheFenceAgentIsNotInstalled() throws {
+    @Test func nextNodeExecutesFencingWhenTheFirstLacksTheFenceAgent() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "c"])))
         site.fence("c")
         try site.endRun(.notStarted(.missing("/usr/sbin/fence_x")))
@@ -223,7 +225,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.lackedDevice) == [true])
     }
 
-    @Test func hostMapAndRebootActionParametersSetTheAgentsPlugAndAction() throws {
+    @Test func fenceAgentReceivesThePlugAndActionConfiguredForTheDevice() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_map": "b:2;c:3", "pcmk_reboot_action": "cycle"])))
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=cycle", "nodename=b", "plug=2"]])
@@ -249,7 +251,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.lackedDevice) == [false, true])
     }
 
-    @Test func hostCheckStatusRunsTheStatusActionBeforeFencing() throws {
+    @Test func deviceWithHostCheckSetToStatusIsQueriedBeforeFencing() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_check": "status"])))
         site.fence("b")
         #expect(site.runs.map { $0.input[0] } == ["action=status"])
@@ -257,7 +259,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.runs.map { $0.input[0] } == ["action=reboot"])
     }
 
-    @Test func failedFencingIsRetriedThenMovedToAnotherNodeThenAnotherDevice() throws {
+    @Test func failedFencingIsRetriedFromEveryNodeBeforeTheNextDeviceIsTried() throws {
         var site = Site(
             ["a", "b"],
             devices(
@@ -276,7 +278,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.first?.devices == ["d", "e"])
     }
 
-    @Test func fencingTimesOutWhenTheOnlyEligibleExecutorDoesNotRespond() throws {
+    @Test func fencingTimesOutWhenTheOnlyNodeAllowedToUseTheDeviceDoesNotRespond() throws {
         var site = Site(["a", "b"], devices(device("d", ["pcmk_host_list": "c"], banned: ["a"])))
         site.fence("c")
         #expect(site.steps.map(\.executor) == ["b"])
@@ -313,7 +315,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.outcomes.map(\.requests) == [[.init("r1"), .init("r2")]])
     }
 
-    @Test func controllersRebootRequestIsSatisfiedByPowerOffInProgress() throws {
+    @Test func powerOffInProgressSatisfiesRebootRequestFromTheController() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.fence("b", .off, id: "operator", purpose: .order)
         site.fence("b", .reboot, id: "controller")
@@ -322,7 +324,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.runs.isEmpty)
     }
 
-    @Test func requestedDelayAndDelayBaseElapseBeforeTheFenceAgentRuns() throws {
+    @Test func requestedFencingDelayIsAddedToTheBaseDelayOfTheDevice() throws {
         let base = ["pcmk_host_list": "b,c", "pcmk_delay_base": "b:5s;c:0"]
         var site = Site(["a"], devices(device("d", base)))
         site.fence("b", delay: .seconds(3))
@@ -357,7 +359,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         }
     }
 
-    @Test func deviceRunsOneActionAtOnceUnlessItsActionLimitIsRaised() throws {
+    @Test func fenceDeviceRunsActionsSequentiallyUnlessItsActionLimitIsRaised() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b,c"])))
         site.fence("b", id: "r1")
         site.fence("c", id: "r2")

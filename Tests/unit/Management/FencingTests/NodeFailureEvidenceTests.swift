@@ -71,7 +71,7 @@ import XMLTree
         }
     }
 
-    @Test func powerOffStatusIsFailureEvidenceIfTheDeviceEarlierReportedOn() {
+    @Test func powerStatusChangingFromOnToOffIsEvidenceOfNodeFailure() {
         var watcher = Watcher(["pdu": 0])
         watcher.wait(.seconds(3000))
         #expect(watcher.calls.count == 6, "an idle cluster verifies the device every ten minutes")
@@ -89,7 +89,7 @@ import XMLTree
         #expect(watcher.effects.contains { if case .log(.warning, _) = $0 { true } else { false } })
     }
 
-    @Test(arguments: [false, true]) func deviceIsVerifiedAgainPeriodicallyAndAfterTheNodeRejoins(rejoins: Bool) {
+    @Test(arguments: [false, true]) func fenceDeviceIsNoLongerTrustedAfterItFailsReverification(rejoins: Bool) {
         var watcher = Watcher(["pdu": 0])
         watcher.answers["pdu"] = 2
         if rejoins { for name in [nil, "n2"] { watcher.send(.successorChanged(name)) } }
@@ -98,7 +98,7 @@ import XMLTree
         #expect(watcher.evidence.isEmpty)
     }
 
-    @Test func failureEvidenceRequiresAllPowerSuppliesToBeOff() {
+    @Test func nodeIsNotReportedAsPoweredOffUntilAllItsPowerSuppliesAreOff() {
         var watcher = Watcher(["a": 0, "b": 0], level: ["a", "b"])
         watcher.answers["a"] = 2
         watcher.suspect(for: .milliseconds(200))
@@ -108,7 +108,7 @@ import XMLTree
         #expect(watcher.evidence == [.poweredOff(devices: ["a", "b"])])
     }
 
-    @Test func powerStatusIsNotQueriedIfDisabledOrTheDeviceIsBannedOrUnfences() {
+    @Test func ineligibleFenceDeviceIsNotQueriedForPowerStatus() {
         let edits: [(inout FencingConfiguration) -> Void] = [
             { $0.devices[0].unfences = true }, { $0.devices[0].bannedNodes = ["n1"] }, { $0.seeksEvidence = false },
         ]

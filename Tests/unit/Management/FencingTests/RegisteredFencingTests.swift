@@ -7,7 +7,7 @@ import XMLTree
         XMLElement("fencing-level", ["index": index, "target": target, "devices": devices])
     }
 
-    @Test func registeringReplacesDevicesAppendsToLevelsAndCanRemoveBoth() {
+    @Test func fenceDevicesAndLevelsCanBeRegisteredAndUnregistered() {
         var registered = RegisteredFencing()
         registered.register(.fenceDevice("d", agent: "fence_x"))
         registered.register(.fenceDevice("d", agent: "fence_y"))
@@ -20,7 +20,7 @@ import XMLTree
         #expect(registered == RegisteredFencing())
     }
 
-    @Test func deviceInTheCIBOverridesRegisteredDeviceWithTheSameID() throws {
+    @Test func fenceDeviceInTheCIBOverridesOneRegisteredAtRuntime() throws {
         let configuration = try XMLElement(
             parsing: """
                 <configuration><resources><group id="g"><primitive id="d" class="stonith" type="fence_x"/></group></resources>

@@ -37,7 +37,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
-    @Test func levelTargetsMatchByNodeNameThenPatternThenAttribute() {
+    @Test func fencingLevelWithTheMostSpecificTargetIsUsed() {
         let byPattern = TopologyLevel(index: 1, target: .pattern("^c"), devices: ["e"])
         let byAttribute = TopologyLevel(index: 1, target: .attribute(name: "rack", value: "1"), devices: ["f"])
         var configuration = devices(
@@ -67,7 +67,7 @@ import XMLTree
         #expect(site.steps.map(\.device) == ["d"])
     }
 
-    @Test func devicesLevelsAndNodeAttributesAreReadFromTheCIB() throws {
+    @Test func fencingConfigurationIsReadFromTheCIB() throws {
         let text = """
             <configuration><nodes><node id="1" uname="c"><instance_attributes id="n"><nvpair id="n1" name="rack" value="1"/>
             </instance_attributes></node></nodes>
@@ -143,7 +143,7 @@ import XMLTree
     }
 
     @Test(arguments: ["action", "pcmk_reboot_cmd"])
-    func legacyParameterNamesOverrideTheRebootAction(name: String) {
+    func legacyDeviceParametersOverrideTheRebootAction(name: String) {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b", name: "off"])))
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=off", "nodename=b", "plug=b"]])

@@ -34,7 +34,7 @@ import XMLTree
     }
 
     /// It may have lost the others only, and run on.
-    @Test func topologyRebootDoesNotUnfenceTheTarget() throws {
+    @Test func rebootThroughFencingTopologyDoesNotUnfenceTheTarget() throws {
         let power = device("power", ["pcmk_host_check": "none"])
         let level = TopologyLevel(index: 1, target: .node("b"), devices: ["power", "disks"])
         var site = Site(["a"], devices(power, gate("disks"), levels: [level]))
@@ -50,7 +50,7 @@ import XMLTree
         """
 
     /// Elsewhere it would register that machine's way to the disk under the node's key.
-    @Test func onTargetUnfencingRunsOnlyOnTheTargetNode() throws {
+    @Test func unfencingRunsOnlyOnTheTargetNodeWhenTheAgentRequiresIt() throws {
         var configuration = devices(gate("disks"))
         configuration.nodes = [.init(name: "a", number: 1), .init(name: "b", number: 2)]
         var site = Site(["a", "b"], configuration, metadata: Self.reservations)

@@ -57,7 +57,7 @@ import Testing
         #expect(heads(server.exchange(Array((kept + kept).utf8))).count == 2)
     }
 
-    @Test func expectHeaderGets100ContinueOrAnErrorStatus() throws {
+    @Test func serverAnswersTheHTTPExpectHeaderWithTheMatchingStatus() throws {
         let server = try makeServer { $0.bodyLimit = 10 }
         defer { server.stop() }
         func expecting(_ expectation: String, length: Int) -> [Substring] {

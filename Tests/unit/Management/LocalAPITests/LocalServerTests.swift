@@ -137,7 +137,7 @@ private let status = NodeStatus(
     }
 
     /// Groups cost a look into the account database: only access rules ask for them.
-    @Test func userGroupsAreLookedUpOnlyWhenRequired() throws {
+    @Test func serverLooksUpTheGroupsOfTheUserOnlyWhenACLsNeedThem() throws {
         let areWanted = Mutex(false)
         let asked = Mutex<[Bool]>([])
         let server = try TestServer { request, identity in
@@ -152,7 +152,7 @@ private let status = NodeStatus(
         #expect(asked.withLock { $0 } == [false, false, true, true])
     }
 
-    @Test func randomBytesGetClientErrorStatusAndTheServerKeepsWorking() throws {
+    @Test func serverKeepsWorkingAfterReceivingRandomBytes() throws {
         let server = try TestServer { _, _ in .done }
         defer { server.stop() }
         var generator = SeededGenerator(seed: 7)
@@ -196,7 +196,7 @@ private let status = NodeStatus(
         for descriptor in held { close(descriptor) }
     }
 
-    @Test func startErrorNamesTheSocketPathThatCannotBeCreated() {
+    @Test func serverStartupErrorNamesTheSocketPathThatCannotBeCreated() {
         let server = LocalServer(settings: .init(socketPath: "/nonexistent/lockstep.sock")) { _, _, _ in }
         #expect { try server.start() } throws: { "\($0)".contains("/nonexistent/lockstep.sock") }
     }

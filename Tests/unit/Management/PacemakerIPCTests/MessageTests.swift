@@ -21,7 +21,7 @@ import XMLTree
 
     /// Whole, compressed, and in parts, as programs since 3.0.1 want it.
     @Test(arguments: [(1 << 20, false, 1), (1 << 16, false, 1), (1 << 20, true, 2)])
-    func plainCompressedAndMultipartMessagesRoundTrip(limit: Int, inParts: Bool, count: Int) throws {
+    func ipcMessageRoundTripsInEveryEncoding(limit: Int, inParts: Bool, count: Int) throws {
         var writing = IPCMessageWriter()
         let enclosing = [XMLElement("cib-reply", ["cib_rc": "0"]), XMLElement("cib_calldata")]
         let messages = writing.messages(
@@ -33,7 +33,7 @@ import XMLTree
         #expect(content["cib_rc"] == "0" && content.child("cib_calldata")?.children == [Self.root])
     }
 
-    @Test func largeMessageAndItsSuccessorsAreHeldUntilTheACLCheckPasses() throws {
+    @Test func largeIPCMessageIsHeldUntilTheACLCheckPasses() throws {
         var writing = IPCMessageWriter()
         let compressed = try #require(
             writing.messages(.element(Self.root), number: 1, flags: 0, limit: 1 << 16, inParts: false).first)
@@ -49,13 +49,13 @@ import XMLTree
         #expect(gate.handle(message, textSize: size) == .open)
     }
 
-    @Test func messageTooLargeEvenWhenCompressedIsNotWritten() {
+    @Test func ipcMessageIsNotSentIfItExceedsTheSizeLimitAfterCompression() {
         var writing = IPCMessageWriter()
         let messages = writing.messages(.element(Self.root), number: 1, flags: 0, limit: 200, inParts: false)
         #expect(messages.isEmpty)
     }
 
-    @Test func writingTheCIBUpdatesTheEstimatedMessageSize() {
+    @Test func serializingTheCIBUpdatesTheSizeEstimateForIPCMessages() {
         var writing = IPCMessageWriter()
         let before = writing.documentMessageSize
         _ = writing.messages(.document(Self.root, inside: []), number: 1, flags: 0, limit: 1 << 20, inParts: false)

@@ -43,7 +43,7 @@ import XMLTree
         }
     }
 
-    @Test(arguments: [(0, 3), (4, 2)]) mutating func recurringMonitorNotifiesEveryResultOrOnlyChangesAsRequested(
+    @Test(arguments: [(0, 3), (4, 2)]) mutating func executorClientChoosesWhetherUnchangedMonitorResultsAreReported(
         options: Int, count: Int
     )
         throws
@@ -60,7 +60,7 @@ import XMLTree
         #expect(results().last == "monitor 7 1")
     }
 
-    @Test mutating func resultsGoToAllPrivilegedClientsOrOnlyTheRequesterAsRequested() throws {
+    @Test mutating func executorClientChoosesWhetherOtherPrivilegedClientsReceiveItsResults() throws {
         try ask("register", Self.agent)
         try ask("exec", "lrmd_rsc_action='start'")
         try ask("exec", "lrmd_rsc_action='reload'", options: 2)
@@ -95,7 +95,7 @@ import XMLTree
         #expect(talk.work.isEmpty)
     }
 
-    @Test mutating func clientCannotOperateItsResourceOnceTheCIBDefinesTheSameID() throws {
+    @Test mutating func executorClientCannotControlItsResourceOnceTheCIBDefinesThatID() throws {
         try ask("register", Self.agent)
         try talk.change(
             .create(XMLElement("primitive", ["id": "own", "class": "lsb", "type": "x"]), in: .section(.resources)))
@@ -112,7 +112,7 @@ import XMLTree
         #expect(results().count == 1000)
     }
 
-    @Test mutating func recurringOperationRequestedTwiceIsCancelledByUnregister() throws {
+    @Test mutating func unregisteringResourceCancelsItsRecurringOperationEvenIfRequestedTwice() throws {
         try ask("register", Self.agent)
         for _ in 0..<2 {
             try ask("exec", "lrmd_rsc_action='stop' lrmd_rsc_interval='200'")
@@ -123,7 +123,7 @@ import XMLTree
         #expect(talk.finishAgents().isEmpty && results().last == "stop 0 1")
     }
 
-    @Test mutating func unregisterCancelsQueuedOperationsAndStillReportsTheRunningOne() throws {
+    @Test mutating func unregisteringResourceCancelsItsQueuedOperationsButNotTheRunningOne() throws {
         try ask("register", Self.agent)
         for action in ["start", "promote", "demote"] { try ask("exec", "lrmd_rsc_action='\(action)'") }
         #expect(try ask("unregister") == "-115")
@@ -162,7 +162,7 @@ import XMLTree
         #expect(talk.work.count == 8)
     }
 
-    @Test mutating func schedulerRequestsRunSequentiallyAndSkipDisconnectedClients() throws {
+    @Test mutating func schedulerSkipsQueuedRequestsOfDisconnectedClients() throws {
         for id: UInt64 in [4, 5, 6] {
             talk.connect(id, to: .scheduler)
             try talk.say("<m crm_task='pe_calc' reference='r\(id)'><crm_xml><cib/></crm_xml></m>", by: id)

@@ -16,7 +16,7 @@ import XMLTree
         </instance_attributes></transient_attributes></node_state></status>
         """
 
-    @Test func readOnlyCIBConnectionAnswersFullAndXPathQueriesAndRejectsWrites() throws {
+    @Test func readOnlyCIBConnectionAllowsQueriesButNotWrites() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .configurationToRead)
         let all = try conversation.answer("<cib_command cib_op='cib_query' cib_callid='2' cib_callopt='4352'/>", to: 1)
@@ -37,7 +37,7 @@ import XMLTree
         #expect(refused?["cib_rc"] == "-1")
     }
 
-    @Test func subscribersAreNotifiedOfEveryCIBChangeBeforeItIsRead() throws {
+    @Test func subscribedClientIsNotifiedOfEveryCIBChange() throws {
         var conversation = try IPCHarness(Self.nodes)
         for id in [1, 2] as [UInt64] { conversation.connect(id, to: .configuration) }
         try conversation.say("<cib_command cib_op='cib_query'/>", by: 1)
@@ -74,7 +74,7 @@ import XMLTree
         #expect(reply?.child("cib_calldata")?.child("failed")?.children.first?["object_type"] == "node")
     }
 
-    @Test func fenceDeviceAndLevelCommandsBecomeRegistrationRequests() throws {
+    @Test func fencerIPCRequestsRegisterDevicesAndTopologyLevels() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .fencing)
         func say(_ operation: String, _ content: String) throws -> String? {
@@ -94,7 +94,7 @@ import XMLTree
             ])
     }
 
-    @Test func clearFailureForOneOperationRemovesOnlyItsFailCount() throws {
+    @Test func clearingFailuresOfOneOperationKeepsTheFailCountsOfOtherOperations() throws {
         let pairs = ["fail-count-r#start_0", "fail-count-r#monitor_10000"].map {
             "<nvpair id='\($0)' name='\($0)' value='2'/>"
         }
@@ -135,7 +135,7 @@ import XMLTree
         #expect(conversation.requests == [.checkSize(bytes: 1 << 20)] && conversation.permitted == [1])
     }
 
-    @Test func attributesCanBeIncrementedUpdatedByRegexAndQueried() throws {
+    @Test func ipcClientCanUpdateAndQueryNodeAttributes() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .attributes)
         try conversation.say("<op task='update' attr_name='ping' attr_value='value+=3'/>", by: 1)
@@ -150,7 +150,7 @@ import XMLTree
         #expect(values?.children.map { $0["attr_value"] } == ["4"])
     }
 
-    @Test func updateBothWithoutDampeningValueChangesNothing() throws {
+    @Test func requestToUpdateAttributeAndDampeningIsIgnoredIfDampeningIsMissing() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .attributes)
         let reply = try conversation.answer("<op task='update-both' attr_name='ping' attr_value='5'/>", to: 1)
@@ -159,7 +159,7 @@ import XMLTree
         #expect(conversation.requests.count == 1)
     }
 
-    @Test func controllerListsNodesAndAnswersPingForTheDC() throws {
+    @Test func controllerAnswersNodeListAndPingRequests() throws {
         var conversation = try IPCHarness(Self.nodes)
         conversation.connect(1, to: .controller)
         try conversation.say("<m crm_task='hello'/>", by: 1, waits: false)

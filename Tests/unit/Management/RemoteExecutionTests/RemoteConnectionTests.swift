@@ -72,7 +72,7 @@ import XMLTree
         #expect(connection.receive(.timerFired(.attempt)) == [])
     }
 
-    @Test func remoteOperationCompletesOnlyOnItsMatchingResult() throws {
+    @Test func remoteOperationIgnoresResultsOfUnrelatedOperations() throws {
         var connection = try connected()
         let run = AgentRunID(7)
         let commands = sent(connection.receive(.executionRequested(run, request("start", resource: "web"))))
@@ -88,7 +88,7 @@ import XMLTree
         #expect(connection.receive(.socketChanged(.received(socket(1), result(label)))) == [])
     }
 
-    @Test func connectionLossFailsRunningOperationsAndTheNextMonitor() throws {
+    @Test func runningRemoteOperationFailsWhenTheConnectionIsLost() throws {
         var connection = try connected()
         _ = connection.receive(.executionRequested(AgentRunID(7), request("start", resource: "web")))
         let effects = connection.receive(.socketChanged(.closed(socket(1), reason: "reset")))
@@ -102,7 +102,7 @@ import XMLTree
         #expect(stop.first == .left(.lost) && stop.last == .settled(isConnected: false))
     }
 
-    @Test func migratedConnectionIsReportedAsHandedOverNotLost() throws {
+    @Test func migratedRemoteConnectionIsNotReportedAsLost() throws {
         var connection = try connected()
         _ = connection.receive(.operationRequested(AgentRunID(2), request("migrate_to")))
         let news = XMLElement("lrmd_notify", ["lrmd_op": "lrmd_rsc_new_client"])

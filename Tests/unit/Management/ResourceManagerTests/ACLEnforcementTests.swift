@@ -117,7 +117,7 @@ import XMLTree
         #expect(code(of: .queryCIB(xpath: "//*[//*[//*[//*[string(/)]]]]"), by: reader, try cluster()) == .invalid)
     }
 
-    @Test func writeAccessToStatusAllowsClusterOperationsButNotConfigurationChanges() throws {
+    @Test func writeAccessToTheStatusSectionAllowsEveryRequestExceptConfigurationChanges() throws {
         #expect(answers(to: `operator`, try cluster()) == "yyyyyynnyyyyy")
     }
 

@@ -35,7 +35,7 @@ import TransitionGraph
         return TransitionRun(id: 1, graph: graph(actions, [9: [1], 2: [9], 3: [2]]))
     }
 
-    @Test func actionsOrderedAfterInFlightStartStayOrderedInTheNextTransition() {
+    @Test func orderingAfterInFlightActionCarriesOverToTheNextTransition() {
         #expect(Set(former.operations(after: .init(1)).map(\.operationKey)) == ["shop_start_0", "mail_start_0"])
         #expect(former.operations(after: .init(3)).isEmpty)
         // For the new schedule the database runs already: the shop would start at once.
@@ -46,7 +46,7 @@ import TransitionGraph
         #expect(inputs(next) == [[5], [], []])
     }
 
-    @Test func orderingInTheNewTransitionOverridesTheOppositeEarlierOrdering() {
+    @Test func orderingIsNotCarriedOverIfTheNewTransitionReversesIt() {
         var next = graph([action(4, "shop"), action(5, "database")], [5: [4]])
         next.keepOrder(after: [.init(action: .init(5), later: former.operations(after: .init(1)))])
         #expect(inputs(next) == [[], [4]])
@@ -99,7 +99,7 @@ import TransitionGraph
         #expect(started == [1, 2, 4, 6])
     }
 
-    @Test func promotionDoesNotWaitForProbesThatAreOrderedAfterPromotions() {
+    @Test func promotionDoesNotWaitForProbesIfThatWouldCreateAnOrderingCycle() {
         let promotions = [action(1, "storage", "promote"), action(2, "database", "promote")]
         let probes = [action(3, "storage", "monitor"), action(4, "database", "monitor")]
         var plan = graph(promotions + probes, [3: [2], 4: [1]])

@@ -31,7 +31,7 @@ import Testing
         invocation.environment.first { $0.name == "CRM_alert_" + name || $0.name == name }?.value ?? "-"
     }
 
-    @Test func resourceAlertRunsOnTheOperationsNodeWithPacemakersVariables() throws {
+    @Test func resourceAlertAgentReceivesPacemakerCompatibleEnvironmentVariables() throws {
         let cluster = try pair(plain)
         cluster.behavior = { _, _, operation in operation == "promote" ? (1, .milliseconds(10)) : nil }
         try cluster.addWeb()
@@ -50,7 +50,7 @@ import Testing
         #expect(calls(cluster, "node_sequence") == ["n1 1", "n1 2"])
     }
 
-    @Test func failedMonitorSendsAlertsForTheFailureCancellationAndRecovery() throws {
+    @Test func alertIsSentForEveryStepOfRecoveryFromMonitorFailure() throws {
         let cluster = try pair(plain)
         try cluster.addWeb()
         cluster.run(.seconds(3))
@@ -88,7 +88,7 @@ import Testing
                 "Operation reboot of n2 by the cluster for root@n1: No fence device (ref="))
     }
 
-    @Test func onlyOneNodeSendsAlertsForSelectedAttributes() throws {
+    @Test func attributeAlertsAreSentBySingleNode() throws {
         let cluster = try pair(
             """
             <alert id='a' path='/x'><select><select_attributes><attribute id='s' name='colour'/></select_attributes></select>\
@@ -112,7 +112,7 @@ import Testing
             ])
     }
 
-    @Test func alertsRunInReverseOrderAndSkipDisabledAlertsAndRecipients() throws {
+    @Test func alertAgentRunsOnceForEachEnabledRecipient() throws {
         let cluster = try pair(
             """
             <alert id='a' path='/a'><instance_attributes id='i'><nvpair id='i1' name='word' value='all'/></instance_attributes>\
@@ -137,7 +137,7 @@ import Testing
         #expect(cluster.alerts.map(\.invocation.timeout) == [.seconds(30), .seconds(5), .seconds(5)])
     }
 
-    @Test func hungAlertAgentDelaysNoOtherAlertAndItsTimeoutIsLogged() throws {
+    @Test func hungAlertAgentDoesNotDelayOtherAlerts() throws {
         let cluster = try pair(plain, "<alert id='h' path='/hangs'/>")
         cluster.alertBehavior = { $0 == "/hangs" ? (.timedOut, .seconds(30)) : (.exited(0), .zero) }
         try cluster.addWeb()

@@ -202,7 +202,7 @@ import XMLTree
         #expect(cluster.scheduleCount == schedules)
     }
 
-    @Test func attributeInNamedSetIsUpdatedAndDeletedInThatSet() {
+    @Test func nodeAttributeStaysInItsNamedSetWhenUpdated() {
         let cluster = pair()
         for node in [1, 2] { set("1", on: node, cluster) { $0.set = "site" } }
         set("2", cluster)

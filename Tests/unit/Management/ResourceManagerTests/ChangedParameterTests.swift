@@ -42,7 +42,7 @@ import XMLTree
         #expect(cluster[2].status.activity == .idle)
     }
 
-    @Test func unimplementedReloadRestartsInPlaceWithoutRecordingFailure() throws {
+    @Test func resourceIsRestartedInPlaceIfItsAgentDoesNotImplementReload() throws {
         let cluster = try pair()
         cluster.behavior = { _, _, operation in operation == "reload" ? (3, .milliseconds(10)) : nil }
         let before = cluster.operations.count
@@ -55,7 +55,7 @@ import XMLTree
         #expect(cluster.nodes[0].reports.contains { $0.contains("does not implement it") })
     }
 
-    @Test func changingTheAgentTypeStopsWithTheOldAgentThenProbesAndStartsWithTheNew() throws {
+    @Test func changingTheAgentTypeRestartsTheResourceWithTheNewAgent() throws {
         let cluster = try pair()
         var calls: [String] = []
         cluster.observer = { effect in

@@ -77,7 +77,7 @@ func pairWithWeb() throws -> TestCluster {
     }
 
     /// Its changes last as those of others do, and it says so.
-    @Test func changeIsDurableWhenQuorumWasReportedBeforeTheManagerStarted() throws {
+    @Test func cibChangeIsDurableEvenIfQuorumWasGainedBeforeTheResourceManagerStarted() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         cluster.run(.milliseconds(50))
@@ -104,7 +104,7 @@ func pairWithWeb() throws -> TestCluster {
     }
 
     /// While it waits another one may lead for a moment, which has the cluster's document.
-    @Test func startupWaitRestartsWhenTheNodeBecomesDCAgain() throws {
+    @Test func waitForPeersAtStartupBeginsAgainWhenTheNodeIsReelectedDC() throws {
         let cluster = TestCluster(3)
         cluster.start(2)
         cluster.run(.milliseconds(300))
@@ -120,7 +120,7 @@ func pairWithWeb() throws -> TestCluster {
         #expect(cluster.scheduleCount > 0)
     }
 
-    @Test func changeRequestedBeforeTheNodeJoinsIsAppliedAfterItJoins() throws {
+    @Test func cibChangeRequestedBeforeTheClusterFormsIsAppliedOnceItForms() throws {
         let cluster = TestCluster(2)
         cluster.start(1)
         let change = cluster.request(

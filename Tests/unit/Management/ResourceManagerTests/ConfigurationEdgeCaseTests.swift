@@ -52,7 +52,7 @@ import XMLTree
     }
 
     @Test(arguments: [(nil, true), ("0", true), ("-1", false)] as [(String?, Bool)])
-    func clientFencingRequestHonorsDelayBaseUnlessItsDelayIsMinusOne(argument: String?, waits: Bool) throws {
+    func fencingRequestSkipsTheDeviceDelayOnlyIfItSpecifiesDelayOfMinusOne(argument: String?, waits: Bool) throws {
         let cluster = try pair(device: ["pcmk_host_list": "n1 n2", "pcmk_delay_base": "6s"])
         cluster.request(1, .fence(node: "n2", action: .off, delay: FencingRequest.delay(seconds: argument)))
         cluster.run(.seconds(5))
@@ -92,7 +92,7 @@ import XMLTree
         #expect(cluster.operations.count { $0.hasSuffix("db monitor") } == probes + 1)
     }
 
-    @Test func legacyOptionOverriddenByItsNewNameIsLogged() throws {
+    @Test func settingAnOptionUnderBothItsOldAndNewNamesIsLogged() throws {
         let cluster = try pair(device: ["pcmk_host_list": "n1 n2"])
         let options =
             #"<nvpair id="a" name="fencing-action" value="off"/><nvpair id="b" name="stonith-action" value="reboot"/>"#

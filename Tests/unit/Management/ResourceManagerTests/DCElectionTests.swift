@@ -42,7 +42,7 @@ import Testing
         return last
     }
 
-    @Test func noDCIsElectedUntilEveryMemberHasSentItsHello() {
+    @Test func dcElectionWaitsForHelloMessagesFromAllMembers() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let effects = roster.receive(.viewChanged(view([member(1), member(2)], ring: 4)))
         let expected = Hello(
@@ -83,7 +83,7 @@ import Testing
     }
 
     /// A node that came without memory, and was alone for a moment, has an old ring and calls itself controller.
-    @Test func nodeWithoutTheBestCIBCannotBecomeDC() {
+    @Test func nodeWithOutdatedCIBCannotBecomeDC() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let hellos = [
             (member(1), hello(20)), (member(2), hello(12, isController: true)),
@@ -104,7 +104,7 @@ import Testing
         #expect(again?.lost == [NodeID(2)])
     }
 
-    @Test func newerIncarnationWinsWhenOneNodeHasTwoDaemonProcesses() {
+    @Test func newerDaemonProcessRepresentsTheNodeWhenTwoAreInTheMembership() {
         var roster = DCElection(own: member(1), incarnation: 1)
         let both = establish(
             &roster, ring: 4,

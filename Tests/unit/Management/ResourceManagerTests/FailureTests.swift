@@ -108,7 +108,7 @@ import XMLTree
     }
 
     /// Its monitor has said that it does not run: taken for running, it would never come back.
-    @Test func cleanupStartsFailedBlockedResourceWhenProbesAreDisabled() throws {
+    @Test func cleanupLetsBlockedResourceStartEvenIfProbesAreDisabled() throws {
         let cluster = try pairThatLooksForNothing()
         try cluster.configure(
             1, #"<meta_attributes id="all"><nvpair id="all-fail" name="on-fail" value="block"/></meta_attributes>"#,

@@ -24,7 +24,7 @@ import XMLTree
         cluster.run(.milliseconds(100))
     }
 
-    @Test func processExitTriggersMonitorAndOnlyFailedMonitorCausesRecovery() throws {
+    @Test func exitOfResourceProcessTriggersAnImmediateMonitor() throws {
         let cluster = try pairWithWeb()
         let before = cluster.operations.count
         for _ in 0..<3 { cluster.give(1, .resourceChanged("web", reason: "process 7 exited")) }
@@ -36,7 +36,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"] && failCount(cluster) == "1")
     }
 
-    @Test func runningResourceIsWatchedUnlessMonitorOnEventIsFalse() throws {
+    @Test func monitorOnEventOptionControlsWhetherTheRunningResourceIsWatched() throws {
         let cluster = try pairWithWeb()
         #expect(cluster.nodes.map(\.watched) == [["web"], []])
         try setDefault("monitor-on-event", "false", in: cluster)
@@ -54,7 +54,7 @@ import XMLTree
         #expect(failCount(cluster) == "1")
     }
 
-    @Test func failureIsCountedOnceWithProtocolVersion1() throws {
+    @Test func resourceFailureIsCountedOnceWhenTheClusterUsesProtocolVersion1() throws {
         let cluster = try fencedCluster(2) { $0.replication = { if $0 == 2 { $1.versions = 1...1 } } }
         crashWeb(cluster)
         cluster.run(.seconds(1))
@@ -79,7 +79,7 @@ import XMLTree
         #expect(restartTimes(cluster, count: 2) == [0, 0], "after a stable run")
     }
 
-    @Test func statusShowsTheDelayedRestartAndCleanupEndsTheDelay() throws {
+    @Test func cleanupEndsTheRestartDelayOfRepeatedlyFailingResource() throws {
         let cluster = try pairWithWeb()
         _ = restartTimes(cluster, count: 4)
         crashWeb(cluster)
@@ -94,14 +94,14 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"] && cluster[2].status.delayedRestarts.isEmpty)
     }
 
-    @Test func moveAtTheMigrationThresholdIsNotDelayed() throws {
+    @Test func restartDelayIsSkippedWhenTheResourceReachesItsMigrationThreshold() throws {
         let cluster = try pairWithWeb()
         try setDefault("migration-threshold", "4", in: cluster)
         #expect(restartTimes(cluster, count: 4) == [0, 0, 1, 0])
         #expect(cluster.nodes[1].active == ["web"])
     }
 
-    @Test func powerStatusIsQueriedOnlyWhenFencingEvidenceIsEnabled() throws {
+    @Test func fencingEvidenceOptionControlsWhetherPowerStatusIsQueried() throws {
         for (value, isAsked) in [("true", true), ("false", false)] {
             let cluster = try fencedCluster(2)
             let pair = "<nvpair id='e' name='fencing-evidence' value='\(value)'/>"
@@ -112,7 +112,7 @@ import XMLTree
         }
     }
 
-    @Test func nodePausesAndFailureEvidenceAreSharedWithOtherNodes() throws {
+    @Test func failureDetectionFindingsAreSharedAcrossTheCluster() throws {
         let cluster = try fencedCluster(3)
         func detect(_ event: FailureDetectionEvent, on node: Int) {
             cluster.give(node, .messaging(.failureDetection(event)))

@@ -79,7 +79,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     }
 
     /// Found by the simulator: the CIB recorded only that the node was shutting down, and its resource was started twice.
-    @Test func nodeLostDuringShutdownIsFencedEvenBeforeAnyDCHasActed() throws {
+    @Test func nodeLostDuringShutdownIsFencedEvenIfNoDCHadProcessedItsRequest() throws {
         let cluster = try fencedCluster(3)
         for node in [3, 2, 1] { cluster.killDaemon(node) }
         for node in [2, 1] { cluster.start(node) }
@@ -93,7 +93,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.nodes.count { $0.active.contains("web") } == 1)
     }
 
-    @Test func nodeLostBeforeItsJoinIsRecordedInTheCIBIsFenced() throws {
+    @Test func joiningNodeIsFencedIfItCrashesBeforeTheCIBRecordsTheJoin() throws {
         let cluster = try fencedCluster(2)
         cluster.shutDown(2)
         cluster.run(.seconds(2))
@@ -106,7 +106,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster[1].status.activity == .idle)
     }
 
-    @Test func recoveryWaitsUntilFailedFencingSucceedsOnRetry() throws {
+    @Test func resourceRecoveryWaitsUntilFencingRetrySucceeds() throws {
         let cluster = try fencedCluster(2)
         var attempts = 0
         cluster.fenceBehavior = { _ in
@@ -162,7 +162,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 
     @Test(
         arguments: [2, 3])
-    func dcIsFencedOnlyOnceAndTheRequesterGetsTheResult(count: Int) throws {
+    func requestToFenceTheDCFencesItExactlyOnce(count: Int) throws {
         let cluster = try fencedCluster(count)
         #expect(cluster[1].status.controller == "n1")
         let request = cluster.request(2, .fence(node: "n1", action: .reboot))
@@ -216,7 +216,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     }
 
     @Test(arguments: [true, false])
-    func selfFencingIsRecordedAsVerifiedOnlyWhenRequestedAsTest(isFencingTest: Bool) throws {
+    func selfFencingMarksTheDeviceAsVerifiedOnlyIfRequestedAsTest(isFencingTest: Bool) throws {
         let cluster = try fencedCluster(2)
         cluster.request(1, .fence(node: "n1", action: .reboot, isFencingTest: isFencingTest))
         cluster.run(.seconds(3))
@@ -260,7 +260,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(!cluster[2].document.root.compact().contains("fence_test"))
     }
 
-    @Test func fencingUnknownNodeOrConfirmingLiveMemberIsRejected() throws {
+    @Test func fencingRequestOrConfirmationWithInvalidTargetIsRejected() throws {
         let cluster = try fencedCluster(2)
         let request = cluster.request(1, .fence(node: "n9", action: .reboot))
         #expect(cluster.response(1, request)?.isRefusal == true)

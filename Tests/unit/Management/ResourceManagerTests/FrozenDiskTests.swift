@@ -19,7 +19,7 @@ import XMLTree
         #expect(cluster[1].status.activity == .idle && cluster.operations.contains("n2 web monitor"))
     }
 
-    @Test func responseNamesTheNodeWithTheHungDiskEvenForRepeatedChange() throws {
+    @Test func responseToCIBChangeNamesTheNodeWhoseDiskIsHung() throws {
         let cluster = try pairWithWeb()
         cluster.nodes[1].isDiskFrozen = true
         for _ in 1...2 {

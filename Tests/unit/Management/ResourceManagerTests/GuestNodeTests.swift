@@ -47,7 +47,7 @@ import XMLTree
     }
 
     @Test(arguments: [true, false])
-    func externallyStoppedContainerIsRestartedWithoutItsTransientAttributes(isPrivate: Bool) throws {
+    func bundleNodeLosesItsTransientAttributesWhenItsContainerIsStoppedExternally(isPrivate: Bool) throws {
         let cluster = try cluster(
             [
                 """

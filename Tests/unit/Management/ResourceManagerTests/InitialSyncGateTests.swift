@@ -23,21 +23,21 @@ import Testing
         return acquaintance
     }
 
-    @Test func nodeWaitsWhenItsPeerLeavesTheRingBeforeTheFirstCIBSync() {
+    @Test func nodeActsAsInquorateIfItsPeerLeavesBeforeTheFirstCIBSync() {
         var acquaintance = afterAMeeting()
         #expect(!acquaintance.mustWait(in: view(1, 2), with: [Self.own]), "the partner may run no resource manager")
         acquaintance.observe(view(1), [Self.own])
         #expect(acquaintance.mustWait(in: view(1), with: [Self.own]))
     }
 
-    @Test func nodeWaitsWhenItsPeersManagerStopsBeforeTheFirstCIBSync() {
+    @Test func nodeActsAsInquorateIfThePeerDaemonStopsBeforeTheFirstCIBSync() {
         var acquaintance = afterAMeeting()
         acquaintance.observe(view(1, 2), [Self.own, Self.partner])
         #expect(!acquaintance.mustWait(in: view(1, 2), with: [Self.own, Self.partner]))
         #expect(acquaintance.mustWait(in: view(1, 2), with: [Self.own]))
     }
 
-    @Test func nodeContinuesAloneAfterTheFirstCIBSync() {
+    @Test func nodeKeepsQuorumIfItsPeerLeavesAfterTheFirstCIBSync() {
         var acquaintance = afterAMeeting()
         acquaintance.endWait()
         acquaintance.observe(view(1), [Self.own])
@@ -45,7 +45,7 @@ import Testing
     }
 
     /// Without `wait_for_all`, or after it was cancelled, resources that were allowed to run on a lone node keep running when a peer joins and leaves.
-    @Test func nodeThatWasQuorateAloneDoesNotWaitAfterItsPeerJoinsAndLeaves() {
+    @Test func nodeThatWasQuorateAloneKeepsQuorumAfterItsPeerJoinsBriefly() {
         var acquaintance = InitialSyncGate()
         acquaintance.observe(view(1), [Self.own])
         acquaintance.observe(view(1, 2), [Self.own, Self.partner])

@@ -33,7 +33,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test func rejoiningNodeReportsWhichResourcesAreRunningWhere() throws {
+    @Test func rejoiningNodeEmitsAnEventListingTheRunningResources() throws {
         let cluster = try pairWithWeb()
         cluster.crash(2)
         cluster.start(2)
@@ -142,7 +142,7 @@ import XMLTree
         #expect(cluster.nodes[0].exit == .shutDown)
     }
 
-    @Test func standbyMovesTheResourceAndIsWrittenToEveryDisk() throws {
+    @Test func puttingNodeInStandbyMovesItsResourceAway() throws {
         let cluster = try pairWithWeb()
         let request = cluster.request(
             2, .setAttribute(NodeAttributeChange(node: "n1", name: "standby", value: "on", lifetime: .forever)))

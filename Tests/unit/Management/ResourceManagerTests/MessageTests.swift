@@ -53,7 +53,7 @@ import Testing
         }
     }
 
-    @Test func helloWithEmbeddedNonFencingMessageIsRejected() {
+    @Test func helloMessageIsRejectedIfItEmbedsAnythingButFencingMessages() {
         var hello = MessageSamples.fullHello
         #expect(hello.fencing.operations.count == 1)
         hello.fencing.messages = [.hello(hello)]

@@ -9,7 +9,7 @@ import XMLTree
 
 /// Members that send large messages, are unresponsive, run another version, or do not run Lockstep at all.
 @Suite struct MixedClusterTests {
-    @Test func nodeRejoinsWhenMessagesMustBeFragmented() throws {
+    @Test func nodeCanRejoinEvenIfMessagesMustBeFragmented() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.payloadLimit = 100 } }
         var largest = 0
         cluster.observer = {
@@ -27,7 +27,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"])
     }
 
-    @Test func changeOverTheMessageSizeLimitIsRejectedAndTheNextIsApplied() throws {
+    @Test func cibChangeOverTheMessageSizeLimitIsRejectedWithoutBlockingLaterChanges() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.messageLimit = 30_000 } }
         func set(_ value: String) -> ClientResponse? {
             let pair = XMLElement("nvpair", ["id": "note", "name": "a_note", "value": value])
@@ -56,7 +56,7 @@ import XMLTree
         #expect(cluster[other].status.excludedNodes.isEmpty)
     }
 
-    @Test func hungMemberExitsWhenItResumesAfterBeingExcluded() throws {
+    @Test func hungDaemonThatWasDeclaredFailedExitsWhenItResumes() throws {
         let cluster = try fencedCluster(2)
         cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         cluster.hang(1)
@@ -111,7 +111,7 @@ import XMLTree
         return cluster
     }
 
-    @Test func pacemakerNodeInTheRingBlocksFencingAndStartsUntilItLeaves() throws {
+    @Test func fencingAndResourceStartsAreBlockedWhileAnyNodeRunsPacemaker() throws {
         let cluster = try besidePacemaker()
         let order = cluster.request(1, .fence(node: "n3", action: .off))
         cluster.run()

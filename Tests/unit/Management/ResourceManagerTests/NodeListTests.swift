@@ -55,7 +55,7 @@ import XMLTree
         #expect(ask(Self.addition, cluster) == .done)
     }
 
-    @Test func newNodeThatJoinedAndCrashedIsReportedAsOfflineNotAsJustAdded() {
+    @Test func addedNodeIsNoLongerTreatedAsNewOnceItHasJoined() {
         let cluster = TestCluster(3)
         for node in 1...2 { cluster.start(node) }
         cluster.run(.seconds(3))
@@ -91,7 +91,7 @@ import XMLTree
         #expect(try cluster[1].document.query(xpath: "//node[@uname='n3']").count == 1)
     }
 
-    @Test func offlineNodeBlocksAddingNodesButCanItselfBeRemoved() {
+    @Test func offlineNodeBlocksNodeAdditionsButNotItsOwnRemoval() {
         let cluster = pair()
         cluster.crash(2)
         cluster.run(.seconds(5))
@@ -105,7 +105,7 @@ import XMLTree
     }
 
     /// Two nodes that join at the same time are added one at a time.
-    @Test func addingAnotherNodeIsRejectedUntilThePreviousOneHasJoined() {
+    @Test func nodeCannotBeAddedUntilThePreviouslyAddedNodeHasJoined() {
         let cluster = pair()
         #expect(ask(Self.addition, cluster) == .done)
         let fourth = NamedNode(id: NodeID(4), name: "n4")
@@ -124,7 +124,7 @@ import XMLTree
     }
 
     @Test(arguments: [WitnessStanding.undecided, .won, .lost, .peerDown, .peerAssumedDown])
-    func withWitnessOnlyNodesConsideredDownCanBeRemoved(standing: WitnessStanding) {
+    func offlineNodeCannotBeRemovedUnlessTheWitnessConsidersItDown(standing: WitnessStanding) {
         let cluster = pair()
         cluster.loneWitnessStanding = standing
         cluster.crash(2)

@@ -86,7 +86,7 @@ import XMLTree
     }
 
     /// The node's CIB at that point shows `web` as running on it.
-    @Test func resourceStoppedDuringPartitionRestartsEvenIfTheDCDiesDuringTheMerge() throws {
+    @Test func resourceStoppedByPartitionRestartsEvenIfTheDCDiesDuringTheMerge() throws {
         let cluster = try ledByTheSecond()
         cluster.run(.seconds(1))
         cluster.cut(1)
@@ -97,7 +97,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test func resultAcknowledgedDuringTheMergeIsRecordedAgain() {
+    @Test func operationResultAcknowledgedDuringTheMergeIsRewrittenToTheCIB() {
         var history = LocalHistory()
         history.acknowledged(history.note([.bump], of: "a"))
         #expect(history.markRecorded().isEmpty)
@@ -108,7 +108,7 @@ import XMLTree
     }
 
     /// A start that had just begun when the nodes met was forgotten, and the service started on another node too.
-    @Test func resultStillUnacknowledgedWhenTheMergeBeginsIsRecordedAgain() {
+    @Test func operationResultUnacknowledgedBeforeTheMergeIsRewrittenToTheCIB() {
         var history = LocalHistory()
         let number = history.note([.bump], of: "a")
         #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)

@@ -76,7 +76,7 @@ extension TestCluster {
     }
 
     @Test(arguments: Kind.allCases, [true, false])
-    func attributesSurviveTheLossOfEachConnectionHostInTurn(kind: Kind, isFenced: Bool) throws {
+    func remoteNodeAttributesSurviveRepeatedConnectionFailovers(kind: Kind, isFenced: Bool) throws {
         let cluster = try cluster(kind, isFenced: isFenced)
         for _ in 1...2 {
             let host = try host(cluster)
@@ -108,7 +108,7 @@ extension TestCluster {
     }
 
     @Test(arguments: Kind.allCases)
-    func unobservedRestartOfTheRemoteNodeErasesItsAttributes(kind: Kind) throws {
+    func remoteNodeLosesItsAttributesIfItRestartsWhileDisconnected(kind: Kind) throws {
         let cluster = try cluster(kind)
         let host = try host(cluster)
         crash(host, cluster)
@@ -155,7 +155,7 @@ extension TestCluster {
 
     /// The other partition has quorum, so its CIB wins. Maintenance mode keeps it from connecting.
     @Test(arguments: Kind.allCases, [1, 3])
-    func connectionHostsValuesWinWhenPartitionsMerge(kind: Kind, host: Int) throws {
+    func partitionMergeKeepsTheAttributeValuesFromTheConnectionHost(kind: Kind, host: Int) throws {
         let cluster = try cluster(kind, isFenced: false, members: 3)
         try cluster.configure(
             1,
@@ -178,7 +178,7 @@ extension TestCluster {
         expect("6", kind, cluster)
     }
 
-    @Test func privateAttributesAreWrittenToTheCIBIfAnyMemberUsesProtocolVersion1() throws {
+    @Test func privateAttributeOfRemoteNodeIsWrittenToTheCIBUnderProtocolVersion1() throws {
         let cluster = try TestCluster.withRemoteNode()
         crash(2, cluster)
         cluster.replication = { $1.versions = 1...1 }

@@ -21,7 +21,7 @@ import XMLTree
     }
     private func starts(_ cluster: TestCluster) -> Int { cluster.operations.count { $0 == "r1 web start" } }
 
-    @Test func resourceOnRemoteNodeIsStartedMonitoredAndRecovered() throws {
+    @Test func failedResourceOnRemoteNodeIsRestarted() throws {
         let cluster = try cluster()
         #expect(active(cluster) == ["web"])
         #expect(state(cluster)?["remote_node"] == "true" && state(cluster)?["in_ccm"] == "true")
@@ -71,7 +71,7 @@ import XMLTree
         #expect(starts(cluster) == 1 && active(cluster) == ["web"])
     }
 
-    @Test func unreachableRemoteNodeIsNoLongerRetriedAndItsResourceMoves() throws {
+    @Test func clusterEventuallyStopsReconnectingToUnreachableRemoteNode() throws {
         let cluster = try cluster()
         cluster.crashRemote(address)
         cluster.run(.seconds(60))
@@ -105,7 +105,7 @@ import XMLTree
     private func fencings(_ cluster: TestCluster) -> Int { cluster.operations.count { $0.hasSuffix(" fences r1") } }
 
     @Test(arguments: [1, 5, 20, 3000], [0, 4, 15])
-    func remoteDaemonThatExitsWithoutWaitingIsFencedOnce(fencing: Int, scheduling: Int) throws {
+    func remoteNodeIsFencedOnceIfItsDaemonExitsBeforeShutdownCompletes(fencing: Int, scheduling: Int) throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         cluster.fenceBehavior = { _ in (0, .milliseconds(fencing)) }
         cluster.scheduleDuration = .milliseconds(scheduling)
@@ -240,7 +240,7 @@ import XMLTree
         #expect(ask(cluster, "cib_rw", large)?["lrmd_ipc_op"] == "destroy")
     }
 
-    @Test func remoteClientSessionToTheSchedulerIsClosed() throws {
+    @Test func clientOnRemoteNodeCannotUseTheScheduler() throws {
         let cluster = try cluster()
         let answer = ask(cluster, "pengine", XMLElement("x", ["crm_task": "pe_calc"]))
         #expect(answer?["lrmd_ipc_op"] == "destroy")

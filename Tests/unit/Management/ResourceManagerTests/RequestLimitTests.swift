@@ -35,7 +35,7 @@ import XMLTree
         return .setAttribute(change)
     }
 
-    @Test func overlongNamesAndValuesAreRejected() {
+    @Test func apiRequestWithOverlongNameOrValueIsRejected() {
         for request in [
             attribute(large, nil), attribute("a", large + large), .fence(node: large, action: .off),
             .forgetFencing(node: large),

@@ -18,7 +18,7 @@ import XMLTree
 
     /// The cluster's clock begins in November 2023.
     @Test(arguments: [("2099-01-01", 1), ("2020-01-01", 2)])
-    func clusterOptionSetAppliesOnlyWhileItsDateRuleMatches(start: String, attempts: Int) throws {
+    func clusterOptionsApplyOnlyWhileTheirDateRuleMatches(start: String, attempts: Int) throws {
         let cluster = TestCluster(1)
         cluster.start(1)
         cluster.run(.seconds(2))

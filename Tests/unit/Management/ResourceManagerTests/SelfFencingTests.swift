@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test(arguments: [("panic", true), ("stop", false)])
-    func nodeThatSurvivesItsOwnFencingFollowsFencingReaction(reaction: String, resetsMachine: Bool) throws {
+    func fencingReactionOptionDecidesWhetherSurvivingTargetResetsItself(reaction: String, resetsMachine: Bool) throws {
         let cluster = try cluster(2, option: "fencing-reaction", reaction)
         cluster.fencingCutsOff = true
         cluster.request(2, .fence(node: "n1", action: .reboot))

@@ -45,7 +45,7 @@ import XMLTree
         #expect(cluster.violations.isEmpty)
     }
 
-    @Test func lockedResourceStartsOnItsReturningNodeThenMovesToThePreferredNode() throws {
+    @Test func lockedResourceDoesNotMoveUntilItHasRestartedOnItsOriginalNode() throws {
         let cluster = try clusterWithoutFirstNode()
         try cluster.configure(
             2, "<rsc_location id=\"away\" rsc=\"web\" node=\"n2\" score=\"500\"/>", in: .constraints)
@@ -92,7 +92,7 @@ import XMLTree
         #expect(cluster.nodes[1].active == ["web"])
     }
 
-    @Test func refreshReleasesTheLockOnlyWhenItNamesTheLockedNode() throws {
+    @Test func resourceRefreshReleasesTheLockOnlyIfTheLockedNodeIsSpecified() throws {
         let cluster = try clusterWithoutFirstNode()
         cluster.request(2, .refresh(resource: "web", node: nil))
         cluster.run(.seconds(2))

@@ -32,17 +32,17 @@ import XMLTree
         return actions.filter { taken.status(of: $0) != nil }.map(\.id.rawValue)
     }
 
-    @Test func inFlightOperationIsAdoptedWhenTheNewTransitionRepeatsIt() {
+    @Test func newTransitionTakesOverAnIdenticalInFlightOperation() {
         #expect(taken([earlier("start")], [action(1, "start")]) == [1])
         #expect(taken([earlier("stop")], [action(1, "start"), action(2, "stop")]) == [2])
         #expect(taken([earlier("stop"), earlier("start")], [action(1, "start"), action(2, "stop")]) == [1, 2])
     }
 
-    @Test func inFlightStartIsNotAdoptedWhenTheNewTransitionRestartsTheResource() {
+    @Test func newTransitionDoesNotTakeOverInFlightStartIfItRestartsTheResource() {
         #expect(taken([earlier("start")], [action(1, "start"), action(2, "stop")]) == [])
     }
 
-    @Test func operationsWithChangedParametersNotifyPromotionOrMigrationAreNotAdopted() {
+    @Test func newTransitionDoesNotTakeOverOperationsThatAreUnsafeToReuse() {
         #expect(taken([earlier("start")], [action(1, "start", [.init("colour", "red")])]) == [])
         for name in ["CRM_meta_notify", "CRM_meta_master_max"] {
             let attributes = [XMLElement.Attribute(name, "true")]
@@ -51,7 +51,7 @@ import XMLTree
         #expect(taken([earlier("migrate_to")], [action(1, "migrate_to")]) == [])
     }
 
-    @Test func adoptedOperationIsDoneWhenItCompletesAndDroppedWhenItFails() {
+    @Test func actionIsDoneWhenTheOperationItTookOverCompletes() {
         let plan = TransitionGraph(settings: [], actions: [action(1, "start")], synapses: [])
         var taken = TakenOverActions([earlier("start")], in: plan)
         #expect(taken.action("old start") == .init(1))

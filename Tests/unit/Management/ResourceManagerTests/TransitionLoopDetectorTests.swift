@@ -78,7 +78,7 @@ import TransitionGraph
         #expect(pauses(effects) == [.seconds(1)])
     }
 
-    @Test func urgentEventCancelsAndResetsTheBackoff() {
+    @Test func urgentEventResetsTheTransitionBackoff() {
         var controller = activeController()
         for _ in 1...5 { _ = step(&controller, plan("a")) }
         let effects = step(&controller, plan("a"), isNews: true)
@@ -96,7 +96,7 @@ import TransitionGraph
         }
     }
 
-    @Test func recoveryFromRepeatedFailureBacksOffButNewFailureIsRecoveredImmediately() {
+    @Test func recoveryBackoffAppliesToRepeatedFailuresButNotToNewOnes() {
         var repetition = TransitionLoopDetector()
         var now = Instant.origin
         /// Whether the failure is news, and how long its recovery waits.

@@ -57,7 +57,7 @@ import XMLTree
     }
 
     /// 2 and 3 tell that 1 is over, and 4 needs what 1 was to do.
-    @Test func onlyNotificationsRunAfterTheirActionFails() {
+    @Test func failedActionBlocksItsDependentsExceptNotifications() {
         var graph = graph([[], [1], [2], [2]])
         for index in 1...2 { graph.synapses[index].priority = 1_000_000 }
         var run = TransitionRun(id: 1, graph: graph)
@@ -80,7 +80,7 @@ import XMLTree
         #expect(run.states == [.failed, .waiting, .done])
     }
 
-    @Test func actionsBlockedByAnotherTransitionRunInOrderOnceReleased() {
+    @Test func actionsBlockedByAnEarlierTransitionRunInOrderOnceUnblocked() {
         var run = TransitionRun(id: 1, graph: graph([[], [], []]))
         let limits = ActionLimits(run: run, options: ClusterOptions(), loads: NodeLoads(), memberCount: 2)
         let taken = run.takeNext(within: limits, obstacle: { $0.id.rawValue < 3 ? 7 : nil })
@@ -154,14 +154,14 @@ import XMLTree
     }
 
     @Test(arguments: [(1.9, LoadLevel.negligible), (2, .noticeable), (2.6, .moderate), (3.3, .high)])
-    func loadLevelDependsOnLoadAverageCPUCountAndThreshold(average: Double, level: LoadLevel) {
+    func loadLevelComparesTheLoadAverageWithThresholdScaledByCPUCount(average: Double, level: LoadLevel) {
         #expect(LoadLevel(average: average, processors: 2, threshold: 0.8) == level)
         #expect(LoadLevel(average: average * 0.3, processors: 1, threshold: 0.8) == level)
     }
 }
 
 @Suite struct ControllerBookkeepingTests {
-    @Test func resourcesLinkedByConstraintsOrParentsFormOneDependencyComponent() throws {
+    @Test func relatedResourcesBelongToOneComponentOfTheDependencyGraph() throws {
         let configuration = try XMLElement(
             parsing: """
                 <configuration><resources><primitive id="a"/><primitive id="b"/><primitive id="c"/>

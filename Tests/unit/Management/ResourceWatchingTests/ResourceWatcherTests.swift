@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test func processesAreFoundByEnvironmentPIDFileOrWorkingDirectory() throws {
+    @Test func watcherFindsResourceProcessesByEnvironmentOrByPathParameters() throws {
         let bench = try Bench()
         let unmarked = try bench.daemon("exec sleep 600")
         _ = try bench.daemon("exec sleep 600", marker: "other")
@@ -80,7 +80,7 @@ import Testing
         #expect(bench.find(["pgdata": bench.directory]).main == [marked], "no guessing if there is a trace")
     }
 
-    @Test func daemonLaunchedDuringTheStartOperationIsFound() throws {
+    @Test func watcherFindsTheDaemonLaunchedDuringTheStartOperation() throws {
         let (bench, before) = (try Bench(), Instant.now())
         let daemon = try bench.daemon("exec sleep 600")
         let watch = ResourceWatch(resource: bench.resource, agentType: "no-such-name", launch: before...Instant.now())
@@ -88,13 +88,13 @@ import Testing
         #expect(!bench.find(launch: (before + .seconds(-9))...(before + .seconds(-8))).main.contains(daemon))
     }
 
-    @Test func pidFileThatIsNamedPipeDoesNotBlockTheSearch() throws {
+    @Test func processSearchDoesNotHangWhenThePIDFileIsNamedPipe() throws {
         let bench = try Bench()
         mkfifo("\(bench.directory)/pipe", 0o600)
         #expect(bench.find(["pid": "\(bench.directory)/pipe"]).main.isEmpty)
     }
 
-    @Test func workerExitEventsAreRateLimitedAndMainProcessExitIsStillReported() throws {
+    @Test func rateLimitOnWorkerExitsDoesNotHideTheExitOfTheMainProcess() throws {
         let bench = try Bench()
         let main = try bench.daemon(
             "for i in 1 2 3 4 5 6 7 8; do sleep 600 & done; wait; exec sleep 600", marker: bench.resource)
@@ -120,7 +120,7 @@ import Testing
         #expect(!Bench.isWatched(second))
     }
 
-    @Test func parameterValuesAreNormalizedToMatchAddressesInterfacesAndMounts() {
+    @Test func resourceParametersAreNormalizedToMatchKernelNetworkAndMountEntries() {
         #expect(KernelTable.network.name(for: "2001:DB8:0::1/64") == "2001:db8::1")
         #expect(KernelTable.network.name(for: "lo") == "lo")
         #expect(KernelTable.network.name(for: "24") == nil && KernelTable.network.name(for: "ext4") == nil)

@@ -26,7 +26,7 @@ import XMLTree
                 options: SchedulerOptions(collectsScores: true, collectsUtilization: true)))
     }
 
-    @Test func optInClusterBansBundleConnectionsFromOtherBundleNodes() throws {
+    @Test func optInClusterBansTheConnectionOfOneReplicaFromTheNodesOfOtherReplicas() throws {
         let option = #"<nvpair id="o2" name="symmetric-cluster" value="false"/>"#
         func scores(_ output: SchedulerOutput) -> [String] {
             output.scores.map(\.text).filter { $0.contains(" b-1 allocation score on b-0: -INFINITY") }
@@ -54,7 +54,7 @@ import XMLTree
         #expect(probes.map(\.node) == ["n1"])
     }
 
-    @Test func bundleInColocationCycleIsAssignedAgainForEachAddressAndConnection() throws {
+    @Test func colocationCycleMakesTheSchedulerAssignTheBundleRepeatedly() throws {
         let output = try decide(
             options: "", resources: address,
             constraints: """

@@ -37,7 +37,7 @@ import XMLTree
         #expect(!scores(output, "a allocation score on n1: 0").isEmpty)
     }
 
-    @Test func constraintAppliesUntilItsLifetimeEndsAndSchedulesRecheck() throws {
+    @Test func locationConstraintAppliesUntilItsLifetimeEnds() throws {
         // The schedule is of 14 November 2023.
         for (end, first) in [("2023-11-30", "n2"), ("2023-11-01", "n1")] {
             let lifetime = """
@@ -51,7 +51,7 @@ import XMLTree
         }
     }
 
-    @Test func antiColocationSetGivesDifferentScoresForTheCloneAndForItsPrimitive() throws {
+    @Test func antiColocationScoresDependOnWhetherTheSetNamesTheCloneOrItsPrimitive() throws {
         let resources = """
             <clone id="c"><primitive id="p" class="ocf" provider="pacemaker" type="Dummy"/></clone>
             <primitive id="a" class="ocf" provider="pacemaker" type="Dummy"/>

@@ -53,7 +53,7 @@ import XMLTree
     }
 
     @Test(arguments: [false, true])
-    func directSumAndFullTraversalGiveTheSameColocationScoresAndActions(inGroups: Bool) throws {
+    func shortcutForSummingColocationScoresAgreesWithFullTraversal(inGroups: Bool) throws {
         for shape in Self.shapes {
             for colocations in Self.colocations {
                 for preferences in Self.preferences {

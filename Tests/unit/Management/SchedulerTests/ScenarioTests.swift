@@ -38,7 +38,7 @@ struct Scenario: CustomTestStringConvertible {
     }
 
     @Test(arguments: Scenario.all)
-    func sameInputProducesTheSameOutput(scenario: Scenario) throws {
+    func schedulerIsDeterministicForEveryScenario(scenario: Scenario) throws {
         let input = try scenario.input()
         let (first, second) = (schedule(input), schedule(input))
         #expect(first.graph == second.graph)

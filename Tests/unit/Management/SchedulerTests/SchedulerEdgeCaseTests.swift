@@ -155,7 +155,7 @@ import XMLTree
 
     @Test(
         arguments: [true, false])
-    func remoteNodeIsFencedWithoutQuorumOnlyIfTheOptionAllowsIt(isAllowed: Bool) throws {
+    func fenceRemoteWithoutQuorumOptionControlsWhetherTheRemoteNodeIsFenced(isAllowed: Bool) throws {
         let output = try decide(
             """
             <primitive id="f" class="stonith" type="fence_xvm"/>
@@ -190,7 +190,9 @@ import XMLTree
             ("pe-warn-series-max", #"<primitive id="f" class="stonith" type="fence_xvm"/>"#, false),
             ("pe-error-series-max", "", true),
         ])
-    func seriesMaxOptionIsChosenByWhetherSchedulingHadErrorsOrWarnings(option: String, device: String, isWhole: Bool)
+    func limitOnSavedSchedulerInputsDependsOnWhetherErrorsOrWarningsOccurred(
+        option: String, device: String, isWhole: Bool
+    )
         throws
     {
         // A lost node is worth a warning, and no fence device an error.
@@ -251,7 +253,7 @@ import XMLTree
         #expect(cancels.map { $0["depth"] } == ["2"])
     }
 
-    @Test func instanceIsRestartedAndListedAsActiveInNotificationsAfterFailedMigration() throws {
+    @Test func notificationsListCloneInstanceAsActiveAfterItsMigrationFails() throws {
         let output = try decide(
             """
             <clone id="c"><meta_attributes id="m"><nvpair id="m1" name="notify" value="true"/></meta_attributes>

@@ -32,7 +32,7 @@ import XMLTree
         #expect(result.notices.contains { $0.message.contains("missing") })
     }
 
-    @Test func parameterDigestIgnoresMetaAttributesExceptTheRecurringTimeout() {
+    @Test func operationDigestIncludesTheTimeoutOnlyIfTheOperationIsRecurring() {
         let plain = OperationDigest.of(attributes: [:])
         #expect(plain == "f2317cad3d54cec5d7d7aa7d0bf35cf8")
         #expect(OperationDigest.of(attributes: ["CRM_meta_timeout": "20000"]) == plain)

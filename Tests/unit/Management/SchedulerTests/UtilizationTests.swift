@@ -34,14 +34,14 @@ import XMLTree
         return #"<primitive id="\#(id)" class="ocf" provider="pacemaker" type="Dummy">\#(need ?? "")</primitive>"#
     }
 
-    @Test func tieBetweenNodesTooSmallForTheGroupIsBrokenByHashTableOrder() throws {
+    @Test func hashTableOrderBreaksTheTieWhenNoNodeHasCapacityForTheGroup() throws {
         let output = try place(
             [("2", ["cpu": 7]), ("3", ["memory": 1024])],
             #"<group id="g">\#(primitive("a"))\#(primitive("b", memory: 1536))</group>"#)
         #expect(output.placement.first { $0.resource == "a" }?.node == "node3")
     }
 
-    @Test func cyclicCapacityRankingOfThreeNodesIsResolvedByHashTableOrder() throws {
+    @Test func hashTableOrderPicksTheNodeWhenCapacityComparisonsAreCircular() throws {
         let output = try place(
             [("1", ["a": 3, "b": 2, "c": 1]), ("2", ["a": 2, "b": 1, "c": 3]), ("3", ["a": 1, "b": 3, "c": 2])],
             primitive("p"))

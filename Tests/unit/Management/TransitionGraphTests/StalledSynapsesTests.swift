@@ -30,7 +30,7 @@ import XMLTree
         #expect(graph.document() == Array(graph.xml.formatted().utf8))
     }
 
-    @Test func cycleStallsItsDependentsAndIsReportedOnce() {
+    @Test func orderingCycleStallsTheActionsThatDependOnIt() {
         let graph = graph([1: [], 2: [1, 4], 3: [2], 4: [3], 5: [4], 6: [1]])
         let stalled = graph.stalledSynapses()
         #expect(stalled == [1, 2, 3, 4])
@@ -41,7 +41,7 @@ import XMLTree
         #expect(graph([1: [1]]).obstacles(of: [0]) == [.cycle([ActionID(1)])])
     }
 
-    @Test func missingInputStallsOnlyItsDependents() {
+    @Test func missingInputActionDoesNotStallUnrelatedActions() {
         var graph = graph([1: [9], 2: [1], 3: []])
         let stalled = graph.stalledSynapses()
         #expect(graph.obstacles(of: stalled) == [.absent(ActionID(9), neededBy: ActionID(1))])
@@ -61,7 +61,7 @@ import XMLTree
         #expect(graph.synapses(routedThrough: []) == [])
     }
 
-    @Test func graphWithMissingInputActionIsParsedOnlyWhenAllowed() throws {
+    @Test func parserRejectsGraphWithMissingInputActionByDefault() throws {
         var graph = graph([1: [9]])
         graph.absentActions = [
             .init(id: .init(9), kind: .resource, operation: "stop", operationKey: "r9_stop_0", node: "a")

@@ -67,7 +67,7 @@ private func problems(_ text: String) -> [String] {
     }
 
     /// corosync.conf(5) and votequorum(5) of 3.1.7, every key once.
-    @Test func allManPageKeysAreRecognizedAndIneffectiveKeysCauseWarnings() throws {
+    @Test func parserRecognizesEveryKeyInTheManPages() throws {
         let everything = """
             totem {
                 version: 2
@@ -323,7 +323,7 @@ private func problems(_ text: String) -> [String] {
     }
 
     /// As in corosync 3.1.7, whose users have such files.
-    @Test func zeroValuesShortTimeoutsAndRepeatedInterfacesAreAcceptedLikeCorosync() throws {
+    @Test func parserAcceptsUnusualTotemSettingsThatCorosyncAccepts() throws {
         func totem(_ line: String, nodes: Int = 2) throws -> TotemSettings {
             let third = "\tnode {\n\t\tring0_addr: 10.0.0.3\n\t\tring1_addr: 10.1.0.3\n\t\tnodeid: 3\n\t}\n}\nquorum {"
             var text = pairOfTheTutorials.replacing("cluster_name: pair", with: line)

@@ -49,7 +49,7 @@ import Testing
             errors(file("transport: udp\ninterface {\nmcastaddr: 10.0.0.9\n}")).first?.contains("224.0.0.0") == true)
     }
 
-    @Test func missingNodeIDIsDerivedFromIPv4AddressExceptWithKnet() throws {
+    @Test func udpuTransportDerivesMissingNodeIDFromTheIPv4Address() throws {
         func numbers(_ totem: String) throws -> [UInt32] {
             let text = file(totem, nodes: ["", ""]).replacing("10.0.0.2", with: "bert").replacing("10.0", with: "192.0")
             return try ClusterSettings.parse(text, file: "c") { $0 == "bert" ? ["::1", "192.0.0.2"] : [] }

@@ -66,7 +66,7 @@ import Testing
         #expect(try settings(alone).unusedNodeID > NodeID(id))
     }
 
-    @Test(arguments: [65535, 100_000, 2_026_122_901]) func newNodeIDFitsKronosnetRangeDespiteLargeConfigVersion(
+    @Test(arguments: [65535, 100_000, 2_026_122_901]) func largeConfigVersionDoesNotCauseALargeIDForTheNextNode(
         version: Int
     ) throws {
         let text = Self.one.replacing("config_version: 4", with: "config_version: \(version)")
@@ -90,12 +90,12 @@ import Testing
         #expect(try settings(try add("beta", 2, to: text)).quorum.expectedVotes == 2)
     }
 
-    @Test func addingSecondNodeDoesNotSetTwoNodeWithAutoTieBreaker() throws {
+    @Test func twoNodeOptionIsNotAddedWhenAutoTieBreakerIsEnabled() throws {
         let text = Self.one.replacing("provider", with: "auto_tie_breaker: 1\n  wait_for_all: 1\n  provider")
         #expect(try settings(try add("beta", 2, to: text)).quorum.isTwoNode == false)
     }
 
-    @Test func duplicateNodeInvalidRemovalAndStaleEditAreRejected() throws {
+    @Test func invalidNodeListEditsAreRejected() throws {
         let pair = try add("beta", 2, to: Self.one)
         #expect(throws: ClusterFileFailure.self) { try add("beta", 3, to: pair) }
         #expect(throws: ClusterFileFailure.self) { try add("gamma", 2, to: pair) }
@@ -119,7 +119,7 @@ import Testing
         #expect(try change(named, .setKey([1])) == named)
     }
 
-    @Test(arguments: [false, true]) func addingQuorumDeviceClearsTwoNodeAndRemovingItRestoresTwoNode(
+    @Test(arguments: [false, true]) func twoNodeOptionIsClearedWhileAQuorumDeviceIsConfigured(
         hasExpectedVotes: Bool
     ) throws {
         var pair = try add("beta", 2, to: Self.one)

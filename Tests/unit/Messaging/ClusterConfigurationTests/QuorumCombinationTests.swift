@@ -84,7 +84,7 @@ import Testing
         #expect(problems.contains { $0.contains("error: \(message)") })
     }
 
-    @Test func quorumDeviceIsParsedAndItsVotesDefaultToNodeCountMinusOne() {
+    @Test func quorumDeviceVotesDefaultToOneLessThanTheNodeCount() {
         let device = "device {\nmodel: net\nvotes: 1\nnet {\nhost: c\nalgorithm: ffsplit\n}\n}"
         let (settings, problems) = read(device, votes: [1, 1])
         #expect(problems == [])
@@ -96,7 +96,7 @@ import Testing
     }
 
     /// A corosync daemon that reads the same file may know more than we do.
-    @Test func quorumDeviceSectionCausesNoWarningsWhenMessagingIsCorosync() {
+    @Test func quorumDeviceSectionCausesNoWarningsWhenCorosyncIsTheClusterLayer() {
         let quorum = "device {\nmodel: net\n}\n}\nlockstep {\nmessaging: corosync"
         let (settings, problems) = read(quorum, votes: [1, 1])
         #expect(settings != nil)

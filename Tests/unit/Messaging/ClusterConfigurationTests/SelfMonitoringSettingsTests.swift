@@ -67,11 +67,11 @@ private func monitor(_ lines: String) -> String {
             "c:15: warning: 'recovery: watchdog' requires watchdog_device"
         ),
     ])
-    func invalidResourcesSettingIsReportedWithLineNumber(resources: String, problem: String) {
+    func invalidSettingInTheResourcesSectionIsReportedWithItsLineNumber(resources: String, problem: String) {
         #expect(problems(resources) == [problem])
     }
 
-    @Test func cmapShowsConfiguredValuesOrDefaults() throws {
+    @Test func cmapShowsTheEffectiveValuesOfTheResourcesSection() throws {
         func value(_ key: String, _ resources: String) throws -> MapValue? {
             let text = text(resources)
             let settings = try ClusterSettings.parse(text, file: "c").settings

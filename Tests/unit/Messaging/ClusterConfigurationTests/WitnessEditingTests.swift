@@ -14,7 +14,7 @@ import Testing
         return try ClusterSettings.text(text, file: "f", after: ClusterFileChange(step, basis: basis))
     }
 
-    @Test func addingWitnessSectionIsIdempotentAndRemovalRestoresTheFile() throws {
+    @Test func removingANewlyAddedWitnessSectionRestoresTheOriginalFile() throws {
         var witness = WitnessSettings(location: .server(host: "third", port: 99), id: "a")
         (witness.watchdogDevice, witness.watchdogTimeout) = ("/dev/watchdog1", .seconds(5))
         let text = try change(pair, to: witness.lines)
@@ -35,7 +35,7 @@ import Testing
         #expect(throws: ClusterFileFailure.self) { try change(pair, to: lines) }
     }
 
-    @Test func changeDescriptionOmitsTheWitnessKey() {
+    @Test func descriptionOfAWitnessChangeDoesNotRevealTheSecretKey() {
         let change = ClusterFileChange(.setWitness(.init(lines: ["id: a"], key: [217])), basis: 0)
         #expect(!"\(change)".contains("217"))
     }

@@ -60,7 +60,7 @@ import Testing
         return alignment
     }
 
-    @Test func nodeLossIsReportedAfterOldMessagesAndTheNewQuorum() {
+    @Test func newQuorumStateIsReportedBeforeTheLossOfAGroupMember() {
         var ahead = settled()
         #expect(run(&ahead, quorum(8, [1, 2]), .delivered(member(3), [1])) == ["m1"])
         #expect(run(&ahead, leaves([1, 2], 3, .nodeDown)) == [])
@@ -76,7 +76,7 @@ import Testing
         #expect(run(&alignment, .ringEntered(ring(8), members: ids([1])), quorum(8, [1])) == ["q8-"])
     }
 
-    @Test func ringReplacedBeforeItsQuorumIsKnownIsReportedInquorate() {
+    @Test func membershipCountsAsInquorateIfReplacedBeforeItsQuorumNotification() {
         var alignment = settled()
         #expect(run(&alignment, leaves([1, 2], 3, .nodeDown), .ringEntered(ring(8), members: ids([1, 2]))) == [])
         #expect(run(&alignment, joins([1, 2, 3], 3, .nodeUp), .ringEntered(ring(12), members: ids([1, 2, 3]))) == [])

@@ -13,7 +13,7 @@ import Testing
         }
     }
 
-    @Test func linkComesUpDiscoversMTUAndCarriesPacketsUpTo64KiB() {
+    @Test func newLinkCarriesPacketsOfUpTo64KiB() {
         var wire = SimulatedWire()
         wire.run(.milliseconds(20))
         #expect(reachability(wire, at: 0) == [])
@@ -101,7 +101,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false, true])
     }
 
-    @Test func failoverIsNotDelayedOnNewlyEstablishedLinks() {
+    @Test func failoverIsFastEvenIfTheFailedLinkOnlyJustCameUp() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))
         wire.cut = [0]
@@ -127,7 +127,7 @@ import Testing
         #expect(reachability(wire, at: 1) == [true])
     }
 
-    @Test func lostPongsUseTheExtendedTimeoutWhileOtherPacketsArrive() {
+    @Test func linkThatWorksInOnlyOneDirectionStaysUpUntilTheExtendedPingTimeout() {
         var wire = SimulatedWire(Self.patient)
         wire.run(.seconds(12))
         wire.deaf = [1]
@@ -139,7 +139,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false])
     }
 
-    @Test func completelySilentLinkGoesDownWithoutTheExtendedTimeout() {
+    @Test func completelySilentLinkGoesDownAfterTheNormalPingTimeout() {
         var wire = SimulatedWire(Self.patient)
         wire.run(.seconds(12))
         wire.deaf = [1]
@@ -151,7 +151,7 @@ import Testing
         #expect(reachability(wire, at: 0) == [true, false])
     }
 
-    @Test func nodeAnsweringNoPingsOnAnyLinkIsUnreachableAfterThreeTimeouts() {
+    @Test func peerThatSendsPingsButNeverAnswersThemBecomesUnreachable() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(12))
         wire.deaf = [1]
@@ -168,7 +168,7 @@ import Testing
         for peer in settings.peers.indices { settings.peers[peer].links[0].lossyPingTimeout = .seconds(3) }
     }
 
-    @Test func newLinkGetsLongerPingTimeoutButSilentNodeStillBecomesUnreachable() {
+    @Test func silentPeerBecomesUnreachableBeforeItsNewLinkTimesOut() {
         var wire = SimulatedWire()
         wire.run(.seconds(1))
         wire.run(.milliseconds(2900), silent: [1])
@@ -187,7 +187,7 @@ import Testing
         #expect(reachability(wire, at: 1) == [true])
     }
 
-    @Test func portUnreachableTriggersPingAndLinkGoesDownIfUnanswered() {
+    @Test func linkGoesDownQuicklyIfThePeerStaysSilentAfterICMPPortUnreachable() {
         var wire = SimulatedWire()
         wire.run(.seconds(12))
         var effects: [KronosnetProtocol.Effect] = []
@@ -206,7 +206,7 @@ import Testing
         #expect(!wire.nodes[0].peers[0].links[0].health.isConnected)
     }
 
-    @Test func passiveModeUsesHighestPriorityLinkAndFailsOverAndBack() {
+    @Test func passiveModeUsesTheWorkingLinkWithTheHighestPriority() {
         var wire = SimulatedWire(links: 2) { settings in
             for peer in settings.peers.indices { settings.peers[peer].links[1].priority = 9 }
         }
@@ -242,7 +242,7 @@ import Testing
         #expect(received == [each, each])
     }
 
-    @Test func urgentPacketArrivesOnceDespiteUndetectedLinkFailure() {
+    @Test func urgentPacketIsDeliveredExactlyOnceEvenIfOneOfTwoLinksJustFailed() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))
         wire.send([1], from: 0, isUrgent: true)
@@ -267,7 +267,7 @@ import Testing
         #expect(wire.delivered[2] == [large])
     }
 
-    @Test func addingAndRemovingPeersAndLinksDoesNotDisturbOtherPeers() {
+    @Test func removingOnePeerDoesNotInterruptTrafficToTheRemainingPeer() {
         var wire = SimulatedWire(nodes: 3, links: 2)
         wire.run(.seconds(1))
         var effects: [KronosnetProtocol.Effect] = []

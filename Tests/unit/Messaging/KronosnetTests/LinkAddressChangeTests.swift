@@ -108,7 +108,7 @@ private struct Places {
 
     @Test(
         arguments: changes.indices, [0, 1])
-    func rollingChangeOfLinkAddressPortOrNumberKeepsNodesReachable(change: Int, first: Int) {
+    func nodesStayReachableWhileALinkIsReconfiguredOneNodeAtATime(change: Int, first: Int) {
         let new = Self.changes[change]
         var places = Places([[(0, Self.a, Self.b, false)], [(0, Self.b, Self.a, false)]])
         places.run(.seconds(3))

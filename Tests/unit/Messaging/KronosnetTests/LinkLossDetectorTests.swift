@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test mutating func counterResetIsNotCountedAsLoss() {
+    @Test mutating func resetOfThePingCountersIsNotCountedAsPacketLoss() {
         for second in 0..<10 {
             #expect(checkForLoss(second, sent: UInt64(second) * 5, answered: UInt64(second) * 5) == nil)
         }

@@ -76,7 +76,7 @@ import Testing
 
     /// Found by chaos: a document could not be sent until the next search, and the cluster stood still for 30 s.
     @Test(arguments: 1...8)
-    func largestPacketIsDeliveredAfterBriefOutageDuringDiscovery(seconds: Int) {
+    func briefOutageDuringMTUDiscoveryDoesNotBlockMaximumSizePackets(seconds: Int) {
         var wire = SimulatedWire { $0.peers[0].links[0].pingTimeout = .seconds(10) }
         wire.run(.seconds(30))
         wire.cut = [0]

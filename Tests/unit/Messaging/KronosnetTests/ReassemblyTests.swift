@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test(arguments: 0..<200 as Range<UInt64>)
-    func reorderedAndDuplicatedFragmentsYieldThePacketOnce(seed: UInt64) {
+    func packetIsReassembledExactlyOnceFromReorderedAndDuplicatedFragments(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         var reassembly = Reassembly()
         var order = Array(fragments.indices)

@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func packetsReplayedFromBeforeRestartDoNotBlockNewPackets(statesLaps: Bool) {
+    func replayingPacketsRecordedBeforeARestartDoesNotBlockNewPackets(statesLaps: Bool) {
         var wire = SimulatedWire()
         restart(&wire, lap: statesLaps ? 100 : nil)
         let recorded = packets(1).flatMap { wire.send($0, from: 0) }
@@ -31,7 +31,7 @@ import Testing
         #expect(wire.delivered[1] == packets(2))
     }
 
-    @Test func replayedPongDoesNotMakePacketsFromBeforeRestartValid() {
+    @Test func packetsRecordedBeforeARestartAreDroppedEvenAfterAReplayedPong() {
         var wire = SimulatedWire()
         restart(&wire, lap: 100)
         let recorded = wire.send([1], from: 0)

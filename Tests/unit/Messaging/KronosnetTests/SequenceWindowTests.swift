@@ -19,7 +19,7 @@ import Testing
         }
     }
 
-    @Test func distantSequenceNumberResetsTheWindow() {
+    @Test func largeJumpInSequenceNumbersResetsDuplicateDetection() {
         var window = SequenceWindow()
         for number in 1...10 as ClosedRange<UInt16> { #expect(isNew(number, &window)) }
         #expect(isNew(30_000, &window))

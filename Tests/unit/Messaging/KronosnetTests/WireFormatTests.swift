@@ -42,7 +42,7 @@ import Testing
         #expect(throws: Packet.Malformation.unknownKind(0x85)) { try read(bytes) }
     }
 
-    @Test func payloadCapacityMatchesKronosnetAndEncryptedPacketFitsTheDatagram() {
+    @Test func maximumPayloadPerDatagramMatchesKronosnet() {
         let sealed = CryptoOverhead(blockSize: 16, saltSize: 16, digestSize: 32)
         // What corosync-cfgtool shows for Ethernet over IPv4.
         #expect(sealed.contentLength(inDatagram: 1500 - 28) == 1397)

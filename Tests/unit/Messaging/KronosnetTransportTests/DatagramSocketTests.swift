@@ -58,7 +58,7 @@ import Testing
         #expect(outcome == .tooLarge)
     }
 
-    @Test func closedPortIsReportedAndLaterPacketsAreStillSent() throws {
+    @Test func sendingToAClosedPortDoesNotBlockLaterPackets() throws {
         let (sender, _) = try open()
         let (receiver, destination) = try open()
         let nobody = try open().address

@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(1)))
-    func udpuDeliversSmallAndLargePacketsAndDetectsStoppedDaemon() throws {
+    func udpuTransportDeliversSmallAndLargePackets() throws {
         var (one, two): ([[UInt8]], [[UInt8]]) = ([], [])
         var missing: [NodeID] = []
         let port = 20_000 + Int(getpid()) % 20_000

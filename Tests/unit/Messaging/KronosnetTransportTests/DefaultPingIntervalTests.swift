@@ -31,7 +31,7 @@ import Testing
         #expect(try link(nodes: 17).pingTimeout == .milliseconds(1000))
     }
 
-    @Test func pingIntervalIsNotDoubledWithMultipleLinksShortTokenOrExplicitSetting() throws {
+    @Test func largeClusterKeepsTheShortPingIntervalWhenItsConfigurationRequiresIt() throws {
         #expect(try link(nodes: 17, addresses: 2).pingInterval == .milliseconds(200))
         #expect(try link(nodes: 17, "token: 500").pingInterval == .milliseconds(200))
         #expect(

@@ -129,7 +129,7 @@ import Testing
 
     @Test(
         .timeLimit(.minutes(1)), arguments: pairings)
-    func nativeAndLibknetTransportsExchangeEncryptedPacketsAndDetectStoppedPeer(kinds: (Kind, Kind)) throws {
+    func nativeTransportExchangesEncryptedPacketsWithLibknet(kinds: (Kind, Kind)) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
         // nss on one side and openssl on the other: a key means the same to both.
@@ -303,7 +303,7 @@ import Testing
         #expect(failure?.description.contains("127.0.0.1 port \(port) is in use") == true)
     }
 
-    @Test func nonLocalAddressShortKeyAndOversizedNodeIDFailWithClearMessages() throws {
+    @Test func invalidTransportSettingsFailWithClearMessages() throws {
         let file = try settings(port: 5405)
         var local = try #require(file.node(NodeID(1)))
         let short = #expect(throws: TransportFailure.self) {

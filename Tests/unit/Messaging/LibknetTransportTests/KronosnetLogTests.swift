@@ -3,7 +3,7 @@ import Testing
 @testable import LibknetTransport
 
 @Suite struct KronosnetLogTests {
-    @Test func onlyConnectionRefusedFromThePeerItselfIsRecognizedInLibknetLog() {
+    @Test func logParserRecognizesARefusedConnectionOnlyIfThePeerItselfSentTheICMPError() {
         #expect(
             KronosnetLog.refusedHost(in: "Received ICMP error from 10.9.0.2: Connection refused 10.9.0.2") == "10.9.0.2"
         )

@@ -33,7 +33,7 @@ struct PageDeduplicationTests {
         #expect(words[middle + (1 << 20) / 8] == (middle % 2 == 0 ? 0xFF : 0))
     }
 
-    @Test func smallBlocksAndBlocksWithoutIdenticalPagesKeepTheirContent() throws {
+    @Test func deduplicationPreservesMemoryThatHasNoIdenticalPages() throws {
         for size in [100, 4096, 3 << 20] {
             let block = try #require(malloc(size))
             defer { free(block) }

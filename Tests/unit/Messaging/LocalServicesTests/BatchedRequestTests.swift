@@ -47,7 +47,7 @@ extension EventBatch {
         }
     }
 
-    @Test func messagesStayInOrderWhenOtherRequestsAreInterleaved() {
+    @Test func cpgMessagesStayInOrderWhenTheBatchMixesRequestTypes() {
         var world = IPCClientHarness()
         let client = joined(&world)
         let requests = [Self.message([1]), Self.message([]), IPCClientHarness.request(4, []), Self.message([2, 2])]

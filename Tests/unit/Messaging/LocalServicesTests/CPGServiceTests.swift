@@ -8,7 +8,7 @@ import Testing
         IPCClientHarness.name(group) + IPCClientHarness.words([process, 0, 0, 0])
     }
 
-    @Test func joinIsRefusedWhenDuplicateOrUsingTheDaemonPID() {
+    @Test func cpgJoinIsRefusedWhenThePIDIsAlreadyInUse() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         #expect(
@@ -20,7 +20,7 @@ import Testing
         #expect(world.ask(second, 0, Self.join("g", process: 5)) == ServiceError.exist.rawValue)
     }
 
-    @Test func leaveAndPartialMulticastFailBeforeJoining() {
+    @Test func requestsThatNeedGroupMembershipFailBeforeTheClientJoins() {
         var world = IPCClientHarness()
         let client = world.connect(.processGroups)
         #expect(world.ask(client, 1, Self.join("g", process: 5)) == ServiceError.notExist.rawValue)

@@ -4,7 +4,7 @@ import Testing
 
 /// Compares the connection table with the standard library's `Dictionary`.
 struct ClientTableTests {
-    @Test func randomOperationsGiveTheSameResultsAsDictionary() {
+    @Test func clientTableBehavesLikeADictionaryUnderRandomOperations() {
         var table = ClientTable<Int>()
         var dictionary: [ClientID: Int] = [:]
         var state: UInt64 = 1

@@ -10,7 +10,7 @@ import Testing
         }
     }
 
-    @Test func functionIDIsParsedAndTheDeclaredSizeIsIgnored() throws {
+    @Test func ipcRequestIsParsedEvenIfItsHeaderDeclaresTheWrongSize() throws {
         let request = try #require(LocalRequest([5, 0, 0, 0] + Array(repeating: 0xff, count: 12) + [7, 0, 0, 0]))
         #expect(request.function == 5)
         var body = request.body()

@@ -31,7 +31,7 @@ import Totem
 
     /// Also when a byte of the message is another: then it is read as what it is, or not in this way.
     @Test(arguments: 0..<40 as Range<UInt64>)
-    func batchFastPathDecodesTheSameAsTheFullDecoder(seed: UInt64) throws {
+    func optimizedBatchDecoderAgreesWithTheGeneralDecoder(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var (block, ranges) = ([UInt8](), [Range<Int>]())
         for message in messages(&generator) {
@@ -58,7 +58,7 @@ import Totem
         #expect(read > 10)
     }
 
-    @Test func byteSwappedMessageBypassesTheBatchFastPath() {
+    @Test func optimizedBatchDecoderDeclinesByteSwappedMessages() {
         var message = CPGMessage.multicast(group, processID: 7, payload: [1]).encoded(source: Self.source)
         message.replaceSubrange(0..<4, with: [0, 1, 0, 1])
         #expect(CPGMessage.payload(of: message.indices, like: message.indices, in: message[...]) == nil)

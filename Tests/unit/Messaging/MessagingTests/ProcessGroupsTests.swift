@@ -63,7 +63,7 @@ import Testing
         #expect(groups.delivered(.multicast(group, processID: 20, payload: [1]), sender: NodeID(2)) == [])
     }
 
-    @Test mutating func processesOfLostNodeAreReportedDownAndThoseOfNewNodeUp() {
+    @Test mutating func ringChangeReportsWhichProcessesLeftAndWhichJoined() {
         form()
         let members = [NodeID(1), NodeID(3)]
         groups.synchronizationBegan(ring: ring, members: members, together: [NodeID(1)])

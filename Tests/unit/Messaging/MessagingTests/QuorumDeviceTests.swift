@@ -59,7 +59,7 @@ import Testing
     }
 
     /// The node that had the vote may have failed unnoticed, and the device has since voted for the other partition.
-    @Test func voteDeniedOnOneNodeOverridesVoteGrantedOnAnother() {
+    @Test func partitionLosesTheDeviceVoteIfAnyOfItsNodesIsDeniedTheVote() {
         var cluster = cluster(4)
         cluster.form([1, 2], [3, 4])
         cluster.poll(2, false)
@@ -79,7 +79,7 @@ import Testing
         #expect(cluster.quorate == [3])
     }
 
-    @Test func requestWithStaleRingWrongNameOrIncompatibleOptionsIsRefused() {
+    @Test func invalidQuorumDeviceRequestsAreRefusedWithTheReason() {
         var pair = cluster(2)
         let old = pair.nodes[1]?.ring ?? ring
         pair.form([1], [2])

@@ -3,7 +3,7 @@ import Messaging
 import Testing
 
 struct SendBatchingTests {
-    @Test func shortBurstIsSentImmediatelyAndSustainedTrafficEvery4Milliseconds() {
+    @Test func onlySustainedTrafficIsDelayedForBatching() {
         var batching = SendBatching()
         var now = Instant.origin + .seconds(10)
         for _ in 0..<30 {

@@ -36,7 +36,7 @@ import Testing
         #expect(!synchronization.isRunning)
     }
 
-    @Test mutating func serviceKnownOnlyToOtherNodesStillGetsItsBarrier() {
+    @Test mutating func nodeSendsABarrierEvenForAServiceThatOnlyItsPeerRuns() {
         start()
         _ = build(from: 1)
         #expect(build(from: 2, [0, 2, 3, 5]) == [.multicast(.barrier(ring))])
@@ -44,7 +44,7 @@ import Testing
         #expect(barrier(from: 2) == [.activate(service: 0), .sendState(service: 2), .multicast(.barrier(ring))])
     }
 
-    @Test mutating func messagesFromAnotherRingAreIgnored() {
+    @Test mutating func syncMessagesFromAnOldRingAreIgnored() {
         start()
         let old = RingID(representative: NodeID(1), sequence: 4)
         for node in [NodeID(1), NodeID(2)] {
@@ -53,7 +53,7 @@ import Testing
         #expect(synchronization.isRunning)
     }
 
-    @Test mutating func newRingAbortsTheServiceBeingSynchronized() {
+    @Test mutating func membershipChangeAbortsTheSynchronizationInProgress() {
         start()
         _ = build(from: 1)
         _ = build(from: 2)
@@ -63,7 +63,7 @@ import Testing
 
     /// 2 was in another ring while this node was on its way to 1,2,3: it must count as gone, even though the last step
     /// was made together.
-    @Test mutating func nodeAbsentAtAnyTimeSinceLastCompletedSyncCountsAsRejoined() {
+    @Test mutating func nodeCountsAsRejoinedIfItWasAbsentSinceTheLastCompletedSync() {
         _ = synchronization.receive(.transitional([NodeID(1)]))
         _ = synchronization.receive(.regular(ring, members: [NodeID(1), NodeID(2)]))
         _ = synchronization.receive(.transitional([NodeID(1), NodeID(2)]))

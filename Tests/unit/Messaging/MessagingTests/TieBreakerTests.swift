@@ -26,14 +26,14 @@ import Testing
         #expect(cluster.quorate == [])
     }
 
-    @Test func partitionWithHighestNodeIDStaysQuorateWhenConfigured() {
+    @Test func tieBreakerSetToHighestFavorsThePartitionWithTheHighestNodeID() {
         var cluster = cluster(.highestNode)
         cluster.form([1, 2], [3, 4])
         #expect(cluster.quorate == [3, 4])
     }
 
     /// The first listed node that was there before the split.
-    @Test func firstListedNodePresentBeforeTheSplitBreaksTheTie() {
+    @Test func tieBreakerListFavorsTheFirstListedNodeThatWasAMemberBeforeTheSplit() {
         let list = QuorumSettings.TieBreaker.listed([NodeID(3), NodeID(1)])
         var first = cluster(list)
         first.form([1, 2], [3, 4])
@@ -44,7 +44,7 @@ import Testing
         #expect(second.quorate == [1, 2])
     }
 
-    @Test func lowestNodeIDIsTakenFromTheLastQuoratePartition() {
+    @Test func tieBreakerUsesTheLowestNodeIDOfTheLastQuoratePartition() {
         var cluster = cluster(.lowestNode)
         cluster.form([2, 3, 4])
         cluster.form([2, 3], [4])
@@ -59,7 +59,7 @@ import Testing
     }
 
     /// Each half would have a lowest node of its own: node 1 of the partition it comes from, and node 2.
-    @Test func onlyThePartitionWithLowestPreviouslyQuorateNodeWinsTheTie() {
+    @Test func previouslyInquorateNodeCannotWinTheTieDespiteHavingTheLowestID() {
         var cluster = cluster(.lowestNode)
         cluster.form([1], [2, 3, 4])
         cluster.form([2, 3], [1, 4])
@@ -68,7 +68,7 @@ import Testing
     }
 
     /// Node 1 slept in the first ring while the others went on without it.
-    @Test func nodeThatMissedTheLastQuorateRingDoesNotBreakTies() {
+    @Test func nodeThatWasPausedDuringTheLastQuorateRingCannotWinTheTie() {
         var cluster = cluster(.lowestNode)
         cluster.form([2, 3, 4], asleep: [1])
         #expect(cluster.quorate == [1, 2, 3, 4])
@@ -76,7 +76,7 @@ import Testing
         #expect(cluster.quorate == [2, 3])
     }
 
-    @Test func minorityOfOddClusterStaysQuorateOnlyIfNoOtherPartitionCan() {
+    @Test func tieBreakerGrantsQuorumToAMinorityOnlyIfNoMajorityCanExist() {
         var cluster = cluster(.lowestNode, 5, waitsForAll: true)
         cluster.form([1, 2], [3, 4, 5])
         #expect(cluster.quorate == [3, 4, 5])

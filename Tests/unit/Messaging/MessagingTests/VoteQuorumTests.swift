@@ -45,7 +45,7 @@ import Testing
         #expect(quorum.refusal(of: .expectedVotes(1)) == .noProvider)
     }
 
-    @Test func twoNodeClusterNeedsBothNodesAtStartupThenEitherIsQuorate() {
+    @Test func twoNodeClusterAllowsOneQuorateNodeOnlyAfterBothNodesHaveJoined() {
         var pair = QuorumScenario(2) {
             $0.isTwoNode = true
             $0.waitsForAll = true
@@ -112,7 +112,7 @@ import Testing
     }
 
     /// The example of votequorum(5).
-    @Test func eightNodeClusterShrinksStepwiseToTwoAndStaysQuorate() {
+    @Test func lastManStandingKeepsQuorumWhileEightNodesGraduallyShrinkToTwo() {
         var cluster = cluster(8)
         for (members, numbers) in [([1, 2, 3, 4, 5], [5, 5, 3]), ([1, 2, 3], [3, 3, 2]), ([1, 2], [2, 2, 2])] {
             let members = members.map { UInt32($0) }
@@ -125,7 +125,7 @@ import Testing
         #expect(cluster.quorate == [])
     }
 
-    @Test func expectedVotesDoNotDropIfQuorumIsLostWithinTheWindow() {
+    @Test func lastManStandingDoesNotLowerExpectedVotesAfterQuorumIsLost() {
         var cluster = cluster(5)
         cluster.form([1, 2, 3])
         cluster.form([1, 2])
@@ -146,7 +146,7 @@ import Testing
         #expect(cluster.numbers(1) == [1, 1, 1])
     }
 
-    @Test func expectedVotesRiseAgainWhenNodeRejoins() {
+    @Test func rejoiningNodeRestoresTheExpectedVotesThatLastManStandingLowered() {
         var cluster = cluster(4)
         cluster.form([1, 2, 3])
         cluster.passWindow()
@@ -191,7 +191,7 @@ import Testing
         #expect(cluster.announced == [])
     }
 
-    @Test func highestExpectedVotesPersistAcrossRestartsWhenTracked() {
+    @Test func expectedVotesTrackingRemembersTheHighestValueAcrossRestarts() {
         var cluster = QuorumScenario(6, expected: 3) {
             $0.allowsDownscale = true
             $0.tracksExpectedVotes = true

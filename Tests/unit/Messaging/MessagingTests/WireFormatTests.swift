@@ -57,7 +57,7 @@ import Testing
         #expect(try ServiceMessage(build.encoded()[...]) == .synchronization(build))
     }
 
-    @Test func quorumDeviceExtraInfoMessageIsIgnored() throws {
+    @Test func votequorumMessageOfTypeExtraInfoIsIgnored() throws {
         var writer = GroupEnvelope.begin(.services, payloadCount: 24)
         ServiceHeader(service: ServiceID.voteQuorum, function: 4).write(size: 24, to: &writer)
         writer.uint32(1)

@@ -56,7 +56,7 @@ import Testing
 
     @Test(
         arguments: choices)
-    func tamperedTruncatedOrWrongKeyPacketIsRejected(choice: CryptoSettings.Choice) throws {
+    func decryptionRejectsPacketsThatFailAuthentication(choice: CryptoSettings.Choice) throws {
         let cipher = try PacketCipher(choice, key: Self.key)
         let packet = try #require(seal(Array(0..<50), by: cipher))
         for index in packet.indices {
@@ -77,7 +77,7 @@ import Testing
         #expect(length == nil)
     }
 
-    @Test func cipherWithoutHashOrWithShortKeyFailsWithClearMessage() {
+    @Test func invalidCipherSettingsFailWithClearMessages() {
         let bare = #expect(throws: CryptographyFailure.self) {
             _ = try PacketCipher(.init(model: nil, cipher: .aes128, hash: .none), key: Self.key)
         }

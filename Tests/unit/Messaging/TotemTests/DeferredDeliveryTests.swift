@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test mutating func deliveriesAreDeferredUntilProceedIsCalledAndStayInOrder() {
+    @Test mutating func deferredMessagesAreDeliveredInOrderWhenTheRingResumesProcessing() {
         let long = [UInt8](repeating: 7, count: 150_000)
         var effects: [PackedRing.Effect] = []
         let later = Instant(nanoseconds: 300_000_000_000)
@@ -50,7 +50,7 @@ import Testing
         #expect(!isMore)
     }
 
-    @Test mutating func receiveDeliversImmediatelyAndLeavesNothingPending() {
+    @Test mutating func ringDeliversAMessageImmediatelyWhenDeliveryIsNotDeferred() {
         var effects: [PackedRing.Effect] = []
         let later = Instant(nanoseconds: 300_000_000_000)
         ring.receive(.multicastRequested(MessageBatch([1, 2]), .agreed, .application), at: later, into: &effects)
@@ -59,7 +59,7 @@ import Testing
         #expect(!isMore)
     }
 
-    @Test mutating func singleNodePacksQueuedMessagesIntoOneFrameAndSendsNoPackets() {
+    @Test mutating func singleNodeRingPacksQueuedMessagesIntoOneFrame() {
         var effects: [PackedRing.Effect] = []
         let later = Instant(nanoseconds: 300_000_000_000)
         let before = ring.statistics

@@ -28,7 +28,9 @@ import Totem
         detections(network, on: node).compactMap { if case .suspicionChanged(let value) = $0 { value } else { nil } }
     }
 
-    @Test(arguments: [2, 3, 7]) func confirmedPowerOffDropsSuspectedNodeBeforeTokenTimeout(count: Int) throws {
+    @Test(arguments: [2, 3, 7]) func unresponsiveNodeIsDroppedBeforeTheTokenTimeoutIfItIsConfirmedPoweredOff(count: Int)
+        throws
+    {
         var network = idleRing(count)
         network.crash(two)
         network.run(for: .milliseconds(200)) { !suspicions($0, on: one).isEmpty }
@@ -43,7 +45,7 @@ import Totem
         }
     }
 
-    @Test(arguments: [2, 3]) func pauseShorterThanTokenTimeoutIsRecordedAndKeepsTheRing(count: Int) throws {
+    @Test(arguments: [2, 3]) func nodePauseShorterThanTheTokenTimeoutIsReportedWithoutARingChange(count: Int) throws {
         var network = idleRing(count)
         let ring = network.ring(one)?.ring
         network.pause(two, for: .milliseconds(2500))
@@ -59,7 +61,7 @@ import Totem
         }
     }
 
-    @Test func failureEvidenceForOutdatedSuspicionIsIgnored() throws {
+    @Test func failureConfirmationIsIgnoredIfTheSuspectedNodeHasRespondedSince() throws {
         var network = idleRing(2)
         network.pause(two, for: .milliseconds(500))
         network.run(for: .seconds(1))

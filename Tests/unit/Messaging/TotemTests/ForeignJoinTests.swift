@@ -24,8 +24,12 @@ import Testing
     }
 
     @Test(arguments: [[], [UInt32(4)]])
-    func joinThatAcceptsAllCurrentMembersStartsGather(failed: [UInt32]) { #expect(disturbsRing(failed: failed)) }
+    func joinMessageFromANonMemberStartsGatherIfItListsNoMemberAsFailed(failed: [UInt32]) {
+        #expect(disturbsRing(failed: failed))
+    }
 
     @Test(arguments: [[UInt32(1)], [2], [2, 4]])
-    func joinThatListsCurrentMemberAsFailedIsIgnored(failed: [UInt32]) { #expect(!disturbsRing(failed: failed)) }
+    func joinMessageFromANonMemberIsIgnoredIfItListsAMemberAsFailed(failed: [UInt32]) {
+        #expect(!disturbsRing(failed: failed))
+    }
 }

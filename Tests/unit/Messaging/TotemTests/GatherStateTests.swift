@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func failureReportIsIgnoredUntilSilenceCanBeMeasured() {
+    @Test func failureReportAboutANodeIsIgnoredWhileItsSilenceCannotBeVerified() {
         for members in [nonMembers, members] {
             var early = gathering(reaching: [2])
             #expect(
@@ -85,7 +85,7 @@ import Testing
     }
 
     /// Found by chaos: node 2 died and was back at once. Node 3 had given it up, and was left out and fenced for that.
-    @Test(arguments: [true, false]) func restartedMemberCannotExcludeAnotherMember(isMissed: Bool) {
+    @Test(arguments: [true, false]) func failureReportFromARestartedNodeDoesNotExcludeAHealthyMember(isMissed: Bool) {
         var gathering = gathering(reaching: [2, 3, 4])
         var words = [join(of: 3, failed: [2]), join(of: 2, failed: [3])]
         if isMissed {

@@ -38,7 +38,7 @@ import Totem
         #expect(network.histories.last(of: Self.one)?.stretches.count == 1)
     }
 
-    @Test func nodesWithStaggeredLinkUpFormRingWithoutConsensusTimeout() {
+    @Test func ringFormsQuicklyEvenIfLinksComeUpAtDifferentTimes() {
         for seed in 1...20 as ClosedRange<UInt64> {
             var network = RingNetwork(nodeCount: 5, seed: seed)
             network.startAll()
@@ -113,7 +113,7 @@ import Totem
     }
 
     @Test(arguments: [2, 3, 8])
-    func crashedNodeIsDroppedWithoutConsensusTimeoutEvenWithoutLinkStatus(count: Int) {
+    func crashedNodeIsDroppedSoonAfterTokenTimeoutEvenIfTheTransportReportsNoLinkStatus(count: Int) {
         var network = RingNetwork(nodeCount: count, seed: 5) { $0.reportsReachability = false }
         network.startAll()
         network.run(for: .seconds(5)) { $0.hasConverged }
@@ -201,7 +201,7 @@ import Totem
         #expect(network.ring(Self.one)?.ring == before)
     }
 
-    @Test func partiallyConnectedNodeCausesFewRingChangesAfterBackoff() {
+    @Test func ringChangesBecomeRareWhenTwoMembersStayUnreachableToEachOther() {
         var network = converged(3)
         network.cut(Self.one, Self.three)
         network.run(for: .seconds(60))
@@ -216,7 +216,7 @@ import Totem
 
     /// Found by chaos: its one neighbor believed it, and both left a healthy majority without quorum.
     @Test(arguments: 0..<5, 1..<5)
-    func memberWithOnlyOneReachablePeerCausesNoHealthyNodeToBeExcluded(place: Int, distance: Int) {
+    func healthyNodesStayInTheRingWhenOneMemberCanReachOnlyOnePeer(place: Int, distance: Int) {
         var network = converged(5, seed: UInt64(place * 5 + distance))
         let (member, neighbor) = (network.ids[place], network.ids[(place + distance) % 5])
         let healthy = network.ids.filter { $0 != member }
@@ -244,7 +244,7 @@ import Totem
         #expect(departures == [Departure(Self.three, .leftCleanly)])
     }
 
-    @Test func nodeRestartedBeforeTokenTimeoutIsReportedAsLeftAndRejoins() {
+    @Test func nodeIsReportedAsHavingLeftEvenIfItRestartsWithinTheTokenTimeout() {
         var network = converged(2)
         let before = network.ring(Self.one)?.ring
         network.crash(Self.two)
@@ -295,7 +295,7 @@ import Totem
 
     @Test(
         arguments: 1...6 as ClosedRange<UInt64>)
-    func memberWithHangingDiskStaysInTheRingWhileOthersRejoinAndCrash(seed: UInt64) {
+    func memberWithAHangingDiskStaysInTheRingThroughMembershipChanges(seed: UInt64) {
         var network = RingNetwork(nodeCount: 5, seed: seed)
         network.startAll()
         network.run(for: .seconds(6)) { $0.hasConverged }

@@ -14,7 +14,7 @@ import Testing
         #expect(after.previous.previous.previous.previous.rawValue == UInt32.max)
     }
 
-    @Test func receiveWindowRejectsDuplicateAndOutOfRangePacketsAndSlidesOnRelease() {
+    @Test func receiveWindowAcceptsOnlyNewPacketsWithinItsRange() {
         let base = SequenceNumber(0xffff_fff0)
         var window = ReceiveWindow(after: base)
         let inside = base.advanced(by: 20)
@@ -35,7 +35,7 @@ import Testing
         #expect(isTaken)
     }
 
-    @Test func missCountIncreasesUntilThePacketArrives() {
+    @Test func receiveWindowCountsHowOftenAPacketWasFoundMissing() {
         var window = ReceiveWindow(after: SequenceNumber(0))
         let missing = SequenceNumber(3)
         let counts = (1...3).map { _ in window.countMiss(missing) }
@@ -89,7 +89,7 @@ import Testing
         #expect(deliverable(&log, safeUpTo: 2) == [2, 3])
     }
 
-    @Test func undeliveredMessagesAreNotReleased() {
+    @Test func receiveWindowKeepsMessagesUntilTheyAreDelivered() {
         var log = log([1, 2, 3])
         log.release(upTo: SequenceNumber(3))
         #expect(log.window.base == SequenceNumber(0))

@@ -88,7 +88,7 @@ import Testing
         }
     }
 
-    @Test func messageInterruptedByMembershipChangeCompletesAfterSyncMessages() throws {
+    @Test func fragmentedMessageIsReassembledEvenIfAMembershipChangeInterruptsIt() throws {
         var assembler = MessageAssembler()
         let long = message(500)
         let application = frames([long])
@@ -108,7 +108,7 @@ import Testing
         }
     }
 
-    @Test func messageMissingItsFirstFragmentIsDroppedAndLaterMessagesAreDelivered() throws {
+    @Test func reassemblyDropsOnlyTheMessageWhoseFirstFragmentIsMissing() throws {
         var assembler = MessageAssembler()
         let cut = Array(frames([message(500), message(20)]).dropFirst())
         do {

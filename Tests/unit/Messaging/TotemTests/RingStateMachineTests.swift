@@ -69,7 +69,7 @@ import Testing
         return (driver, commit)
     }
 
-    @Test func singleNodeStoresRingSequenceThenInstallsRingWithoutSendingPackets() {
+    @Test func singleNodeStoresTheRingSequenceNumberBeforeFormingItsRing() {
         var driver = Driver(storedSequence: 40, peers: [])
         let started = driver.receive(.started)
         let number = 41 + RingSequenceGenerator.ringsAhead * RingSequenceGenerator.startCount
@@ -84,14 +84,14 @@ import Testing
         #expect(!stored.contains { if case .send = $0 { true } else { false } })
     }
 
-    @Test func lowestNodeSendsCommitTokenOnConsensusWithoutWaitingForDisk() {
+    @Test func nodeWithTheLowestIDSendsTheCommitTokenOnceConsensusIsReached() {
         let (_, commit) = committing()
         #expect(commit?.members == [Self.me, Self.peer])
         #expect(commit?.writtenCount == 1)
         #expect(commit?.ring == RingID(representative: Self.me, sequence: 1 + RingSequenceGenerator.startCount))
     }
 
-    @Test func joinListingNewNodeAbortsTheCommitPhase() {
+    @Test func joinMessageThatListsANewNodeAbortsTheCommitPhase() {
         var (driver, _) = committing()
         let effects = driver.receive(join([Self.me, Self.peer, NodeID(3)]))
         #expect(effects.contains(.report(.gathering(.joinReceivedWhileCommitting(from: Self.peer)))))
@@ -108,7 +108,7 @@ import Testing
         #expect(answer(to: join([Self.peer])) == .join)
     }
 
-    @Test func lostCommitTokenIsRetransmittedThenGatherRestarts() {
+    @Test func nodeReturnsToGatherWhenTheCommitTokenStaysLostAfterRetransmission() {
         var (driver, _) = committing()
         let repeated = driver.receive(.timerFired(.tokenRetransmit), after: .milliseconds(238))
         #expect(commitToken(in: repeated) != nil)
@@ -146,7 +146,7 @@ import Testing
         #expect(later.last == expected)
     }
 
-    @Test func nodeSendsLeaveMessageAndThenIgnoresEvents() {
+    @Test func nodeIgnoresEventsAfterSendingItsLeaveMessage() {
         var driver = Driver(peers: [])
         _ = driver.start()
         let leaving = driver.receive(.leaveRequested)

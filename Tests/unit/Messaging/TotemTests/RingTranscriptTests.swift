@@ -18,7 +18,7 @@ import Testing
     }
 
     @Test(arguments: Transcript.all)
-    func replayedScenarioLogsMatchTheRecordedTranscript(_ transcript: Transcript) throws {
+    func replayingAScenarioReproducesItsRecordedTranscript(_ transcript: Transcript) throws {
         let text = try String(contentsOf: transcript.file, encoding: .utf8)
         let replayed = try RingTranscript.replayed(text)
         if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil {
@@ -28,7 +28,7 @@ import Testing
         #expect(replayed == text)
     }
 
-    @Test func transcriptsExistAndReplayDetectsWrongOutputAndUnknownSteps() throws {
+    @Test func transcriptReplayRegeneratesTheLogInsteadOfCopyingIt() throws {
         #expect(Transcript.all.count >= 10)
         let told = try RingTranscript.replayed("nodes 2\nstart\n- 0.1 s n1: nothing happened")
         #expect(told.contains("members: 1 2") && !told.contains("nothing happened"))

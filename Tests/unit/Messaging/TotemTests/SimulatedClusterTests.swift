@@ -22,7 +22,7 @@ import Totem
         + [RandomScenario(seed: 301, loss: 0.1, isCrashing: false)]
 
     @Test(arguments: scenarios)
-    func randomFaultsPreserveVirtualSynchronyAndTheRingConverges(_ scenario: RandomScenario) {
+    func ringPreservesVirtualSynchronyUnderRandomFaults(_ scenario: RandomScenario) {
         var generator = SeededGenerator(seed: scenario.seed &* 7919)
         var faults = RingNetwork.Faults()
         faults.loss = scenario.loss

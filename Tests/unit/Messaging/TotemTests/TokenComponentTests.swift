@@ -22,7 +22,7 @@ import Testing
         #expect(none == 0)
     }
 
-    @Test func previousSendCountIsSubtractedFromTheTokenOnTheNextRotation() {
+    @Test func tokenFlowControlCountIncludesOnlyTheLatestRotation() {
         var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         var visiting = token()
         _ = budget.allowance(for: visiting, backlog: 20, windowBase: SequenceNumber(0))
@@ -35,7 +35,7 @@ import Testing
         #expect(visiting.backlog == 0)
     }
 
-    @Test func sendingStopsBeforeSlowMemberReceiveWindowOverflows() {
+    @Test func flowControlStopsSendingBeforeTheReceiveWindowOverflows() {
         var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         let atTheEdge = budget.allowance(for: token(sequence: 16_380), backlog: 9, windowBase: SequenceNumber(0))
         #expect(atTheEdge == 0)
@@ -43,7 +43,7 @@ import Testing
         #expect(wellInside > 0)
     }
 
-    @Test func timerIsRearmedOnlyForEarlierDeadlineOrAfterFiringEarly() {
+    @Test func postponingADeadlineDoesNotRearmTheTimerUntilItFires() {
         var timers = DeadlineTimers()
         var effects: [RingProtocol.Effect] = []
         let at = { (milliseconds: Int64) in Instant(nanoseconds: milliseconds * 1_000_000) }
@@ -77,7 +77,7 @@ import Testing
         #expect(TotemTimeouts.derived(token: .zero).tokenHold > .zero)
     }
 
-    @Test func ringIDsAreNeverReusedAcrossRestartsWithOneDiskWritePerStart() {
+    @Test func ringIDsAreNeverReusedAcrossRestarts() {
         var stored: UInt64 = 100
         var used: Set<UInt64> = []
         for run in 0..<50 as Range<UInt64> {
@@ -96,7 +96,7 @@ import Testing
         }
     }
 
-    @Test func storedRingSequenceStaysAheadOfRingsInUse() {
+    @Test func ringSequenceNumberOnDiskStaysHigherThanAnyInUse() {
         var numbers = RingSequenceGenerator(after: 0)
         #expect(numbers.store(for: numbers.first) == nil)
         let foreign: UInt64 = 1 << 32
@@ -106,7 +106,7 @@ import Testing
         #expect(numbers.store(for: foreign + 1) == nil)
     }
 
-    @Test func nodeSetIsSortedAndDeduplicatedAndSupportsSetOperations() {
+    @Test func nodeSetBehavesLikeASortedSet() {
         let nodes = { (numbers: [UInt32]) in NodeSet(numbers.map { NodeID($0) }) }
         #expect(nodes([3, 1, 3, 2]).nodes == [NodeID(1), NodeID(2), NodeID(3)])
         #expect(nodes([1, 2]).union(nodes([2, 4])) == nodes([1, 2, 4]))
@@ -116,7 +116,7 @@ import Testing
         #expect(nodes([]).isEmpty)
     }
 
-    @Test func mergeBackoffGrowsWithEachExclusionAndResetsOnLinkChange() {
+    @Test func delayBeforeMergingWithANodeGrowsEachTimeTheNodeIsExcluded() {
         var backoff = MergeBackoff()
         let node = NodeID(3)
         let at = { (milliseconds: Int64) in Instant(nanoseconds: milliseconds * 1_000_000) }

@@ -134,7 +134,7 @@ import Testing
         #expect(try read(Self.littleCommit) { try CommitToken(header: $0, from: &$1) } == commit)
     }
 
-    @Test func mergeDetectAndTokenHoldCancelMatchCorosyncEncoding() throws {
+    @Test func mergeDetectMessageAndTokenHoldCancelMessageMatchCorosyncEncoding() throws {
         let merge = MergeDetect(sender: NodeID(1), ring: Self.ring)
         #expect(merge.packet() == Self.littleMergeDetect)
         #expect(try read(Self.littleMergeDetect) { try MergeDetect(header: $0, from: &$1) } == merge)

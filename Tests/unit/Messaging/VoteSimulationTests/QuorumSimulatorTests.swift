@@ -72,14 +72,14 @@ private func quorate(_ quorum: String, nodes: Int, _ commands: String...) throws
         #expect(try quorate("auto_tie_breaker: 1\nauto_tie_breaker_node: 3", nodes: 4, "move 1:1,2") == [3, 4])
     }
 
-    @Test func twoNodeMakesEachNodeQuorateUnlessWaitForAllIsPending() throws {
+    @Test func twoNodeOptionMakesALoneNodeQuorateUnlessWaitForAllBlocksIt() throws {
         #expect(try quorate("two_node: 1", nodes: 2, "move 1:2") == [1, 2])
         #expect(try quorate("two_node: 1", nodes: 2, "down 1,2", "up 2") == [])
         #expect(try quorate("two_node: 1\nwait_for_all: 0", nodes: 2, "down 1,2", "up 2") == [2])
         #expect(try quorate("two_node: 1", nodes: 2, "down 1,2", "up 2", "cancel-wait 2") == [2])
     }
 
-    @Test func lastManStandingKeepsQuorumOnlyIfFailuresAreOneWindowApart() throws {
+    @Test func lastManStandingKeepsQuorumOnlyIfItsWindowElapsesBetweenFailures() throws {
         let rules = "last_man_standing: 1\nlast_man_standing_window: 1000"
         #expect(try quorate(rules, nodes: 4, "down 4", "wait 1100", "down 3") == [1, 2])
         #expect(try quorate(rules, nodes: 4, "down 4", "wait 900", "down 3") == [])
@@ -99,7 +99,7 @@ private func quorate(_ quorum: String, nodes: Int, _ commands: String...) throws
         #expect(try quorate(rules, nodes: 5, "down 5", "down 4", "down 3") == [])
     }
 
-    @Test func expectedVotesCommandIsAppliedOrRefusedWithTheReason() throws {
+    @Test func commandToSetExpectedVotesAcceptsOnlyValuesInRange() throws {
         #expect(try quorate("", nodes: 5, "move 1:3,4,5", "expected 1 2") == [1, 2, 3, 4, 5])
         var session = VoteSession(try settings("", nodes: 3))
         _ = session.begin()
@@ -118,7 +118,7 @@ private func quorate(_ quorum: String, nodes: Int, _ commands: String...) throws
             ])
     }
 
-    @Test func withSyncOffEveryStateChangeIsPrintedImmediately() throws {
+    @Test func simulatorPrintsEveryIntermediateStateWhenSyncModeIsOff() throws {
         var session = VoteSession(try settings("", nodes: 2), printsAtOnce: true)
         #expect(
             session.begin() == [
@@ -128,7 +128,7 @@ private func quorate(_ quorum: String, nodes: Int, _ commands: String...) throws
         #expect(session.receive("sync on") == [.state("#sync: on")])
     }
 
-    @Test func nodeMissingFromNodeListCanStartButIsInquorateAlone() throws {
+    @Test func nodeThatIsNotInTheNodeListIsInquorateOnItsOwn() throws {
         let lines = try states("", nodes: 1, "up 7", "down 1")
         #expect(lines.last == ["0:7: q=0 ring=[7.c] nodes=[7]"])
     }

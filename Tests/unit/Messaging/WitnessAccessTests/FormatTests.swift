@@ -11,7 +11,7 @@ import WitnessProtocol
             .reply(nil, clock: .zero), .reply(full, clock: .seconds(1_800_000_000)),
         ] + WitnessMessage.Refusal.allCases.map { .refusal($0) }
 
-    @Test(arguments: bodies) func packetRoundTripsAndAnyModificationOrTruncationIsDetected(body: WitnessMessage.Body)
+    @Test(arguments: bodies) func anyModificationOfAWitnessPacketIsDetected(body: WitnessMessage.Body)
         throws
     {
         let key = try #require(WitnessKey(text: keyText))
@@ -29,7 +29,7 @@ import WitnessProtocol
         }
     }
 
-    @Test(arguments: ["", "..", "a/b"]) func emptyClusterIDOrPathTraversalIsRejected(id: String) {
+    @Test(arguments: ["", "..", "a/b"]) func witnessPacketIsRejectedIfItsClusterIDIsNotASafeFileName(id: String) {
         let packet = WitnessMessage(cluster: id, nonce: 1, body: .request(.read)).unauthenticatedPacket
         #expect(throws: DecodingFailure.self) { try WitnessMessage(packet: packet) }
     }

@@ -20,7 +20,7 @@ import WitnessProtocol
         try site.run("add", "pair")
     }
 
-    @Test func recordSurvivesServerKillAndRestart() throws {
+    @Test func witnessRecordSurvivesAServerCrash() throws {
         try site.start()
         let client = site.client()
         #expect(try client.exchange(.read) == nil)
@@ -34,7 +34,7 @@ import WitnessProtocol
         #expect(try site.run("list").text.contains("pair  node 1"))
     }
 
-    @Test func recordRestoredFromBackupIsFlaggedAndCorruptRecordReadsAsMissing() throws {
+    @Test func witnessServerDetectsThatItsRecordWasRestoredFromABackup() throws {
         try site.start()
         let client = site.client()
         _ = try client.exchange(.replace(nil, with: record(1)))
@@ -50,7 +50,8 @@ import WitnessProtocol
         #expect(try client.exchange(.read) == nil)
     }
 
-    @Test(arguments: [false, true]) func replayedRequestCannotRecreateLostRecord(restarts: Bool) throws {
+    @Test(arguments: [false, true]) func replayedWriteRequestCannotRecreateADeletedWitnessRecord(restarts: Bool) throws
+    {
         try site.start()
         let challenge = try send(.read, challenge: 0).challenge
         let request = WitnessRequest.replace(nil, with: record(1))
@@ -76,7 +77,7 @@ import WitnessProtocol
         return try WitnessMessage(packet: packet)
     }
 
-    @Test func registrationKeyAndDiskFailuresHaveDistinctMessages() throws {
+    @Test func witnessClientReportsADistinctMessageForEachCauseOfFailure() throws {
         try site.start()
         let client = site.client("other")
         #expect(failure(of: client).contains("is not registered"))
@@ -90,7 +91,7 @@ import WitnessProtocol
         #expect(failure(of: site.client()).contains("is unreadable"))
     }
 
-    @Test func registrationIsIdempotentAndKeepsTheFirstKey() throws {
+    @Test func registeringAClusterAgainDoesNotReplaceItsKey() throws {
         try site.start()
         #expect(try site.run("add", "pair").status == 0)
         #expect(try site.run("add", "pair", input: otherKeyText).status == 1)
@@ -107,7 +108,9 @@ import WitnessProtocol
         #expect(try site.client(host: "127.0.0.2").exchange(.read) == nil)
     }
 
-    @Test(arguments: [false, true]) func clientIgnoresReflectedStaleAndUnauthenticatedReplies(isAnswered: Bool) throws {
+    @Test(arguments: [false, true]) func witnessClientAcceptsOnlyAnAuthenticatedReplyToItsCurrentRequest(
+        isAnswered: Bool
+    ) throws {
         let server = socket(AF_INET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         try #require(try HostAddress.all(of: "127.0.0.1")[0].withPointer { bind(server, $0, $1) } == 0)
         _ = HostAddress.own(of: server)?.withPointer { address, _ in

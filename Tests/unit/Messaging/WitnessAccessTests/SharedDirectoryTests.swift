@@ -30,7 +30,7 @@ import WitnessProtocol
         #expect(failure(of: client).contains("does not exist"))
     }
 
-    @Test func concurrentWritersNeverCommitTheSameVersion() throws {
+    @Test func onlyOneConcurrentWriterCommitsEachVersionOfTheWitnessRecord() throws {
         let wins = Mutex<[UInt64]>([])
         let queues = [try WorkQueue(name: "one"), try WorkQueue(name: "two")]
         for (owner, queue) in queues.enumerated() {
@@ -50,7 +50,7 @@ import WitnessProtocol
         #expect(!versions.isEmpty && Set(versions).count == versions.count)
     }
 
-    @Test func delayedWriterCannotCommitVersionThatWasAlreadyPruned() throws {
+    @Test func delayedWriterCannotCommitAnObsoleteVersionOfTheWitnessRecord() throws {
         try advance(1...2)
         let seen = try SharedDirectory(path: path).latest()
         try advance(3...20)
@@ -64,7 +64,7 @@ import WitnessProtocol
         #expect(throws: SystemCallFailure.self) { try misled.write(record(3, owner: 2), after: seen) }
     }
 
-    @Test func staleDirectoryListingMakesTheReadFail() throws {
+    @Test func readingTheWitnessRecordFailsWhenTheDirectoryListingIsStale() throws {
         try advance(1...1)
         let cached = Directory.names(in: path)
         try advance(2...2)

@@ -36,7 +36,7 @@ func route(_ method: String, _ path: String, body: String = "") throws(RouteFail
         ("PUT", "/checkpoints/c/sections/s?if-absent=true&if-equal=1", 422),
         ("DELETE", "/checkpoints/c/sections/s?if-equal=1", 422),
     ])
-    func invalidRequestIsRejectedWithTheMatchingHTTPStatus(method: String, path: String, status: Int) {
+    func invalidRequestIsRejectedWithTheAppropriateHTTPStatus(method: String, path: String, status: Int) {
         let failure = #expect(throws: RouteFailure.self) { try route(method, path) }
         #expect(failure?.status == status)
     }

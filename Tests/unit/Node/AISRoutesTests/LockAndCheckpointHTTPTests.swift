@@ -21,7 +21,7 @@ import Testing
         if case .output(.response(let response))? = effects.last { response.status } else { nil }
     }
 
-    @Test func revokedLockIsReportedLostOnlyAfterTheGracePeriod() throws {
+    @Test func httpClientIsToldItsRevokedLockIsLostOnceTheGracePeriodEnds() throws {
         var conversation = Conversation(try route("POST", "/locks/x"))
         let granted = conversation.receive(reply(LockResult(status: .granted, token: 7).write))
         #expect(granted == [.setTimeout(nil), line(#"{"state":"granted","token":7}"#)])
@@ -30,7 +30,7 @@ import Testing
         #expect(conversation.timedOut() == [line(#"{"state":"lost"}"#), .output(.endOfStream)])
     }
 
-    @Test func failedLockRequestReturnsTheMatchingHTTPStatus() throws {
+    @Test func httpStatusOfAFailedLockRequestReflectsTheCause() throws {
         let cases = [
             (revocation, 503), (reply(LockResult(status: .notQueued).write), 409),
             (reply(LockResult(status: .noMore).write), 503), (reply { _ in }, 500),

@@ -57,7 +57,7 @@ private final class Bench {
 }
 
 @Suite struct AgentDriverTests {
-    @Test func agentReceivesTheLatestSecretAndItsOutputIsRedacted() throws {
+    @Test func resourceAgentReceivesTheLatestValueOfASecretParameter() throws {
         let bench = try Bench()
         bench.run(1, "true")
         #expect(bench.outcome().ending == .notStarted(.secretMissing("password")))
@@ -71,7 +71,7 @@ private final class Bench {
     }
 
     /// Opening a FIFO without a reader blocks as a frozen file system does.
-    @Test func agentReceivesNewSecretEvenWhileTheDiskWriteHangs() throws {
+    @Test func resourceAgentReceivesANewSecretEvenIfSavingItToDiskHangs() throws {
         let bench = try Bench()
         let fifo = bench.directory.path + "/secrets/db/password.new"
         try Directory.create(bench.directory.path + "/secrets/db", mode: 0o700)

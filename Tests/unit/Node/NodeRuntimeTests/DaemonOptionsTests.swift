@@ -9,7 +9,7 @@ struct DaemonOptionsTests {
         #expect(options.mode == .version)
     }
 
-    @Test func shortLongAndEqualsSignOptionFormsAreParsed() throws {
+    @Test func daemonAcceptsBothShortAndLongCommandLineOptions() throws {
         let options = try DaemonOptions(["-r", "/tmp/a", "--node=alpha", "--config", "x.conf", "-f"])
         #expect(options.mode == .run)
         #expect(options.root == "/tmp/a")

@@ -4,7 +4,7 @@ import NodeRuntime
 import Testing
 
 struct LogLineTests {
-    @Test func logLineContainsTimeNodeProcessLevelAndMessage() {
+    @Test func logLineIsRenderedWithAllItsFieldsInOrder() {
         let line = LogLine(
             time: WallTime(seconds: 1_772_366_400, nanoseconds: 7_900_000), level: .warning, text: "look here")
         #expect(

@@ -35,7 +35,7 @@ struct NodeFilesTests {
         _ = try NodeLock(path: directory.path + "/lock")
     }
 
-    @Test func schedulerInputNumberingAndPruningContinueAcrossRestarts() throws {
+    @Test func schedulerInputFilesKeepTheirNumberingAcrossRestarts() throws {
         let directory = try TemporaryDirectory()
         #expect(SchedulerInputArchive(directory: directory.path).lastNumber == nil)
         let inputs: [(UInt64, SchedulerInputSeries)] = [
@@ -53,7 +53,7 @@ struct NodeFilesTests {
         #expect(SchedulerInputArchive(directory: directory.path + "/none").lastNumber == nil)
     }
 
-    @Test func missingOrInvalidConfigurationFailsWithMatchingExitStatus() throws {
+    @Test func exitStatusDistinguishesAMissingCorosyncConfFromAnInvalidOne() throws {
         let directory = try TemporaryDirectory()
         var options = DaemonOptions()
         options.root = directory.path

@@ -29,14 +29,14 @@ import Testing
         #expect(read.remarks.allSatisfy { $0.hasPrefix("\(name) has no effect: ") && !$0.contains("unknown variable") })
     }
 
-    @Test func nonPCMKVariablesInTheDefaultsFileAreIdentified() {
+    @Test func sysconfigParserListsVariablesThatLackThePCMKPrefix() {
         let text = "# TZ=UTC\nPCMK_debug=yes\n  https_proxy=\"http://proxy:3128\"\nnonsense\nTZ=CET\n"
         #expect(PacemakerEnvironment.nonPacemakerNames(in: text) == ["https_proxy", "TZ"])
     }
 
     /// What the machine's own file describes is known here.
     @Test(.enabled(if: FileManager.default.fileExists(atPath: "/etc/default/pacemaker")))
-    func testedVariablesCoverTheInstalledDefaultsFile() throws {
+    func everyPCMKVariableInTheInstalledSysconfigFileHasATestCase() throws {
         let text = try String(contentsOfFile: "/etc/default/pacemaker", encoding: .utf8)
         let names = text.split(separator: "\n").compactMap { line in
             line.prefixMatch(of: /#? ?(PCMK_\w+)=/).map { String($0.output.1) }

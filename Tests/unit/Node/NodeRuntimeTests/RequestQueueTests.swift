@@ -4,7 +4,7 @@ import Testing
 @testable import NodeRuntime
 
 @Suite struct RequestQueueTests {
-    @Test func usersAreServedRoundRobinUsingAtMostHalfOfTheTime() {
+    @Test func userWhoFloodsTheRequestQueueCannotMonopolizeTheDaemon() {
         var queue = RequestQueue<Int>()
         let taken = (0..<300).count { queue.add($0, of: "flooder") }
         let isAdded = queue.add(-1, of: "other")

@@ -14,7 +14,7 @@ struct RingStateStoreTests {
     }
 
     /// A missing directory simulates a full disk.
-    @Test func failedWriteIsRetriedAndNeverLowersTheStoredRingSequence() throws {
+    @Test func retryOfAFailedWriteDoesNotLowerTheStoredRingSequenceNumber() throws {
         let directory = try TemporaryDirectory()
         let ringPath = directory.path + "/ring"
         let disk = RingStateStore(directory: ringPath, retryInterval: .milliseconds(50))

@@ -48,7 +48,7 @@ struct SchedulerWorkerTests {
         #expect(reason(result).contains("signal 11"))
     }
 
-    @Test func requestToDeadWorkerOnlyReportsItsExitStatus() throws {
+    @Test func workerExitStatusIsTheOnlyErrorReportedWhenARequestGoesToADeadWorker() throws {
         var reasons: [String] = []
         let worker = try WorkerProcess(
             program: "/bin/sh", arguments: ["sh", "-c", "exit 3"], loop: loop, received: { _ in },
@@ -77,7 +77,7 @@ struct SchedulerWorkerTests {
         #expect(reason(result).contains("frame"))
     }
 
-    @Test func onlyTheNewestRequestQueuedDuringSchedulerRunIsComputed() {
+    @Test func busySchedulerSkipsAllQueuedRequestsExceptTheNewest() {
         // Each worker dies at its first request, so each computation is one answer.
         let result = outcomes(shell("exit 3"), asking: 5, expecting: 2)
         #expect(result.map(\.id) == [ScheduleID(0), ScheduleID(4)])

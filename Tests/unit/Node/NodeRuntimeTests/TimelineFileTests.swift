@@ -4,7 +4,7 @@ import Testing
 @testable import NodeRuntime
 
 struct TimelineFileTests {
-    @Test func fileIsRotatedAtTheSizeLimitAndOldestEntriesAreDropped() throws {
+    @Test func timelineFileIsRotatedAtItsSizeLimit() throws {
         let directory = try TemporaryDirectory()
         let path = directory.path + "/timeline"
         var file = TimelineFile(path: path, limit: 10)

@@ -39,7 +39,7 @@ struct WorkerCIBCopyTests {
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    mutating func workerCIBMatchesDaemonCIBAfterRandomEdits(seed: UInt64) throws {
+    mutating func schedulerWorkerKeepsAnExactCopyOfTheCIBThroughRandomEdits(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var document = Self.document(resources: 5)
         for number in 0..<60 as Range<UInt64> {
@@ -58,7 +58,7 @@ struct WorkerCIBCopyTests {
         #expect(changes.content.count * 15 < whole.content.count)
     }
 
-    @Test mutating func attributeValuesAreTransferredByteForByte() throws {
+    @Test mutating func cibAttributeValuesReachTheSchedulerWorkerByteForByte() throws {
         for value in ["\u{1}", "/mnt/e\u{301}", "/mnt/\u{E9}"] {
             let document = XMLElement("cib", children: [XMLElement("nvpair", ["id": "a", "value": value])])
             let taken = try worker.take(daemon.request(1, for: document, now: now))
@@ -66,7 +66,7 @@ struct WorkerCIBCopyTests {
         }
     }
 
-    @Test mutating func truncatedDiffOrDiffWithoutBaseCIBIsRejected() throws {
+    @Test mutating func schedulerWorkerRejectsACIBDiffThatItCannotApply() throws {
         let whole = daemon.request(1, for: Self.document(resources: 2), now: now)
         let changes = daemon.request(2, for: Self.document(resources: 3), now: now)
         #expect(throws: DecodingFailure.self) { try worker.take(changes) }

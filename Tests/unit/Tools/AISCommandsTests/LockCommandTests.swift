@@ -33,7 +33,7 @@ import Testing
     ])
     func invalidCommandLinesAreRejected(line: String) { #expect(throws: CommandFailure.self) { try options(line) } }
 
-    @Test func runRecordedForFuturePeriodDoesNotBlockEarlierPeriods() throws {
+    @Test func oncePerPeriodJobCanRunEvenIfFuturePeriodIsAlreadyRecorded() throws {
         var history = try #require(RunHistory([]))
         history.claim(periodAt: 600, token: 1)
         history.claim(periodAt: 60, token: 2)
@@ -42,7 +42,7 @@ import Testing
         #expect(RunHistory(Array("garbage".utf8)) == nil)
     }
 
-    @Test func runHistoryDropsTheOldestPeriodWhenFull() throws {
+    @Test func oncePerPeriodJobHistoryDropsItsOldestEntryWhenFull() throws {
         var history = try #require(RunHistory([]))
         for start in 0...Int64(RunHistory.lengthLimit) { history.claim(periodAt: start, token: 1) }
         #expect([0, 1].map(history.token) == [nil, 1])

@@ -25,7 +25,7 @@ import XMLTree
         <acl_permission id="3" kind="deny" reference="b"/>
         """
 
-    @Test func textFormatInsertsMarkerLinesWhereACLAccessChanges() throws {
+    @Test func textFormatInsertsMarkerLineWhereTheACLAccessLevelChanges() throws {
         #expect(
             try picture(permissions, .text) == """
                 vvv---[ READABLE ]---vvv
@@ -43,7 +43,7 @@ import XMLTree
                 """)
     }
 
-    @Test func namespaceFormatPrefixesElementsWhereACLAccessChanges() throws {
+    @Test func namespaceFormatPrefixesElementWhoseACLAccessDiffersFromItsParent() throws {
         let spaces = ["writable", "readable", "denied"].map {
             " xmlns:pcmk-access-\($0)=\"http://clusterlabs.org/ns/pacemaker/access/\($0)\""
         }

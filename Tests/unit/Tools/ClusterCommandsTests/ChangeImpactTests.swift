@@ -38,7 +38,7 @@ import XMLTree
         #expect(outcome.status == 0 && outcome.errors.contains(words), "\(outcome.errors)")
     }
 
-    @Test func resourceTraceReportsTheRestartOnceAndNeedsForceForUnsupportedAgents() throws {
+    @Test func resourceTraceReportsItsEffectOnTheResource() throws {
         let traced = try run("resource trace web", on: cluster()).errors
         #expect(
             traced == """
@@ -59,7 +59,7 @@ import XMLTree
         "crm_resource -M -r g -N n2", "crm_standby -v on -N n1", "configure location l g 10: n1", "resource stop g",
         "resource stop web",
     ])
-    func pacemakerToolsAndChangesWithoutSideEffectsPrintNoImpactNotice(_ line: String) throws {
+    func impactNoticeIsOmittedWhenTheUserAlreadyExpectsTheEffect(_ line: String) throws {
         let outcome = try run(line, on: cluster())
         #expect(outcome.status == 0 && !outcome.errors.contains("this "), "\(outcome.errors)")
     }
@@ -105,7 +105,7 @@ import XMLTree
 
     /// Without fence devices the cluster would do nothing for now: that is no reason to say nothing.
     @Test(arguments: ["\n", "primitive vip ocf:heartbeat:IPaddr2 params ip=1\n"])
-    func loadThatRemovesRunningResourcesAsksEvenWithoutFenceDeviceOrInMaintenance(_ text: String) throws {
+    func configureLoadAsksBeforeRemovingRunningResourcesEvenIfTheyCannotStopYet(_ text: String) throws {
         try withDirectory { directory in
             let path = directory + "/new"
             try text.write(toFile: path, atomically: true, encoding: .utf8)
@@ -127,7 +127,7 @@ import XMLTree
     }
 
     /// The scheduler still counts on the device, so nothing waits for a new one.
-    @Test func erasingResourcesAlongWithTheFenceDeviceWarnsOfAnImmediateStop() throws {
+    @Test func configureEraseWarnsOfAnImmediateStopEvenThoughItRemovesTheFenceDevice() throws {
         let device = StatusFixture.history("f", "fence_test", "start 0 0 0 11 0")
             .replacing(#"class="ocf" provider="heartbeat""#, with: #"class="stonith""#)
         let cluster = try TestCluster()
@@ -173,7 +173,7 @@ import XMLTree
         #expect(attributes.isEmpty, "it was only thought through")
     }
 
-    @Test func unmanagedResourceRejectsRestartAndWarnsOnStop() throws {
+    @Test func commandsReportThatUnmanagedResourceCannotBeStoppedOrRestarted() throws {
         for (change, remedy) in [
             ("resource unmanage web", "resource manage web"),
             ("resource maintenance web on", "resource maintenance web off"),
@@ -212,7 +212,7 @@ import XMLTree
     }
 
     /// Each configuration change makes the scheduler place all resources again, so a third change could move the restarted resource.
-    @Test func restartMakesTwoCIBChangesAndRestoresTheTargetRoles() throws {
+    @Test func crmResourceRestartChangesTheCIBExactlyTwice() throws {
         let cluster = try cluster("resource start web")
         let (before, count) = (cluster.stored.configuration, cluster.changes.count)
         #expect(try run("crm_resource --restart -r g", on: cluster).status == 0)
@@ -226,7 +226,7 @@ import XMLTree
     }
 
     /// It runs on both nodes, and is promoted on n1.
-    @Test func moveAndBanOfPromotableCloneUseThePromotedNodeAsCurrentLocation() throws {
+    @Test func crmResourceTreatsThePromotedNodeAsTheLocationOfPromotableClone() throws {
         let pair = {
             let cluster = try TestCluster()
             cluster.stored = try StatusFixture.document(

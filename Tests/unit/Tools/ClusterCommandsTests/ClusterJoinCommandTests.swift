@@ -133,7 +133,7 @@ import ToolReports
         #expect(throws: JoinRefusal.self) { try JoinRequest(.object(["protocol": .integer(99)])) }
     }
 
-    @Test func nodeAddressComesFromTheGivenInterfacesOrIsDetected() throws {
+    @Test func nodeAddressIsDetectedUnlessTheUserSpecifiesInterfaces() throws {
         let usual = try AddressSelection().chosen(from: Self.home, usual: "192.0.2.2")
         #expect(usual.map(\.address) == ["192.0.2.2"])
         #expect(try AddressSelection().chosen(from: Self.home, usual: nil).map(\.address) == ["10.0.0.2"])

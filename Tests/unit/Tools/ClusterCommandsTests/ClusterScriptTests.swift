@@ -21,7 +21,7 @@ import ToolReports
         #expect(cluster.changes.count == 1)
     }
 
-    @Test func scriptFailsUnlessForcedWhenTheServerIsNotInstalled() throws {
+    @Test func apacheScriptRequiresForceWhenApacheIsNotInstalled() throws {
         let cluster = try TestCluster()
         let line = "script run apache id=web state=absent virtual-ip:ip=10.0.0.10"
         #expect(try run(line, on: cluster).errors.contains("web cannot run on this node: no such program"))

@@ -7,14 +7,14 @@ import Testing
 
 @Suite struct ColorOptionTests {
     @Test(arguments: ["--color", "--colour"])
-    func colorOptionInEitherSpellingTurnsColorOnAndOff(option: String) {
+    func colorOptionTurnsColoredOutputOnOrOff(option: String) {
         #expect(requestedColorUse(in: ["crm", option + "=always", "status"]) == true)
         #expect(requestedColorUse(in: ["crm", "status", option, "never"]) == false)
         #expect(requestedColorUse(in: ["crm", "status", option, "auto"]) == nil)
     }
 
     @Test(arguments: ["--color", "--colour"])
-    func colorOptionInEitherSpellingAcceptsOnlyItsChoices(option: String) throws {
+    func colorOptionRejectsUnknownValue(option: String) throws {
         #expect(try parseArguments([option, "never"], for: statusCommand).words.isEmpty)
         #expect(throws: CommandFailure.self) { try parseArguments([option, "blue"], for: statusCommand) }
     }

@@ -58,7 +58,7 @@ import XMLTree
         #expect(cluster.changes.count == 1)
     }
 
-    @Test func ineffectiveOrMistypedOperationsAreReported() throws {
+    @Test func configurePrimitiveReportsMistakesInOperationDefinitions() throws {
         let expected = [
             ("op monitor", "the monitor operation has no interval"),
             ("op monitor interval=0 op monitor interval=5s", ""),
@@ -124,7 +124,7 @@ import XMLTree
         ),
         ("cibadmin -R -o crm_config -X '<crm_config/>'", ""),
     ])
-    func unknownOrIneffectiveOptionIsStoredWithOneTimeWarning(_ line: String, _ words: String) throws {
+    func settingUnknownOrIneffectiveOptionSucceedsWithWarning(_ line: String, _ words: String) throws {
         let cluster = try TestCluster(pair + ["property stonith-enabled=false"])
         var root = cluster.stored.root
         root.withChild("configuration") { $0.children.append(XMLElement("alerts")) }
@@ -204,7 +204,7 @@ import XMLTree
             cluster.stored.configuration.firstDescendant(id: "g-meta_attributes-target-role")?["value"] == "Started")
     }
 
-    @Test func cleanupRefreshFenceAndShutdownRequestsAreSentToTheCluster() throws {
+    @Test func runtimeCommandsSendTheMatchingRequestToTheCluster() throws {
         let cluster = try TestCluster(pair)
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         for line in [
@@ -250,7 +250,7 @@ import XMLTree
         #expect(try run("", on: cluster, input: ["configure", "delete g"]).status == 0 && cluster.changes.count == 2)
     }
 
-    @Test func interactiveShellAcceptsCrmPrefixAndClearCommand() throws {
+    @Test func interactiveShellToleratesCommandsMeantForTheSystemShell() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run(
             "", on: cluster, input: ["crm node list", "clear", "resource", "crm resource stop g"], isTerminal: true)
@@ -270,7 +270,7 @@ import XMLTree
         #expect(try run("configure property --delete nothing", on: cluster).status == ExitCode.noSuchObject.rawValue)
     }
 
-    @Test func cibCommandsQueryCreateAndDeleteXML() throws {
+    @Test func cibSubcommandsReadAndModifyTheCIBAsXML() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("cib query --xpath //group", on: cluster).output.hasPrefix("<group id=\"g\">"))
         #expect(try run("cib query -o nodes", on: cluster).output.hasPrefix("<nodes>"))
@@ -314,7 +314,7 @@ import XMLTree
         ("configure group h a ", ["g", "b", "meta"]), ("configure clone c a meta interl", ["interleave="]),
         ("status --out", ["--output-as"]), ("help reso", ["resource"]), ("cib qu", ["query"]),
     ])
-    func tabCompletionOffersCommandsNamesAgentsAndParameters(_ line: String, _ expected: [String]) throws {
+    func tabCompletionOffersTheWordsThatAreValidAtTheCursor(_ line: String, _ expected: [String]) throws {
         let words = line.split(separator: " ", omittingEmptySubsequences: false).map { "'\($0)'" }.joined(
             separator: " ")
         let outcome = try run("__complete -- " + words, on: TestCluster(pair))

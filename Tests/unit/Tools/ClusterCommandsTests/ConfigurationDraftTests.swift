@@ -79,12 +79,12 @@ import XMLTree
     }
 
     @Test(arguments: ["group h a", "group h nobody", "clone k a", "primitive a ocf:heartbeat:Dummy", "group h g"])
-    func duplicateIDOrInvalidGroupOrCloneMemberIsRejected(_ line: String) throws {
+    func statementThatConflictsWithTheExistingConfigurationIsRejected(_ line: String) throws {
         var draft = ConfigurationDraft(try TestCluster(["primitive a ocf:heartbeat:Dummy", "group g a"]).stored)
         #expect(throws: CommandFailure.self) { try draft.add(try parseStatement(try splitLines(line)[0].words)) }
     }
 
-    @Test func replacingPrimitiveKeepsTheIDsOfRetainedElements() throws {
+    @Test func redefiningPrimitiveKeepsTheIDsOfItsExistingChildElements() throws {
         let xml = """
             <primitive id="a" class="ocf" provider="heartbeat" type="Dummy"><instance_attributes id="own"><nvpair id="own-state" \
             name="state" value="1"/></instance_attributes></primitive>
@@ -138,7 +138,7 @@ import XMLTree
         #expect(role?.children.compactMap(\.id) == ["x", "r-1", "r-0", "r-2"])
     }
 
-    @Test func commitThatReordersResourcesRequiresUnchangedCIBVersion() throws {
+    @Test func commitThatReordersResourcesIsConditionalOnTheCIBVersion() throws {
         let cluster = try TestCluster([
             "primitive z ocf:heartbeat:Dummy", "primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy",
         ])

@@ -87,7 +87,7 @@ let wholeConfiguration = """
         #expect(sorted(again.configuration) == sorted(first.configuration))
     }
 
-    @Test func linesWrappedForNarrowTerminalParseToTheSameWords() throws {
+    @Test func wrappingConfigurationLinesDoesNotChangeHowTheyParse() throws {
         let first = try TestCluster([wholeConfiguration]).stored
         let shown = text(of: first.configuration)
         let narrow = continued(shown, to: 60)

@@ -80,7 +80,7 @@ import XMLTree
         #expect(try xml(#"primitive a lsb:x params f="/a b" g='c d'"#).contains(#"name="f" value="/a b""#))
     }
 
-    @Test func syntaxErrorReportsWordPositionAndSuggestion() {
+    @Test func syntaxErrorIdentifiesTheMistypedWordAndSuggestsCorrection() {
         #expect(throws: CommandFailure.self) { try xml("primitive vip ocf:heartbeat:IPaddr2 prams ip=1") }
         do {
             _ = try xml("primitive vip ocf:heartbeat:IPaddr2 prams ip=1")
@@ -133,7 +133,7 @@ import XMLTree
         }
     }
 
-    @Test func lineSplittingHandlesQuotesEscapesCommentsAndContinuations() throws {
+    @Test func configurationTextIsSplitIntoWordsByShellLikeRules() throws {
         let lines = try splitLines("a b\\\n  c # d\n# no\n\n 'e f' \"g\\\"h\" i\\ j\n")
         #expect(lines.map(\.words) == [["a", "b", "c", "#", "d"], ["e f", "g\"h", "i j"]])
         #expect(lines.map(\.line) == [1, 5])

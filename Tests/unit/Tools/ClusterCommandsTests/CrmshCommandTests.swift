@@ -38,7 +38,7 @@ import XMLTree
         #expect(try run("resource trace g", on: cluster).errors.contains("is a group"))
     }
 
-    @Test func resourceFailcountShowsSetsAndDeletesFailCounts() throws {
+    @Test func resourceFailcountCommandReadsAndChangesTheFailCount() throws {
         let cluster = try TestCluster(pair)
         #expect(
             try run("resource failcount a show n1", on: cluster).output == "scope=status  name=fail-count-a value=0\n")
@@ -59,7 +59,7 @@ import XMLTree
         #expect(output.contains("exec=12ms): complete") && !output.contains("vip_monitor_0") && !output.contains("web"))
     }
 
-    @Test func paramAndUtilizationOutputMatchesPacemakerTools() throws {
+    @Test func crmPrintsParametersAndUtilizationInTheFormatOfPacemakerTools() throws {
         let cluster = try TestCluster(pair)
         #expect(
             try run("resource param a set state y", on: cluster).output
@@ -80,7 +80,7 @@ import XMLTree
         ("a.nothing 5", "", "a has no attribute or operation named nothing"),
         ("nope.x 1", "", "\"nope\" does not exist"), ("a 1", "", "invalid path"),
     ])
-    func configureSetChangesAttributeByPathOrRejectsInvalidPath(_ words: String, _ id: String, _ expected: String)
+    func configureSetChangesTheAttributeNamedByDottedPath(_ words: String, _ id: String, _ expected: String)
         throws
     {
         let cluster = try TestCluster(pair)
@@ -123,7 +123,7 @@ import XMLTree
         #expect(try FileManager.default.contentsOfDirectory(atPath: parent).isEmpty)
     }
 
-    @Test func answerNoOptionDiscardsUncommittedScriptChanges() throws {
+    @Test func uncommittedChangesAreDiscardedWhenPromptsAreAutomaticallyDeclined() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("-n configure", on: cluster, input: ["delete l"])
         #expect(outcome.errors.contains("discarded") && element("l", cluster) != nil)
@@ -133,7 +133,7 @@ import XMLTree
         #expect(try run("cibstatus run score", on: TestCluster(pair)).errors.contains("expected scores"))
     }
 
-    @Test func savedConfigurationReloadsUnchangedAndLoadPushRemovesOmittedResources() throws {
+    @Test func configureLoadMakesTheResourcesMatchTheLoadedFile() throws {
         let cluster = try TestCluster(pair)
         let before = cluster.stored.configuration
         try withDirectory { directory in
@@ -168,7 +168,7 @@ import XMLTree
         #expect(try run("configure ra validate Dummy state=good", on: cluster).status == 0)
     }
 
-    @Test func showAndSaveSelectObjectsByTagOrIDAndObscureValues() throws {
+    @Test func configureShowAndSaveHonorTheirFilterArguments() throws {
         let cluster = try TestCluster(pair + ["tag t a l"])
         #expect(try run("configure show tag:t", on: cluster).output.contains("location l"))
         #expect(try run("configure show a obscure:sta*", on: cluster).output.contains("state=\"******\""))
@@ -210,7 +210,7 @@ import XMLTree
         #expect(try run("maintenance action a fly", on: cluster).status != 0)
     }
 
-    @Test func resourceLogShowsAgentOutputForResourceOrItsGroup() throws {
+    @Test func resourceLogShowsAgentOutputOfTheGivenResourceOrGroup() throws {
         try withDirectory { directory in
             let log = """
                 2026-12-24T17:49:38.123Z n1 lockstepd[22] info: b_start_0 printed: no answer: is it on?
@@ -257,14 +257,14 @@ import XMLTree
     }
 
     @Test(arguments: ["stonith-enabled", "fencing-enabled"])
-    func adviceUsesStonithEnabledOrFencingEnabledAsConfigured(_ name: String) throws {
+    func adviceToDisableFencingUsesTheOptionNameFoundInTheCIB(_ name: String) throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
         #expect(try run("configure property \(name)=true", on: cluster).status == 0)
         #expect(try run("verify", on: cluster).errors.contains("set \(name)=false"))
         #expect(try run("explain a", on: cluster).output.contains("\(name)=false"))
     }
 
-    @Test func replacingCIBWithOlderEpochFailsAndSuggestsScopeConfiguration() throws {
+    @Test func cibadminRefusesToReplaceTheCIBWithAnOlderEpoch() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("cibadmin -R -X '<cib epoch=\"0\"/>'", on: cluster)
         #expect(outcome.status == ExitCode.outdated.rawValue)

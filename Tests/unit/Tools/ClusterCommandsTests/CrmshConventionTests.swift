@@ -11,7 +11,7 @@ import XMLTree
 @Suite struct CrmshConventionTests {
     private let resources = ["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy", "group g a b"]
 
-    @Test func argumentsAreJoinedAndReparsedWithShellQuoting() throws {
+    @Test func crmReparsesItsArgumentsWithShellQuotingRules() throws {
         #expect(try rereadArguments(["a=\"1\"", "", "\n", "b='x", "y'", "\\#uname"]) == ["a=1", "b=x y", "#uname"])
         for literal in [["a=\"it's so\""], ["xpath://*[@id='a']"], ["set", "name", ""]] {
             #expect(try rereadArguments(literal) == literal)
@@ -44,7 +44,7 @@ import XMLTree
         #expect(outcome.status == status && (outcome.output + outcome.errors).contains(phrase), "\(outcome)")
     }
 
-    @Test func everyCrmshCommandIsImplementedOrHasAdvice() {
+    @Test func everyCrmshCommandIsImplementedOrExplainedAsUnsupported() {
         for level in commandLevels {
             for name in crmshCommands[level.name] ?? [] {
                 #expect(
@@ -54,7 +54,7 @@ import XMLTree
         }
     }
 
-    @Test func scriptsMayUseAbbreviationsContinuationLinesAndNestedLevels() throws {
+    @Test func scriptsMayUseCrmshShorthandSyntax() throws {
         let cluster = try TestCluster()
         let lines = [
             "options wait yes", "conf", "prim a \\ \r", "Dummy", "ra", "up", "resource b Dummy", "gro g a b \\",
@@ -74,12 +74,12 @@ import XMLTree
         }
     }
 
-    @Test func invalidCIBFileFailsInsteadOfRunningAsScript() throws {
+    @Test func fileOptionFailsWhenTheFileIsNotValidCIB() throws {
         let cluster = try TestCluster(resources)
         #expect(try run("--file /dev/null resource stop g", on: cluster).status != 0 && cluster.changes.isEmpty)
     }
 
-    @Test func deletingNestedResourcesReportsOnlyTheFinalStateOfTheirConstraint() throws {
+    @Test func deletingNestedResourcesReportsOnlyTheNetEffectOnConstraints() throws {
         let lines = resources + ["clone c g", "location l c 1: n1"]
         let all = try run("configure delete c g a b", on: TestCluster(lines)).errors
         #expect(all.contains("also deleting l") && !all.contains("now refers"))

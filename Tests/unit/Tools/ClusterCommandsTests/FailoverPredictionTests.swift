@@ -60,7 +60,7 @@ import XMLTree
         #expect(survival.ends.first?.services.map(\.after) == [["n2"]])
     }
 
-    @Test func resourceBannedFromOtherNodesIsReportedAsLostWithReason() throws {
+    @Test func resourceBannedFromTheSurvivingNodeIsPredictedNotToFailOver() throws {
         let survival = try survival(constraint: "<rsc_location id=\"m\" rsc=\"web\" node=\"n2\" score=\"-INFINITY\"/>")
         #expect(lost(survival).map(\.name) == ["web"] && survival.obstacle == nil)
         #expect(lost(survival).first?.reason?.isEmpty == false)
@@ -73,7 +73,7 @@ import XMLTree
         #expect(alone.obstacle == "the remaining nodes have no quorum" && lost(alone).map(\.name) == ["web"])
     }
 
-    @Test func predictedQuorumHonorsMajorityTwoNodeAndAutoTieBreaker() throws {
+    @Test func quorumPredictionFollowsTheVotequorumSettings() throws {
         func settings(_ count: Int, _ quorum: String = "") throws -> ClusterSettings {
             let nodes = (1...count).map {
                 "node {\n nodeid: \($0)\n name: n\($0)\n ring0_addr: 10.0.0.\($0)\n}\n"

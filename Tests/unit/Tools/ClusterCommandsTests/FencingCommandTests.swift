@@ -50,7 +50,7 @@ import ToolReports
         #expect(try device("fence-n2", in: cluster).contains("ip=10.0.9.2 username=admin pcmk_host_list=n2"))
     }
 
-    @Test func statusOmitsTheUntestedWarningWhileFencingIsInProgress() throws {
+    @Test func fencingStatusDoesNotWarnAboutUntestedDeviceDuringFencing() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("fencing status", on: cluster).errors.contains("has not been tested"))
         let fencing = FencingProgress(target: "n2", action: .reboot, state: .calling(device: "bmc", by: "n1"))
@@ -83,13 +83,13 @@ import ToolReports
         "fencing setup", "resource secret f1 set password x", "cluster rename other", "cluster key --new",
         "cluster remove n2",
     ])
-    func confirmWithinIsRejectedForCommandsThatCannotBeRolledBack(line: String) throws {
+    func confirmWithinOptionIsRejectedForCommandsThatCannotBeRolledBack(line: String) throws {
         let cluster = try TestCluster(pair)
         #expect(try run("--confirm-within 5m " + line, on: cluster).errors.contains("cannot roll back"))
         #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
     }
 
-    @Test func fencingTestQueriesEachFenceDeviceFromAnotherNode() throws {
+    @Test func fencingTestQueriesEachFenceDeviceFromPeerOfItsTargetNode() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("fencing test", on: cluster)
         #expect(outcome.output == "n1: f1 is reachable from n2\nn2: f2 is reachable from n1\n")
@@ -99,7 +99,7 @@ import ToolReports
         #expect(failed.output == "n2: f2, queried from n1: no answer\n" && failed.status == ExitCode.failure.rawValue)
     }
 
-    @Test func successfulRealFencingTestIsRecordedUntilTheDeviceChanges() throws {
+    @Test func passedFencingTestStaysValidUntilTheFenceDeviceIsReconfigured() throws {
         let cluster = try TestCluster(pair)
         let (both, one) = (
             NodeStatus(node: "n1", members: ["n1", "n2"]), NodeStatus(node: "n1", members: ["n1"])
@@ -128,7 +128,7 @@ import ToolReports
         #expect(cluster.calls == ["fence n2 reboot on trial"])
     }
 
-    @Test func realFencingTestFailsAndIsRecordedWhenTheTargetKeepsRunning() throws {
+    @Test func realFencingTestFailsWhenTheTargetNodeKeepsRunning() throws {
         let cluster = try TestCluster(pair)
         cluster.wasGone = false
         cluster.activities = [
@@ -147,7 +147,7 @@ import ToolReports
         #expect(try run("fencing status", on: cluster).errors.contains("has not been tested"))
     }
 
-    @Test func realFencingTestRequiresOneTargetAndAnotherOnlineNode() throws {
+    @Test func realFencingTestIsRefusedWhenItsPreconditionsAreNotMet() throws {
         let cluster = try TestCluster(pair)
         cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         #expect(try run("fencing test --for-real n1 --yes", on: cluster).errors.contains("no other node is online"))
@@ -155,7 +155,7 @@ import ToolReports
         #expect(cluster.calls.isEmpty)
     }
 
-    @Test func setupForRealFencesEveryNodeWithTheLocalNodeLast() throws {
+    @Test func fencingSetupWithRealTestFencesTheLocalNodeLast() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("fencing setup --for-real", on: cluster).errors.contains("without confirmation, use --yes."))
         let outcome = try run("fencing setup --for-real --yes", on: cluster)
@@ -165,7 +165,7 @@ import ToolReports
         #expect(outcome.errors.contains("but n1 kept running and is still running now"))
     }
 
-    @Test func fenceAgentsAreSuggestedFromDetectedBMCCloudAndSBDDisks() {
+    @Test func fenceAgentsAreSuggestedFromTheDetectedHardware() {
         var traits = FencingHardware()
         #expect(traits.ways.isEmpty)
         traits.hasBMC = true

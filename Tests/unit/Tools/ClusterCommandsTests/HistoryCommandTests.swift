@@ -140,7 +140,7 @@ import XMLTree
                 .hasSuffix("summary=Move web (n1 -> n2), Stop db (n1)"))
     }
 
-    @Test func timeArgumentsAcceptDurationsClockTimesDatesAndEpochSeconds() throws {
+    @Test func timeArgumentsAcceptRelativeAndAbsoluteFormats() throws {
         let clock = CivilClock(now: WallTime(seconds: 1_766_520_000), offset: 3600)  // 2025-12-23 21:00 +01:00
         for (text, seconds) in [
             ("2h", 1_766_512_800.0), ("3d", 1_766_260_800), ("20:14", 1_766_517_240), ("@5", 5),
@@ -151,7 +151,7 @@ import XMLTree
         #expect(throws: CommandFailure.self) { try Period.parsePastTime("2100-01-01", clock) }
     }
 
-    @Test func changeSynchronizedFromAnotherNodeIsLabeledApartFromDirectChanges() throws {
+    @Test func historyMarksCIBChangesThatWereSynchronizedFromPeer() throws {
         try withDirectory { root in
             let (cibs, logs) = (NodeDirectory(root: root).cib, NodeDirectory(root: root).logs)
             for directory in [cibs, logs] {

@@ -8,7 +8,7 @@ import Testing
 
 /// The shell's interface to its line editor. Key handling is tested in `Tests/integration/line-editing.sh`.
 @Suite struct InteractiveShellTests {
-    @Test func commandHistoryPersistsAcrossSessionsWithoutSecretsOrRepeats() throws {
+    @Test func savedCommandHistoryOmitsSecretsAndRepeatedLines() throws {
         try withDirectory { directory in
             let environment = ["HOME": directory]
             var history = try #require(CommandHistory(environment))

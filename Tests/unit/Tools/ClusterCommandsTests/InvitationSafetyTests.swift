@@ -33,7 +33,7 @@ import ToolReports
         #expect(throws: CommandFailure.self) { try directory.bind(name, to: "beta at 192.0.2.2") }
     }
 
-    @Test func idleConnectionsAreNotServedAndDoNotBlockJoiningNodes() throws {
+    @Test func idleConnectionsDoNotBlockJoiningNodes() throws {
         let socket = try JoinSockets.listen(at: "127.0.0.1", port: UInt16.random(in: 49152...65535))
         var clients: [Int32] = []
         defer { for descriptor in clients + [socket.descriptor] { close(descriptor) } }
@@ -55,7 +55,7 @@ import ToolReports
         #expect(served == 1)
     }
 
-    @Test func joiningNodeWritesCorosyncConfWithInlineKeyAsMode0600() throws {
+    @Test func joiningNodeMakesCorosyncConfPrivateWhenItContainsTheKey() throws {
         let session = Session(
             programName: "crm", console: Console { _, _ in },
             facilities: SessionServices(

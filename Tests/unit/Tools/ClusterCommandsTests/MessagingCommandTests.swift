@@ -31,7 +31,7 @@ import XMLTree
             statistics: [.init("stats.srp.orf_token_rx", .integer(9))])
     }
 
-    @Test func textOutputWrapsToTerminalWidthAndListsSupervisedProcesses() {
+    @Test func messagingReportWrapsToTheTerminalWidth() {
         var snapshot = snapshot
         snapshot.map += [
             .init("resources.process.77.recovery", .text("restart")),
@@ -43,7 +43,7 @@ import XMLTree
         #expect(text.contains("Supervised:\n  * process 77: waiting for quorum, recovery by\n      restart\n"))
     }
 
-    @Test func textOutputShowsRingQuorumLinksGroupsAndCounters() {
+    @Test func messagingReportShowsTheClusterLayerStateAsText() {
         let text = MessagingText(snapshot: snapshot) { text, _ in text }.render()
         #expect(
             text == """
@@ -71,7 +71,7 @@ import XMLTree
                 """)
     }
 
-    @Test func jsonAndXMLOutputIncludeLinksGroupsMapKeysAndStatistics() {
+    @Test func messagingReportIsAvailableAsJSONAndXML() {
         let json = snapshot.json
         #expect(json["ring"]?["id"]?.string == "1.c")
         #expect(json["nodes"]?.array?.last?["links"]?.array?.first?["errors"]?.integer == 4)
@@ -82,7 +82,7 @@ import XMLTree
         #expect(xml.contains("reachable=\"false\""))
     }
 
-    @Test func commandExitsAsDisconnectedWhenTheDaemonIsNotRunning() throws {
+    @Test func messagingCommandReturnsDisconnectedExitCodeWhenTheDaemonIsDown() throws {
         let outcome = try run("messaging", on: try TestCluster())
         #expect(outcome.status == ExitCode.disconnected.rawValue)
     }

@@ -18,7 +18,7 @@ import Testing
         ("a*", ["a1", "a2", "ag"]), ("a* and type:primitive", ["a1", "a2"]), ("a1 or f", ["a1", "f"]),
         ("fencing_topology", ["fencing-topology"]),
     ])
-    func objectsAreSelectedByWildcardTypeAndBooleanOperators(words: String, ids: [String]) throws {
+    func selectionExpressionReturnsTheMatchingCIBObjects(words: String, ids: [String]) throws {
         let draft = ConfigurationDraft(try cluster().stored)
         #expect(try select(words.split(separator: " ").map(String.init), in: draft).map(\.id) == ids)
     }

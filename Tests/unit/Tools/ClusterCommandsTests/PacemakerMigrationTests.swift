@@ -58,14 +58,14 @@ import XMLTree
         ("lockspace data", 1, 0), ("disklessSBD yes", 1, 0), ("missingAgent nagios:check_tcp", 1, 0),
         ("keyDigest other", 1, 0), ("group pve_dcdb_v1", 0, 1), ("missingSecret db/password", 0, 1),
     ])
-    func nodePreflightFindingsAreClassifiedAsErrorRiskOrHarmless(fact: String, errors: Int, risks: Int) {
+    func migrationCheckClassifiesNodeProblemsBySeverity(fact: String, errors: Int, risks: Int) {
         var checks = MigrationChecks(destination: .lockstep)
         checks.check(
             NodeFacts(report: "nodeID 2\n\(fact)\n"), of: "n2", id: "2", local: NodeFacts(report: ""))
         #expect(checks.errors.count == errors && checks.risks.count == risks)
     }
 
-    @Test func onlyStillValidTransientAttributesAndTicketsAreCarriedOver() throws {
+    @Test func migrationDropsOutdatedTransientAttributesAndTickets() throws {
         let saved = try cib()
         #expect(saved.transientAttributes(except: []).map(\.name) == ["#node-unfenced"])
         #expect(saved.validTickets(rebooted: []).map(\.id) == ["manual"])

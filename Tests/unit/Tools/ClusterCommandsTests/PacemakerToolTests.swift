@@ -31,7 +31,7 @@ import XMLTree
     }
 
     @Test(arguments: ["crm_resource --show-metadata stonith:fence_test", "stonith_admin --metadata --agent fence_test"])
-    func fenceAgentMetadataMakesPlugOptionalAndAddsStartAndStop(_ line: String) throws {
+    func fenceAgentMetadataIsAdjustedForUseAsClusterResource(_ line: String) throws {
         let agent = try XMLElement(parsing: run(line, on: try TestCluster()).output)
         let plug = agent.child("parameters")?.children.first { $0["name"] == "plug" }
         #expect(plug?["required"] == "0")
@@ -150,13 +150,13 @@ import XMLTree
         ("crm_attribute -n a -z -l reboot -v 5", "n1 a=5 reboot"),
         ("attrd_updater -n a -v a++ -N n2", "n2 a=value+=1 reboot"), ("crm_failcount -D -r r", "cleanup r on n1"),
     ])
-    func transientAttributeFencingAndCleanupCommandsSendTheExpectedRequest(_ line: String, _ call: String) throws {
+    func pacemakerToolsSendTheMatchingRuntimeRequestToTheCluster(_ line: String, _ call: String) throws {
         let cluster = try world()
         #expect(try run(line, on: cluster).status == 0)
         #expect(cluster.calls == [call])
     }
 
-    @Test func crmAttributeCrmStandbyAndCrmResourceUpdateTheConfiguration() throws {
+    @Test func pacemakerToolsWriteTheirChangesToTheCIB() throws {
         let cluster = try world()
         for line in [
             "crm_attribute -n zz -N n2 -v 5", "crm_attribute -z -N n2 -n cpu -v 4", "crm_attribute -n pp -v 7 -i own",
@@ -185,7 +185,7 @@ import XMLTree
         #expect(ConfigurationDraft(cluster.stored).clusterOption("pp") == "7")
     }
 
-    @Test func crmResourceClearRemovesPreferenceForAnotherNodeOnlyWithForce() throws {
+    @Test func crmResourceClearForNodeAKeepsMoveConstraintForNodeBUnlessForced() throws {
         let cluster = try world()
         for line in ["crm_resource -M -r r -N n2", "crm_resource -U -r r -N n1"] {
             #expect(try run(line, on: cluster).status == 0)
@@ -195,7 +195,7 @@ import XMLTree
         #expect(cluster.stored.configuration.firstDescendant(id: "cli-prefer-r") == nil)
     }
 
-    @Test func agentQueriesReturnInheritedMetaAttributesAndValuesOfTheAgentsNode() throws {
+    @Test func toolsCalledByResourceAgentReturnTheValuesThatApplyToThatAgent() throws {
         let cluster = try world()
         let clone = try XMLElement(
             parsing:
@@ -222,7 +222,7 @@ import XMLTree
         }
     }
 
-    @Test func forceCheckTracesTheAgentOnlyWithDoubleVerbose() throws {
+    @Test func crmResourceForceCheckTracesTheAgentWhenVerboseIsGivenTwice() throws {
         for (options, isTraced) in [("", false), ("-V", false), ("-VV", true), ("--verbose --verbose", true)] {
             let outcome = try run("crm_resource -r r --force-check \(options)", on: world())
             #expect(outcome.status == 0 && outcome.output.contains("+ exit 0") == isTraced, "\(options)")
@@ -286,7 +286,7 @@ import XMLTree
         }
     }
 
-    @Test func crmResourceReadsTemplateParametersAndWritesToTheRequestedSet() throws {
+    @Test func crmResourceReadsAndOverridesParametersInheritedFromTemplate() throws {
         let cluster = try world()
         let template = try XMLElement(
             parsing:

@@ -17,7 +17,7 @@ import Testing
         return CIBPatch(from: try document(a + b), to: try document(resources)).configurationOnly
     }
 
-    @Test func rebaseKeepsIndependentChangesDropsDuplicatesAndReportsConflicts() throws {
+    @Test func rebasingCIBPatchReportsConflictsOnlyForIncompatibleChanges() throws {
         let place = "/cib/configuration/resources/primitive[@id='a']"
         let withoutA = try patch(b)
         let changedA = try patch(a.replacing("x", with: "new") + b)

@@ -11,7 +11,7 @@ import XMLTree
     ]
 
     @Test(arguments: ["r1", "guest"])
-    func remoteAndGuestNodesAcceptStandbyAttributeAndFenceCommands(node: String) throws {
+    func nodeCommandsWorkOnRemoteAndGuestNodes(node: String) throws {
         let cluster = try TestCluster(lines)
         let outcome = try run("node standby \(node)", on: cluster)
         #expect(outcome.status == 0, "\(outcome.errors)")

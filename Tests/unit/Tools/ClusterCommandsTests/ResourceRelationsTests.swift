@@ -55,7 +55,7 @@ import Testing
             """
         ),
     ])
-    func crmResourceConstraintsIncludesSetsPatternsAndRoles(_ resource: String, _ expected: String) throws {
+    func crmResourceListsEveryConstraintThatAppliesToTheResource(_ resource: String, _ expected: String) throws {
         let cluster = try TestCluster()
         cluster.stored = try CIBDocument(parsing: Array(Self.configuration.utf8))
         #expect(try run("crm_resource --constraints --resource \(resource)", on: cluster).output == expected)

@@ -43,7 +43,7 @@ import XMLTree
         return UpgradeHealth(cib: cib, activity: activity)
     }
 
-    @Test func clusterIsReadyOnlyWhenIdleQuorateAndAllNodesAreOnline() throws {
+    @Test func clusterIsReadyForUpgradeOnlyWhenHealthyAndIdle() throws {
         let cib = try cib()
         #expect(health(cib).readiness(accepting: []) == .ready)
         let changes: [(inout NodeStatus) -> Void] = [
@@ -60,7 +60,7 @@ import XMLTree
         #expect(failed.readiness(accepting: failed.failures) == .ready)
     }
 
-    @Test func nodeWithStoppedDaemonCountsAsPossiblyRunningResources() throws {
+    @Test func upgradeAssumesThatNodeWithStoppedDaemonMayStillRunResources() throws {
         let held = try cib(maintenance: "true")
         #expect(health(held).nodeWithHiddenResources(current: "n2", original: held) == nil)
         let incomplete = health(held) { $0.memberNodes.removeFirst() }
@@ -86,7 +86,7 @@ import XMLTree
         #expect(released.document.configuration == original.document.configuration)
     }
 
-    @Test func drainingNodeRequiresFailoverTargetQuorumAndManagedResources() throws {
+    @Test func upgradeCheckReportsWhyNodeCannotBeDrainedSafely() throws {
         var checks = UpgradeChecks(node: "n1")
         try checks.checkDrain(cib())
         checks.checkQuorum(remaining: 1, needed: 1)
@@ -109,13 +109,13 @@ import XMLTree
         ("group sbd:cluster", 0, 0), ("group dlm:controld", 1, 0), ("group other", 0, 1), ("disklessSBD yes", 0, 1),
         ("killer lockstepd.service", 1, 0), ("dependent corosync-qdevice.service", 0, 0),
     ])
-    func clientsAffectedByDaemonRestartAreClassifiedAsErrorRiskOrHarmless(report: String, errors: Int, risks: Int) {
+    func upgradeCheckClassifiesTheImpactOnDaemonClientsBySeverity(report: String, errors: Int, risks: Int) {
         var checks = UpgradeChecks(node: "n1")
         checks.checkClients(NodeFacts(report: report), isDrained: false)
         #expect(checks.errors.count == errors && checks.risks.count == risks)
     }
 
-    @Test func resumedUpgradeRepeatsPreparationOnlyIfTheOldDaemonStillRuns() throws {
+    @Test func resumedUpgradeRepeatsThePrepareStepIfTheDaemonWasNotYetStopped() throws {
         var record = UpgradeRecord(pending: ["n1", "n2"])
         record.plan.command = "echo \"<a>\" &&\n\ttrue"
         record.incarnation = .init(boot: "b", daemon: "old")

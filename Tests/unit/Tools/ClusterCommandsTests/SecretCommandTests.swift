@@ -32,7 +32,7 @@ import XMLTree
         #expect(cluster.calls == ["secret password of web: none"])
     }
 
-    @Test func deleteRemovesLeftoverSecretAndKeepsThePlainTextCIBValue() throws {
+    @Test func deletingLeftoverSecretKeepsThePlainTextValueInTheCIB() throws {
         let cluster = try cluster("port=8077")
         try withDirectory { root in
             let directory = root + "/var/lib/pacemaker/lrm/secrets/web"
@@ -47,7 +47,7 @@ import XMLTree
         #expect(value("port", cluster) == "8077" && cluster.calls == ["secret port of web: none"])
     }
 
-    @Test func setWithoutValueReadsFromHiddenPromptOrStandardInput() throws {
+    @Test func secretSetReadsTheValueFromInputWhenNoneIsGiven() throws {
         let cluster = try cluster("port=8077")
         var prompts: [String] = []
         let outcome = try run("resource secret web set user", on: cluster) {
@@ -61,7 +61,7 @@ import XMLTree
         #expect(cluster.calls.last == "secret user of web: cod")
     }
 
-    @Test func setRequiresExistingPlainTextValueToBeStashedFirst() throws {
+    @Test func secretSetRefusesToOverwritePlainTextParameter() throws {
         let cluster = try cluster("password=old")
         let refused = try run("resource secret web set password new", on: cluster)
         #expect(refused.status == ExitCode.configuration.rawValue && cluster.calls.isEmpty)

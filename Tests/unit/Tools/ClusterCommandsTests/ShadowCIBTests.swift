@@ -152,7 +152,7 @@ import XMLTree
     }
 
     /// Also outside the interactive shell, where each line is a program of its own.
-    @Test func commitKeepsConcurrentLiveChangesAndRequiresForceOnConflict() throws {
+    @Test func shadowCommitKeepsConcurrentChangesToTheLiveCIB() throws {
         try withDirectory { directory in
             let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy"])
             func crm(_ line: String) throws -> Outcome {

@@ -6,7 +6,7 @@ import Testing
 /// Writing to a terminal or pipe whose reader has gone.
 @Suite struct StandardStreamsTests {
     /// Otherwise a service that a restart has stopped would stay so: this test would end the process.
-    @Test func fullOrClosedPipeDoesNotBlockOrKillCommandWithPendingCleanup() throws {
+    @Test func commandSurvivesWritingToFullOrClosedPipe() throws {
         signal(SIGPIPE, SIG_IGN)
         var ends: [Int32] = [0, 0]
         #expect(pipe(&ends) == 0)

@@ -48,7 +48,7 @@ import XMLTree
             text(try StatusFixture.document(history: StatusFixture.running, secondHistory: lost)), "unclean.txt")
     }
 
-    @Test func statusShowsFailedBlockedAndOrphanedResourcesAndFailedActions() throws {
+    @Test func statusShowsResourceProblemsAndFailedActions() throws {
         let history =
             StatusFixture.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 10000 1 0 6 0")
             + StatusFixture.history("web", "apache", "start 0 0 0 3 0", "stop 0 1 0 9 0")
@@ -85,7 +85,7 @@ import XMLTree
         (#"in_ccm="false" crmd="offline" join="down" expected="member""#, "UNCLEAN (offline)"),
         (#"in_ccm="false" crmd="offline" join="down" expected="down""#, "OFFLINE"),
     ])
-    func nodeStateAttributesMapToOnlinePendingUncleanOrOffline(_ attributes: String, _ words: String) throws {
+    func displayedNodeStatusIsDerivedFromTheNodeStateEntryInTheCIB(_ attributes: String, _ words: String) throws {
         #expect(status(try StatusFixture.document(second: attributes)).nodes[1].statusWords == words)
     }
 
@@ -101,7 +101,7 @@ import XMLTree
         #expect(text(maintained) { $0.wording = .packaged }.contains("Started n1 (unmanaged)"))
     }
 
-    @Test func nodeAndResourceFiltersShowOnlyMatchesAndTheirParentGroup() throws {
+    @Test func statusFiltersHideNonMatchingNodesAndResources() throws {
         let document = try StatusFixture.document(
             second: Self.up, history: StatusFixture.running, secondHistory: Self.others)
         let one = text(document) {
@@ -121,7 +121,7 @@ import XMLTree
                 """)
     }
 
-    @Test func fencingHistoryShowsOnlyLatestFailureAndPendingActionUnlessFullHistoryIsRequested() throws {
+    @Test func fencingHistoryCollapsesRepeatedFailuresIntoTheLatestOne() throws {
         func event(_ state: FencingEvent.State, _ completed: Int64?) -> FencingEvent {
             FencingEvent(
                 target: "n2", action: "reboot", state: state, executor: "n1", client: "controller", origin: "n1",

@@ -120,7 +120,7 @@ import XMLTree
         #expect(text.contains("crm fencing test n2") && text.contains("crm node clearstate n2"))
     }
 
-    @Test func joiningNodeShowsOnlyJoiningNoticeInsteadOfStaleStatus() throws {
+    @Test func joiningNoticeReplacesTheStatusOutputWhileTheLocalNodeJoins() throws {
         let cluster = try TestCluster()
         cluster.activities = [NodeStatus(node: "n1", phase: .joining)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
@@ -136,7 +136,7 @@ import XMLTree
         #expect(outcome.output.isEmpty && cluster.calls.isEmpty)
     }
 
-    @Test func adviceWithoutDaemonGivesTheCommandToCreateOrStartTheCluster() {
+    @Test func daemonNotRunningErrorSaysHowToCreateOrStartTheCluster() {
         func advice(_ name: String, root: String? = nil, isConfigured: Bool) -> String {
             DaemonDownAdvice(programName: name, root: root, isConfigured: isConfigured).advice
         }

@@ -12,7 +12,7 @@ import Testing
         #expect(outcome.errors.contains("no fence device is configured") != hasWatchdog, "\(outcome.errors)")
     }
 
-    @Test func loadReplaceDoesNotWarnAboutFenceDevicesWithWatchdogFencing() throws {
+    @Test func configureLoadOmitsTheMissingFenceDeviceWarningWhenWatchdogFencingIsEnabled() throws {
         try withDirectory { directory in
             let text = "property stonith-watchdog-timeout=-1\nprimitive d ocf:pacemaker:Dummy\n"
             try text.write(toFile: directory + "/new", atomically: true, encoding: .utf8)

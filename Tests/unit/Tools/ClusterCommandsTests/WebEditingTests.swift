@@ -80,14 +80,14 @@ import XMLTree
         #expect(cluster.changes.isEmpty)
     }
 
-    @Test func formValuesCannotInjectSyntaxPathsOrOptions() throws {
+    @Test func webFormValuesCannotBeUsedForInjectionAttacks() throws {
         try apply(save("'object':'web'", #"'params.state':'a\" meta b=$(c) <d/>'"#))
         #expect(try cluster.query(xpath: "//*[@id='web']//nvpair").map { $0["value"] } == [#"a" meta b=$(c) <d/>"#])
         #expect(refusal { try ask(.form, "'agent':'ocf:../../bin:sh'") } == .noSuchObject)
         #expect(refusal { try apply("'action':'delete','objects':['--force','web']") } == .usage)
     }
 
-    @Test func formsCreateAndEditPrimitivesGroupsClonesAndConstraints() throws {
+    @Test func webFormsCreateAndEditResourcesAndConstraints() throws {
         for (form, values, line) in [
             (
                 "'object':'db'", "'op.monitor.interval':'5s','op.monitor.timeout':'9s'",
@@ -122,7 +122,7 @@ import XMLTree
         #expect(refusal { try apply(late) } == .outdated)
     }
 
-    @Test func passwordsAreMaskedInFormsPreviewsAndHistory() throws {
+    @Test func webUIMasksPasswordsInItsResponses() throws {
         try apply(save("'object':'bmc'", "'params.username':'admin'"))
         #expect(cluster.stored.root.compact().contains("swordfish"))
         let lines = try apply(save("'object':'bmc'", "'params.password':'swordfish2'"))
@@ -140,7 +140,7 @@ import XMLTree
         #expect(refusal { try apply("'action':'undo','change':1", as: "alice") } == .insufficientPrivileges)
     }
 
-    @Test func undoOfAttributeSetRenameIsRefusedIfItWouldRevealStashedSecret() throws {
+    @Test func undoIsRefusedIfItWouldWriteSecretBackIntoTheCIB() throws {
         let text = cluster.stored.root.compact().replacing(#""web-instance_attributes""#, with: #""previous""#)
         let old = try CIBDocument(parsing: Array(text.utf8))
         history.changes = [ConfigurationChange(number: 1, old: old, new: cluster.stored, times: (0, 0))]
@@ -160,7 +160,7 @@ import XMLTree
         #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .failure)
     }
 
-    @Test func aclsApplyToFormsChangesAndHistory() throws {
+    @Test func webUIEnforcesACLsOnViewingAndEditing() throws {
         try apply(save("'object':'web'", "'params.state':'two'"), as: "alice")
         try apply(save("'object':'db'", "'params.state':'private'"))
         #expect(

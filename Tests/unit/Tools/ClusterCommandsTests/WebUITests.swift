@@ -49,7 +49,7 @@ import XMLTree
                 """)
     }
 
-    @Test func buttonActionsMapToFixedCommandsAndRejectOtherInput() throws {
+    @Test func webUIButtonsCanRunOnlyPredefinedCommands() throws {
         func words(_ text: String, on cluster: TestCluster) throws -> [String] {
             let session = testSession(on: cluster)
             return try WebAction(try JSON(parsing: Array(text.utf8))).words(session)

@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test(arguments: [(WitnessStanding.undecided, "until the witness answers"), (.lost, "has not chosen it")])
-    func loneNodeReportsThatTheWitnessHasNotAnsweredOrNotChosenIt(standing: WitnessStanding, reason: String) throws {
+    func statusExplainsWhyTheWitnessDoesNotLetLoneNodeContinue(standing: WitnessStanding, reason: String) throws {
         let text = try output("status", .init(standing: standing))
         #expect(text.contains(reason) && text.contains("crm node clearstate n2"), "\(text)")
         #expect(!text.contains("wait_for_all") && !text.contains("has no quorum without"))

@@ -23,7 +23,7 @@ import Testing
         #expect(throws: MapValueText.MapValueError(message: message)) { try MapValueText.value(kind, text) }
     }
 
-    @Test func cmapctlFileLinesParseAsSetDeleteOrComment() {
+    @Test func cmapctlFileLineIsParsedIntoTheMatchingOperation() {
         #expect(MapFileLine("a.b u32 5\n") == .set(key: "a.b", type: "u32", value: "5"))
         #expect(MapFileLine("  ^a.b ignored\n") == .delete("a.b"))
         #expect(MapFileLine("^^a.\n") == .deleteBelow("a."))

@@ -20,7 +20,7 @@ import Testing
         TimelineEvent(seconds: seconds, name: name, fields: .object(fields))
     }
 
-    @Test func listsEventsInChronologicalOrder() {
+    @Test func failoverTimelineListsEventsInChronologicalOrder() {
         var timeline = FailoverTimeline("power loss", at: 100)
         timeline.note(.milliseconds(900), "first response from n2")
         timeline.note(event(100.5, "fencing-succeeded", ["target": .string("n1")]))

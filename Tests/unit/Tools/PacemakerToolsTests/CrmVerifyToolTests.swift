@@ -106,7 +106,7 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
             "Warnings"
         ),
     ])
-    func ignoredOrInvalidSettingsAreReportedAsWarningsOrErrors(_ text: String, _ line: String, _ kind: String) {
+    func crmVerifyReportsSettingsThatAreInvalidOrHaveNoEffect(_ text: String, _ line: String, _ kind: String) {
         let result = verify(text, "-VV")
         #expect(result.code == 78)
         #expect(result.error.contains(line + "\n") && result.error.contains("crm_verify: \(kind) found during check"))
@@ -126,7 +126,7 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
         #expect(verify(cib(schema: "none")).error.hasPrefix("Schema validation of configuration is disabled"))
     }
 
-    @Test func cibIsReadFromStringPipeOrClusterAndMissingInputFails() {
+    @Test func crmVerifyReadsTheCIBFromTheSelectedSource() {
         #expect(run(runVerifyTool, ["-X", cib()]).code == 0)
         #expect(run(runVerifyTool, ["-p"], files: ["-": cib()]).code == 0)
         // Front ends show each line as an error, and know themselves which options there are.

@@ -29,7 +29,7 @@ func run(
 }
 
 @Suite struct ISO8601ToolTests {
-    @Test func printsDateDurationAndResultingEndDate() {
+    @Test func iso8601ToolPrintsTheEndDateForGivenStartAndDuration() {
         let result = run(runISO8601Tool, ["-d", "2020-02-29 12:00:00 +05:30", "-D", "P1M", "-L"])
         #expect(
             result
@@ -43,22 +43,22 @@ func run(
                         """, error: ""))
     }
 
-    @Test func nowOptionPrintsTheCurrentTimeInUTCOrLocalTime() {
+    @Test func iso8601NowOptionPrintsTheCurrentTime() {
         #expect(run(runISO8601Tool, ["-n"]).output == "Current date/time: 2026-03-04 12:00:00Z\n")
         #expect(run(runISO8601Tool, ["--now", "-L"]).output == "Current date/time: 2026-03-04 13:00:00 +01:00\n")
     }
 
-    @Test func secondsOptionOverridesOtherOutputFormats() {
+    @Test func iso8601SecondsOptionOverridesTheDateFormatOptions() {
         #expect(run(runISO8601Tool, ["-WOSs", "-d2005-01-01"]).output == "Date: 63240134400\n")
         #expect(run(runISO8601Tool, ["-d", "2005-01-01", "-O", "-W"]).output == "Date: 2004-W53-6 00:00:00Z\n")
     }
 
-    @Test func expectedOptionExitsWithOneOnMismatch() {
+    @Test func iso8601ToolFailsWhenTheDateDiffersFromTheExpectedValue() {
         #expect(run(runISO8601Tool, ["-d", "2005-01-01", "--expected=2005-01-01 00:00:00z"]).code == 0)
         #expect(run(runISO8601Tool, ["-d", "2005-01-01", "-E", "x"]).code == 1)
     }
 
-    @Test func invalidDateDurationOrOptionPrintsAnError() {
+    @Test func iso8601ToolPrintsAnErrorForInvalidArguments() {
         #expect(
             run(runISO8601Tool, ["-V", "-d", "2005-13-01"])
                 == ToolRun(
@@ -73,7 +73,7 @@ func run(
         #expect(run(runISO8601Tool, ["-d"]).error == "iso8601: Missing argument for -d\n")
     }
 
-    @Test func helpModifiersListsOnlyModifierOptionsInAlignedColumns() {
+    @Test func iso8601HelpForOutputModifiersOmitsUnrelatedOptions() {
         let lines = run(runISO8601Tool, ["--help-modifiers"]).output.split(separator: "\n")
         #expect(lines.contains("  -s, --seconds               Count seconds from the start of the calendar"))
         #expect(!lines.contains { $0.contains("--duration") })
@@ -105,7 +105,7 @@ func run(
             "", "Rule has more than one date expression"
         ),
     ])
-    func checkReportsWhetherDateRuleIsExpiredPendingInEffectOrUndetermined(
+    func crmRuleReportsWhetherDateRuleIsInEffect(
         _ rule: String, _ code: Int32, _ output: String, _ reason: String
     ) {
         let result = run(runRuleTool, ["-c", "-r", "r", "-X", cib(rule)])
@@ -113,7 +113,7 @@ func run(
         #expect(result == ToolRun(code: code, output: output, error: error))
     }
 
-    @Test func ruleIsFoundInAnySectionButItsIDMustBeUnique() {
+    @Test func crmRuleLooksUpRuleByUniqueIDAcrossCIBSections() {
         let rule = "<rule id='r'><date_expression id='d' operation='lt' end='2012-01-01'/></rule>"
         let options = "<crm_config><cluster_property_set id='c'>\(rule)</cluster_property_set></crm_config>"
         func code(_ content: String) -> Int32 {
@@ -124,13 +124,13 @@ func run(
         #expect(code("<constraints/>") == 105)
     }
 
-    @Test func dateExpressionWithoutIDIsAnError() {
+    @Test func crmRuleFailsOnDateExpressionWithoutID() {
         #expect(
             run(runRuleTool, ["-c", "-r", "r", "-X", cib("<date_expression operation='lt' end='2012-01-01'/>")]).code
                 == 112)
     }
 
-    @Test func dateOptionEvaluatesTheRuleAtTheGivenDate() {
+    @Test func crmRuleEvaluatesTheRuleAtTheGivenDate() {
         let text = cib("<date_expression id='d' operation='lt' end='2012-01-01'/>")
         #expect(run(runRuleTool, ["-c", "-r", "r", "-X", text, "-d", "2011-12-31"]).code == 0)
         #expect(
@@ -138,7 +138,7 @@ func run(
                 == "crm_rule: Invalid date specified: 'x'\n")
     }
 
-    @Test func xmlOutputContainsTheResultCodeAndErrors() {
+    @Test func crmRuleIncludesTheErrorInItsXMLOutput() {
         let text = cib("<date_expression id='d' operation='lt' end='soon'/>")
         let result = run(runRuleTool, ["-c", "-r", "r", "-X", "-", "--output-as=xml"], files: ["-": text])
         #expect(
@@ -156,7 +156,7 @@ func run(
         #expect(result.error.isEmpty)
     }
 
-    @Test func missingModeRuleOrCIBFailsWithAnError() {
+    @Test func crmRuleFailsWhenRequiredInputIsMissing() {
         #expect(
             run(runRuleTool, ["-c"])
                 == ToolRun(code: 64, output: "", error: "crm_rule: --check requires use of --rule=\n"))

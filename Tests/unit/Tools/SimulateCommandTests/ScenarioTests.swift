@@ -75,7 +75,7 @@ struct SimulateScenario: CustomTestStringConvertible {
         #expect(try document(result).child("status") == after.child("status"))
     }
 
-    @Test func bzip2CompressedCIBIsReadUnlessTruncated() throws {
+    @Test func crmSimulateReadsBzip2CompressedCIB() throws {
         let packed = FileManager.default.temporaryDirectory.appending(path: "lockstep-\(UUID().uuidString).bz2").path()
         defer { try? FileManager.default.removeItem(atPath: packed) }
         // An empty CIB of pacemaker-3.0, compressed.

@@ -9,7 +9,7 @@ import ToolReports
             ["--xml-file=a.xml", "--simulate", "--show-scores", "--quiet"], ["-sSQxa.xml"],
             ["-SsQ", "-x", "a.xml", "a word that belongs to nothing"], ["-SsQxa.xml", "--", "-Z"],
         ])
-    func shortLongAndCombinedOptionsAreParsedAsInPacemaker(arguments: [String]) throws {
+    func crmSimulateAcceptsEquivalentSpellingsOfItsOptions(arguments: [String]) throws {
         let options = try SimulateOptions(arguments: arguments)
         #expect(options.source == .file("a.xml"))
         #expect(options.simulates && options.processes && options.showsScores && options.isQuiet)
@@ -38,12 +38,12 @@ import ToolReports
         #expect(throws: UsageFailure.self) { try SimulateOptions(arguments: ["--help-nothing"]) }
     }
 
-    @Test func quorumOptionAloneInjectsNoChange() throws {
+    @Test func quorumOptionAloneDoesNotCountAsInjectedClusterEvent() throws {
         #expect(try SimulateOptions(arguments: ["-q", "1"]).injections.isEmpty)
         #expect(try !SimulateOptions(arguments: ["-q", "1", "-u", "n"]).injections.isEmpty)
     }
 
-    @Test func usageInputAndOutputErrorsHaveDistinctExitCodes() {
+    @Test func crmSimulateExitCodeIdentifiesTheKindOfError() {
         #expect(runSimulateCommand(arguments: ["-Z"]) == 64)
         #expect(runSimulateCommand(arguments: ["-x", "/nonexistent/cib.xml"]) == 65)
         #expect(runSimulateCommand(arguments: ["-x", "/dev/null"]) == 65)

@@ -46,7 +46,7 @@ import TransitionGraph
         return order
     }
 
-    @Test(arguments: UInt64(1)...200) func queueRunsSynapsesInTheSameOrderAsRepeatedFullScans(_ seed: UInt64) {
+    @Test(arguments: UInt64(1)...200) func synapseQueueOrdersActionsLikeTheNaiveReferenceAlgorithm(_ seed: UInt64) {
         let synapses = synapses(seed)
         let failing = Set((0..<synapses.count).filter { $0 % 5 == Int(seed % 5) })
         var queue = SynapseQueue(synapses)

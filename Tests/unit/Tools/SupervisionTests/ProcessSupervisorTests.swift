@@ -52,7 +52,7 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
         #expect(harness.tell(.timerExpired(.pause)) == [.startInstance(number: 2)])
     }
 
-    @Test func quitPolicyPublishesTheFailureAndExitsWithTheCommandStatus() {
+    @Test func supervisorExitsWithTheFailedCommandsStatusWhenRecoveryPolicyIsQuit() {
         var harness = SupervisorHarness { $0.recovery = .quit }
         harness.begin()
         #expect(
@@ -203,7 +203,7 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
         #expect(harness.tell(.quorumChanged(isQuorate: false)).isEmpty)
     }
 
-    @Test func restartWaitsForQuorumLostDuringTheRestartDelay() {
+    @Test func supervisorPostponesRestartIfQuorumIsLostDuringTheRestartDelay() {
         var harness = SupervisorHarness { $0.followsQuorum = true }
         harness.begin()
         _ = harness.tell(.instanceEnded(.exited(1)))
@@ -224,7 +224,7 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
             "nothing follows, though it failed")
     }
 
-    @Test func firstCtrlCIsNotForwardedAndSecondKillsTheCommand() {
+    @Test func supervisorKillsTheCommandOnTheSecondCtrlC() {
         var harness = SupervisorHarness()
         harness.begin()
         #expect(!harness.tell(.endRequested(signal: 2, isDelivered: true)).contains(.sendSignal(2)))

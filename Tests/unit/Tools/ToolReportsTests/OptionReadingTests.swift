@@ -22,7 +22,7 @@ import Testing
         ("-- -5", " | -5"), ("--once=x", "once= | x"), ("-1h -Z", "once= ?"), ("--help-all", " ?all"),
         ("-5", "Unknown option -5"), ("-n", "Missing argument for -n"), ("--nam", "Unknown option --nam"),
     ])
-    func argumentsAreParsedIntoOptionsValuesAndOperands(_ line: String, _ expected: String) {
+    func commandLineIsSplitIntoOptionsAndOperands(_ line: String, _ expected: String) {
         var given: [String] = []
         do throws(UsageFailure) {
             let found = try readOptions(line.split(separator: " ").map(String.init), Self.options, helpTopics: ["all"])

@@ -5,7 +5,7 @@ import Testing
 @testable import WebServer
 
 @Suite struct WebLoginTests {
-    @Test func sessionEndsOnIdleTimeoutMaximumAgeOrLogout() {
+    @Test func loginSessionEndsOnExpiryOrLogout() {
         var sessions = LoginSessions()
         sessions.open("a", user: WebLogin(user: "alice"), at: 0)
         #expect(sessions.user("a", at: LoginSessions.idleLimit)?.user == "alice")
@@ -56,7 +56,7 @@ import Testing
         #expect(throttle.wait(user: "root", from: "y", at: 160) == 0)
     }
 
-    @Test func connectionLimitEvictsOnlyUnauthenticatedConnections() {
+    @Test func serverAtItsConnectionLimitEvictsOnlyUnauthenticatedConnections() {
         var slots = ConnectionSlots(limit: 5, limitPerAddress: 3)
         let entries = zip(Int32(1)..., ["b", "a", "a", "a", "a", "b", "c"]).map { slots.enter($0, from: $1) }
         #expect(entries == [.admitted, .admitted, .admitted, .admitted, .replacing(2), .admitted, .replacing(3)])
@@ -139,7 +139,7 @@ import Testing
         #expect(try ask("DELETE /api/who").status == 405)
     }
 
-    @Test func emptyOverlongOrSpecialCharacterUserNamesAreRejected() throws {
+    @Test func loginRejectsMalformedUserNames() throws {
         for name in ["r\u{f6}ot", "", "a b", "a\\u0000", String(repeating: "a", count: 300)] {
             #expect(try logIn(name, "sesame").status == 422)
         }

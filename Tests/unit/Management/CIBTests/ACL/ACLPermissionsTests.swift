@@ -188,7 +188,7 @@ import XMLTree
     }
 
     /// Who may write one setting may not make it of others, nor others of it.
-    @Test func writePermissionForOneNvpairNameDoesNotAllowRenamingToOrFromIt() throws {
+    @Test func writePermissionBasedOnNvpairNameDoesNotAllowRenamingNvpairs() throws {
         let permissions = "read xpath /cib|write xpath //nvpair[@name='target-role']"
         for change in [
             CIBOperation.replace(xml("<nvpair id='o-acl' name='target-role' value='x'/>")),
@@ -200,7 +200,7 @@ import XMLTree
     }
 
     /// An expression that finds a hidden value must not differ in its success from one that does not.
-    @Test func xpathPredicatesInChangesCannotMatchHiddenElements() throws {
+    @Test func deleteByXPathCannotMatchElementsHiddenByACLs() throws {
         let permissions = "read xpath /cib|write xpath //nodes|deny xpath //nvpair[@name='passwd']"
         for guess in ["x", "z"] {
             let change = CIBOperation.deleteMatching(xpath: "//nvpair[@value='\(guess)']")
@@ -262,7 +262,7 @@ import XMLTree
         #expect(document.status.children == [state])
     }
 
-    @Test func hiddenValueIsNeitherLostNorExposedByEditsToItsParents() throws {
+    @Test func editingParentElementNeitherDeletesNorExposesItsHiddenValue() throws {
         var document = try Self.document("write xpath /cib|deny xpath //primitive[@id='a']//nvpair[@name='passwd']")
         func apply(_ edit: CIBOperation) throws(CIBFailure) {
             try document.apply(CIBChange([edit], subject: ACLSubject(user: "u"), origin: testOrigin))
@@ -275,13 +275,13 @@ import XMLTree
     }
 
     /// An element with nothing but an id can have a meaning.
-    @Test func creatingElementsWithOnlyAnIDRequiresWritePermission() throws {
+    @Test func creatingAnElementRequiresWritePermissionEvenIfItHasNothingButAnID() throws {
         let empty = CIBOperation.create(xml("<tag id='t'><obj_ref id='a'/></tag>"))
         #expect(throws: CIBFailure.self) { try attempt(empty, "read xpath /cib|write xpath //nodes").get() }
         _ = try attempt(empty, "read xpath /cib|write xpath //obj_ref").get()
     }
 
-    @Test func readOnlyUserIsDeniedEvenChangesThatHaveNoEffect() throws {
+    @Test func changeByReadOnlyUserIsDeniedEvenIfItWouldHaveNoEffect() throws {
         #expect(throws: CIBFailure.self) { try attempt(.deleteMatching(xpath: "//nothing"), "read xpath /cib").get() }
     }
 

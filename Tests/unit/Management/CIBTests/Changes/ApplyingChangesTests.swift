@@ -70,7 +70,7 @@ func expectRefusal(
         expectRefusal(.badRequest, cib, .create(xml("<nvpair id='x'/>")))
     }
 
-    @Test func modifyMergesElementsByNameAndID() throws {
+    @Test func modifyRequestMergesIntoTheElementWithMatchingNameAndID() throws {
         var cib = CIBDocument()
         var resource = dummy("a")
         resource.children = [
@@ -115,7 +115,7 @@ func expectRefusal(
     }
 
     /// A slip in the name of the section must not empty another one.
-    @Test func replacingOneSectionWithinAnotherSectionsScopeIsRejected() throws {
+    @Test func replacingCIBSectionIsRejectedIfTheScopeNamesTheWrongSection() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")))
         expectRefusal(.notFound, cib, .replace(xml("<resources/>"), in: .section(.constraints)))
@@ -127,7 +127,7 @@ func expectRefusal(
         }
     }
 
-    @Test func createInsertsUnderTheXPathMatchAndRejectsBadXPaths() throws {
+    @Test func createRequestInsertsTheElementUnderTheXPathMatch() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")), .create(dummy("b")))
         let meta = xml("<meta_attributes id='m'><nvpair id='m-x' name='priority' value='1'/></meta_attributes>")
@@ -153,7 +153,7 @@ func expectRefusal(
         expectRefusal(.notFound, cib, .replace(dummy("c")))
     }
 
-    @Test func replaceOverwritesAnExistingSectionOrCreatesTheMissingOne() throws {
+    @Test func replaceRequestSetsTheCIBSectionWhetherOrNotItExists() throws {
         var cib = cib
         try cib.make(.replace(XMLElement("resources", children: [dummy("c")])))
         #expect(cib.section(.resources)?.children.map(\.id) == ["c"])

@@ -24,7 +24,7 @@ import XMLTree
         .patch(CIBPatch(changes: [.modify(path: path, [.init(name, value)])]))
     }
 
-    @Test func aclUsersChangeOverTheValidationWorkLimitIsRejected() throws {
+    @Test func changeByACLUserIsRejectedIfValidationExceedsTheWorkLimit() throws {
         let expressions = (0..<2100).map { xml("<expression id='e\($0)' attribute='a' operation='defined'/>") }
         let rule = XMLElement("rule", ["id": "rule", "score": "1"], children: expressions)
         let edit = CIBOperation.create(
@@ -51,7 +51,7 @@ import XMLTree
         #expect(throws: XMLFailure.self) { try parse(CombiningMarks.limit + 1) }
     }
 
-    @Test func editsThatTogetherExceedTheNestingDepthLimitAreRejected() throws {
+    @Test func nestingDepthLimitAppliesToTheCombinedResultOfAllEdits() throws {
         let nested = (1..<40).reduce(XMLElement("a")) { inner, _ in XMLElement("a", children: [inner]) }
         let edits =
             [.create(nested, in: .section(.status))]
@@ -82,7 +82,7 @@ import XMLTree
         #expect(try refusal([patch("/cib/status", name, "1")])?.code == .malformed)
     }
 
-    @Test func attributeCountValueLengthAndTotalSizeAreLimited() throws {
+    @Test func xmlAttributesOverTheCountOrSizeLimitsAreRejected() throws {
         #expect(
             try refusal((0...CIBLimits.attributeCount).map { patch("/cib/status", "a\($0)", "") })?.code == .malformed)
         let value = String(repeating: "x", count: CIBLimits.valueLength)
@@ -102,7 +102,7 @@ import XMLTree
         #expect(try refusal([location(doubling.joined())])?.message.contains("size limit") == true)
     }
 
-    @Test func nestedRulesAreFlattenedForValidationAndErrorsAreStillFound() throws {
+    @Test func validationFindsErrorsInDeeplyNestedRules() throws {
         func location(_ innermost: String) -> XMLElement {
             let rules = (0..<6).reduce(innermost) { "<rule id='r\($1)' score='1'>\($0)</rule>" }
             return xml("<rsc_location id='l' rsc='a'>\(rules)</rsc_location>")
@@ -126,7 +126,7 @@ import XMLTree
         #expect(try refusal([.create(level)])?.message.contains("back reference") == true)
     }
 
-    @Test func requestWithTooManyEditsExceedsTheWorkLimit() throws {
+    @Test func cibChangeWithTooManyEditsIsRejected() throws {
         func change(edits: Int) -> CIBChange {
             CIBChange(
                 Array(repeating: .deleteMatching(xpath: "/cib/nothing", all: true), count: edits), isFromClient: true,

@@ -17,7 +17,7 @@ import XMLTree
         return try #require(changed.section(.resources)).compact()
     }
 
-    @Test func commentsSurviveCreateReplaceAndDeleteOfSiblingElements() throws {
+    @Test func xmlCommentsSurviveEditsToSiblingElements() throws {
         let b = "<primitive id=\"b\" class=\"lsb\" type=\"y\"/>"
         #expect(
             try resources(

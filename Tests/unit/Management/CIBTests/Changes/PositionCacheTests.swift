@@ -30,7 +30,7 @@ import XMLTree
         }
     }
 
-    @Test(arguments: 1...12 as ClosedRange<UInt64>) func changesGiveTheSameResultWithWarmAndColdPositionCaches(
+    @Test(arguments: 1...12 as ClosedRange<UInt64>) func cachingElementPositionsDoesNotAffectTheResultOfCIBChanges(
         seed: UInt64
     ) throws {
         var generator = SeededGenerator(seed: seed)
@@ -52,7 +52,7 @@ import XMLTree
         #expect(cib.status.children.count == 2)
     }
 
-    @Test func fastLookupByNameAndIDSelectsTheSameElementsAsXPath() throws {
+    @Test func fastPathForSimpleXPathQueriesAgreesWithFullEvaluation() throws {
         let root = xml(
             """
             <cib><status><node_state id='1'><lrm><x id='a'/><x id='b'/><x id='a'/></lrm><lrm id='c'><x id='a'/></lrm></node_state>\

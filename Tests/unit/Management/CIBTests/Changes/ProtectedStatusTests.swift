@@ -51,7 +51,7 @@ import XMLTree
         return root
     }
 
-    @Test func restoringBackupKeepsTheLiveStatusQuorumAndDC() throws {
+    @Test func restoringCIBBackupKeepsTheLiveClusterStatus() throws {
         var emptied = backup
         emptied.children[1] = XMLElement("status")
         for document in [backup, emptied] {
@@ -91,7 +91,7 @@ import XMLTree
         #expect(try changed(.modify(back, in: .section(.status))).status == cib.status)
     }
 
-    @Test func clientCanSetAttributesAndTicketsAndDeleteHistoryAndOfflineNodes() throws {
+    @Test func clientCanEditTheUnprotectedPartsOfTheStatusSection() throws {
         let attribute = xml(
             """
             <node_state id='1'><transient_attributes id='1'><instance_attributes id='status-1'>\
@@ -111,7 +111,7 @@ import XMLTree
         #expect(unknown["in_ccm"] == nil && unknown.children.map(\.name) == ["transient_attributes"])
     }
 
-    @Test func patchToAnOldBackupClearsHistoryOnlyOnOnlineNodesAndKeepsMembership() throws {
+    @Test func patchingTheCIBToAnOldBackupKeepsTheLiveNodeMembership() throws {
         let result = try changed(.patch(CIBPatch(from: cib, to: try CIBDocument(backup))))
         #expect(result.status.children.map { $0["in_ccm"] } == ["true", "true", "false"])
         #expect(result.status.firstDescendant(id: "d_last_0") == nil)
@@ -119,7 +119,7 @@ import XMLTree
         #expect(result.status.firstDescendant(id: "e_last_0") != nil)
     }
 
-    @Test func clusterInternalChangeCanOverwriteNodeState() throws {
+    @Test func clusterItselfCanOverwriteNodeStateInTheCIB() throws {
         var result = cib
         try result.make(.replace(XMLElement("node_state", ["id": "2", "uname": "n2"]), in: .section(.status)))
         #expect(result.status.children[1].attributes.count == 2)

@@ -35,7 +35,7 @@ import XMLTree
         #expect(root.firstDescendant(id: "o-2")?["value"] == "off")
     }
 
-    @Test func cibWithoutLegacySyntaxIsUnchanged() throws {
+    @Test func normalizationDoesNotChangeCIBWithoutLegacySyntax() throws {
         var cib = CIBDocument()
         try cib.make(.create(dummy("a")))
         #expect(NormalizedConfiguration(cib).snapshot(of: cib) == cib.root)
@@ -64,7 +64,7 @@ import XMLTree
         }
     }
 
-    @Test func idRefsAreExpandedOnlyInThePlainCopyOfTheCIB() {
+    @Test func normalizationExpandsIDRefsInSeparateCopyOfTheCIB() {
         let cib = cib(
             resources: "<primitive id='a' class='stonith' type='fence_x'><instance_attributes id='i'>"
                 + "<nvpair id='i-ip' name='ip' value='10.0.0.9'/></instance_attributes></primitive>"

@@ -39,7 +39,7 @@ import XMLTree
     }
 
     /// Two of three are a majority also while the third is stopped, and what they acknowledge outweighs what it does alone.
-    @Test func changeMadeWhileOneOfThreeNodesIsStoppedIsDurableAndWinsTheMerge() {
+    @Test func cibChangeMadeByTwoOfThreeNodesIsDurable() {
         var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
@@ -54,7 +54,7 @@ import XMLTree
     }
 
     /// Of a pair that was cut, the one that had the other fenced has the copy that counts, however often the other changed its.
-    @Test func twoNodeSurvivorsChangesAreDurableOnlyAfterThePeerIsConfirmedDown() {
+    @Test func cibChangeByLoneNodeOfPairIsNotDurableUntilThePeerIsConfirmedDown() {
         var world = ReplicaHarness(2)
         world.isPair = true
         world.installGroup()
@@ -140,7 +140,7 @@ import XMLTree
 
     /// The ring of all nodes forms before the members of the group are all there: the first of them must not pass off its
     /// copy as that of a quorate membership.
-    @Test func loneCIBReplicaInQuorateRingDoesNotMarkItsCopyAsQuorate() {
+    @Test func cibIsNotMarkedAsQuorateWhileOnlyOneRingMemberRunsTheCIBManager() {
         let member = GroupMember(node: NodeID(1), processID: 1)
         var replica = CIBReplica(member: member, document: CIBDocument(), storedVersion: .initial)
         let ring = RingID(representative: NodeID(1), sequence: 8)
@@ -157,7 +157,7 @@ import XMLTree
     }
 
     /// Node 1 was where the third one drew a number, and has forgotten it with its disk: with node 2 it makes no majority.
-    @Test func wipedNodePlusOutdatedNodeCannotMakeChangesDurable() {
+    @Test func nodeThatLostItsDiskDoesNotCountTowardTheMajorityForDurableChanges() {
         var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
@@ -188,11 +188,11 @@ import XMLTree
         }
     }
 
-    @Test(arguments: ["0.0", "7.9", "7.9.heard"]) func lineageRoundTripsThroughItsTextForm(text: String) {
+    @Test(arguments: ["0.0", "7.9", "7.9.heard"]) func cibLineageIsUnchangedAfterParsingAndFormatting(text: String) {
         #expect(CIBLineage(text)?.description == text)
     }
 
-    @Test(arguments: ["", "7.", "7.9.", "7.9.seen", "7.9.heard.", "-1.0"]) func malformedLineageTextIsRejected(
+    @Test(arguments: ["", "7.", "7.9.", "7.9.seen", "7.9.heard.", "-1.0"]) func parsingMalformedCIBLineageFails(
         text: String
     ) {
         #expect(CIBLineage(text) == nil)

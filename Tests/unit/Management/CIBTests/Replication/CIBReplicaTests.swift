@@ -34,7 +34,7 @@ import XMLTree
         #expect(world.nodes[NodeID(1)]?.writing.isEmpty == true)
     }
 
-    @Test func conflictingChangeIsRejectedForItsRequesterAndReplicasStayEqual() {
+    @Test func secondOfTwoConflictingCIBChangesIsRejected() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
@@ -49,7 +49,7 @@ import XMLTree
         #expect(world.document(1) == world.document(2))
     }
 
-    @Test func changeTiedToTheCurrentMembershipIsRejectedAfterMembershipChanges() {
+    @Test func cibChangeTiedToOneMembershipIsRejectedInTheNextMembership() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
@@ -65,7 +65,7 @@ import XMLTree
         #expect(failure.code == .superseded)
     }
 
-    @Test func changeRequestedBeforeJoiningIsAppliedAfterJoining() {
+    @Test func cibChangeRequestedBeforeTheNodeJoinsIsAppliedOnceItJoins() {
         var world = ReplicaHarness(1)
         world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
         #expect(world.underwayCount == 0)
@@ -93,7 +93,7 @@ import XMLTree
         #expect(world.outcomes.count == 101)
     }
 
-    @Test func syncExchangesDigestsWhenNodesJoinButNotWhenTheyLeave() {
+    @Test func cibSyncSkipsTheDigestExchangeUnlessNodesHaveJoined() {
         var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
@@ -128,7 +128,7 @@ import XMLTree
         for node: UInt32 in 1...3 { #expect(world.document(node)?.resourceIDs == ["ours"]) }
     }
 
-    @Test func mergeOfEqualCIBVersionsKeepsTheStatusOfExistingMembers() {
+    @Test func rejoiningNodeWithEqualCIBVersionDoesNotOverwriteTheLiveStatus() {
         var world = ReplicaHarness(2)
         world.installGroup()
         world.request(CIBRequestID(1), statusUpdate(1, "x"), at: NodeID(2))

@@ -35,7 +35,7 @@ import Testing
         #expect(world.nodes[NodeID(2)]?.disk?.resourceIDs == ["r1", "r2", "r4"])
     }
 
-    @Test mutating func failedDiskWriteIsRetriedWithoutAnotherChange() {
+    @Test mutating func failedDiskWriteIsRetriedWithoutWaitingForTheNextCIBChange() {
         world.fillDisk(2, true)
         _ = change(1)
         world.fillDisk(2, false)
@@ -44,7 +44,7 @@ import Testing
         #expect(failing == [] && world.nodes[NodeID(2)]?.disk?.resourceIDs == ["r1"])
     }
 
-    @Test mutating func hungDiskDelaysOnlyTheFirstChangeEvenAcrossMembershipChanges() {
+    @Test mutating func diskAlreadyKnownToBeHungDoesNotDelayLaterCIBChanges() {
         world.hangingDisk = NodeID(2)
         let first = change(1)
         #expect(first == nil)

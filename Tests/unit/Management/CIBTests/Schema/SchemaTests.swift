@@ -99,7 +99,7 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         ),
         ("<machine id='m'/>", "m", "machine id=\"m\" is not allowed in resources by schema pacemaker-3.9"),
     ])
-    func schemaViolationReportsTheElementIDLineAndReason(_ resources: String, _ id: String, _ words: String) {
+    func schemaViolationErrorSaysWhereAndWhyValidationFailed(_ resources: String, _ id: String, _ words: String) {
         #expect { try cib(resources: resources).validate() } throws: { error in
             guard let failure = error as? CIBFailure else { return false }
             return failure.code == .schemaViolation && failure.elementID == id && failure.message.contains(words)
@@ -121,7 +121,7 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
         #expect(try cib(resources: "<primitive id='a' class='lsb' type='x'>text</primitive>").validate().isEmpty)
     }
 
-    @Test func validateWithSelectsTheSchemaAndUnknownNewerVersionWarns() throws {
+    @Test func validateWithAttributeSelectsTheSchemaUsedForValidation() throws {
         #expect(try cib(attributes: "validate-with='pacemaker-3.0'").validate().isEmpty)
         let newer = try cib(attributes: "validate-with='pacemaker-9.1'").validate()
         #expect(newer.map(\.severity) == [.warning] && newer[0].message.contains("pacemaker-9.1"))

@@ -37,7 +37,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
 @Suite struct UpgradeFrom2Tests {
     private let newest3 = SchemaVersion(3, 10)
 
-    @Test func legacyClusterOptionsAreRenamedMovedOrDropped() throws {
+    @Test func upgradeConvertsLegacyClusterOptions() throws {
         let old = cib(
             options: """
                 <cluster_property_set id='s'><nvpair id='a' name='stonith_enabled' value='false'/>
@@ -64,7 +64,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(warnings.count == 2)
     }
 
-    @Test func requiresMovesFromOperationToResourceAndLegacyParametersAreConverted() throws {
+    @Test func upgradeConvertsLegacyOperationSettingsAndFencingParameters() throws {
         let old = cib(
             resources: """
                 <primitive id='p' class='lsb' type='x'><operations>
@@ -94,7 +94,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(warnings.contains { $0.contains("p-mon") })
     }
 
-    @Test func upgradeOfAlreadyValidCIBChangesOnlyValidateWith() throws {
+    @Test func upgradeOfCIBWithoutLegacySyntaxChangesNothingButTheSchemaVersion() throws {
         let old = cib(
             resources: "<primitive id='a' class='lsb' type='x'/>", attributes: "validate-with='pacemaker-1.0'")
         let upgrade = try SchemaUpgrade(old.root)
@@ -136,7 +136,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         try upgraded(document, to: .newest)
     }
 
-    @Test func attributeSetsAreSortedByScoreAndShadowedValuesAreDropped() throws {
+    @Test func upgradeKeepsOnlyTheEffectiveNvpairsOfAttributeSets() throws {
         let old = cib(
             resources: """
                 <primitive id='p' class='lsb' type='x'><meta_attributes id='low' score='-5'/>
@@ -180,7 +180,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
             text("acls", of: configuration).contains("xpath=\"//*[@id = '\(prefix)l-1' or @id = '\(prefix)l-2']\""))
     }
 
-    @Test func lifetimeBecomesLocationRuleAndIsDroppedFromOrderConstraints() throws {
+    @Test func upgradeConvertsLocationConstraintLifetimeIntoRule() throws {
         let date = "<date_expression id='d' operation='lt' end='2030-01-01'/>"
         let old = cib(
             resources: "<primitive id='p' class='lsb' type='x'/>",
@@ -202,7 +202,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
     }
 
     /// A rule counts for the role that it names itself.
-    @Test func locationRoleMovesIntoTheRuleGeneratedFromItsLifetime() throws {
+    @Test func upgradeMovesTheRoleOfLocationConstraintIntoTheGeneratedRule() throws {
         let rule = "<rule id='r' score='1'><date_expression id='d' operation='lt' end='2030-01-01'/></rule>"
         let old = cib(
             resources: "<clone id='c'><primitive id='p' class='ocf' provider='pacemaker' type='Stateful'/></clone>",
@@ -214,7 +214,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(location?.child("rule")?["role"] == "Promoted")
     }
 
-    @Test func upstartNagiosAndRktResourcesAreDroppedWithTheirConstraints() throws {
+    @Test func upgradeDropsResourcesOfUnsupportedKinds() throws {
         let old = cib(
             resources: """
                 <primitive id='u' class='upstart' type='x'/><primitive id='p' class='lsb' type='x'/>
@@ -240,7 +240,7 @@ private func text(_ section: String, of configuration: XMLElement) -> String {
         #expect(text("constraints", of: configuration).contains("rsc-pattern=\".*\" node=\"n1\" score=\"-INFINITY\""))
     }
 
-    @Test func attributeSetOfDroppedResourceMovesToItsFirstIDRef() throws {
+    @Test func upgradeMovesAttributeSetOfDroppedResourceToTheFirstResourceReferencingIt() throws {
         let old = cib(
             resources: """
                 <primitive id='u' class='upstart' type='x'><meta_attributes id='m'><nvpair id='n' name='x' value='1'/>

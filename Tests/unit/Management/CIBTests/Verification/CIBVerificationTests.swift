@@ -84,7 +84,7 @@ private let base = """
         #expect(cib(resources: "<primitive id='a' class='lsb' type='x'/>", options: off).verify().isEmpty)
     }
 
-    @Test func schemaViolationIsListedFirstAndUnknownSchemaOnlyWarns() {
+    @Test func verificationListsSchemaViolationBeforeOtherProblems() {
         let problems = cib(resources: base + "<group id='g'/>").verify()
         #expect(problems.first?.severity == .error && problems.first?.message.contains("no primitive") == true)
         #expect(

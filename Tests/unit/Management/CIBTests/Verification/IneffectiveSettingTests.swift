@@ -30,7 +30,7 @@ import XMLTree
         ("default-resource-stickiness", "1"), ("crmd-transition-delay", "1"), ("hana_ha1_glob_srmode", "sync"),
         ("azure-events_globalPullState", "IDLE"), ("cluster-recheck-interval", "PT5S"), ("dc-deadtime", "2minutes"),
     ])
-    func currentLegacyAndAgentDefinedClusterOptionsAreNotReported(name: String, value: String) throws {
+    func recognizedClusterOptionsAreNotReportedAsIneffective(name: String, value: String) throws {
         #expect(try said(of: options(name, value)) == [])
     }
 
@@ -60,7 +60,7 @@ import XMLTree
             "standby"
         ),
     ])
-    func misspelledAttributeNameGetsSuggestionInEveryKindOfSet(part: String, meant: String) throws {
+    func misspelledNvpairNameIsReportedWithTheSuggestedSpelling(part: String, meant: String) throws {
         let said = try said(of: part)
         #expect(said.count == 1 && said.first?.contains("Did you mean \(meant)") == true, "\(said)")
     }
@@ -86,7 +86,7 @@ import XMLTree
     }
 
     @Test(arguments: [("enable-acl", "true"), ("no-quorum-policy", "freeze"), ("stonith-watchdog-timeout", "0")])
-    func supportedOptionOrDisabledFeatureIsNotReported(name: String, value: String) throws {
+    func clusterOptionWithSupportedValueIsNotReportedAsIneffective(name: String, value: String) throws {
         #expect(try said(of: options(name, value)) == [])
     }
 
@@ -134,7 +134,7 @@ import XMLTree
     }
 
     /// A change may name only a small part of the CIB. Only that part is checked, not settings that existed before.
-    @Test func checkingOneChangeReportsOnlyTheIneffectiveSettingsItIntroduces() throws {
+    @Test func checkOfCIBChangeIgnoresPreexistingIneffectiveSettings() throws {
         let set = "/cib/configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']"
         func patch(_ operation: String, _ path: String, _ inside: String) throws -> CIBOperation {
             .patch(

@@ -45,13 +45,13 @@ import XMLTree
 
     private static let chosen = ProcessInfo.processInfo.environment["LOCKSTEP_LANGUAGE"]?.split(separator: ",")
 
-    @Test(arguments: language) func everyConfigurationItemTakesEffectOrCausesWarning(item: SchemaItem) {
+    @Test(arguments: language) func everySettingInTheSchemaEitherTakesEffectOrCausesWarning(item: SchemaItem) {
         let isSpoken = EffectSearch.isNamed(item) || EffectSearch.isShownElsewhere(item) || EffectSearch.hasEffect(item)
         #expect(isSpoken, "\(item): neither carried out nor named")
     }
 
     /// Tests the checker itself: an unknown setting has no effect, and a misspelt one is reported.
-    @Test func checkerFindsNoEffectForUnknownSettingsAndDetectsMisspellingWarnings() {
+    @Test func coverageCheckerDoesNotCountUnknownSettingsAsEffective() {
         let invented = SchemaItem(place: .attribute(of: "rsc_order"), name: "invented", words: ["true", "false"])
         #expect(
             !EffectSearch.hasEffect(invented) && !EffectSearch.isNamed(invented)

@@ -15,7 +15,7 @@ import Testing
         #expect(map.key(after: "b.x") == nil)
     }
 
-    @Test func setAndRemoveReportOldAndNewValues() throws {
+    @Test func changingAKeyReportsItsOldAndNewValues() throws {
         var map = ConfigurationMap()
         #expect(try map.set("a.b", to: .uint8(1)) == MapChange(key: "a.b", old: nil, new: .uint8(1)))
         #expect(try map.set("a.b", to: .uint8(1)) == nil)
@@ -85,7 +85,7 @@ import Testing
         #expect(!free.contains { rules.contains($0) })
     }
 
-    @Test func replacingKeysUnderPrefixReportsRemovalsFirst() throws {
+    @Test func replacingAllKeysUnderAPrefixReportsRemovedKeysFirst() throws {
         var old = ConfigurationMap()
         var new = ConfigurationMap()
         for (key, value) in [("totem.a", 1), ("totem.b", 1), ("totem.c", 1), ("user.a", 1)] {

@@ -47,7 +47,7 @@ import Testing
         #expect(bytes[560...].allSatisfy { $0 == 0 })
     }
 
-    @Test func nodeAddressAndLegacyLinkStatusRepliesMatchCorosyncLayout() {
+    @Test func repliesToAddressAndLinkStatusRequestsMatchCorosyncLayout() {
         var world = ServiceHarness()
         let client = world.connect(.configuration)
         #expect(world.ask(client, Function.addresses) { $0.padded(2) } == nil)
@@ -109,7 +109,7 @@ import Testing
         #expect(next() == nil)
     }
 
-    @Test func killRequestIsRefusedForNonMemberAndExecutedForMember() {
+    @Test func killRequestSucceedsOnlyIfTheTargetIsAClusterMember() {
         var world = ServiceHarness()
         let client = world.connect(.configuration)
         for (node, error) in [(UInt32(9), ServiceError.notExist), (1, .ok)] {
@@ -148,7 +148,7 @@ import Testing
         #expect(world.requests == [.leave])
     }
 
-    @Test func unansweredShutdownQueryCountsAsVetoUnlessForced() {
+    @Test func unforcedShutdownIsRefusedWhenATrackingClientDoesNotAnswer() {
         for (flags, error, requests) in [
             (UInt32(0), ServiceError.busy, [DaemonRequest]()), (1, .ok, [.leave]), (2, .ok, [.leave]),
         ] {
@@ -167,7 +167,7 @@ import Testing
         ([0xFE, 0x80, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 2], "fe80::1:0:0:2"), ([1, 2], ""),
         ([0x20, 1, 0xD, 0xB8, 0, 1, 0, 2, 0, 3, 0, 4, 0, 0, 0, 6], "2001:db8:1:2:3:4:0:6"),
     ])
-    func ipv4AndIPv6AddressesUseStandardNotation(bytes: [UInt8], text: String) {
+    func ipAddressesAreFormattedInStandardNotation(bytes: [UInt8], text: String) {
         #expect(AddressText.text(bytes) == text)
     }
 }

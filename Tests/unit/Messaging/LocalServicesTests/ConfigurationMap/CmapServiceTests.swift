@@ -118,7 +118,7 @@ import Totem
         #expect(world.takeEvents(tracker).isEmpty)
     }
 
-    @Test func statisticsAreCollectedOnDemandAndCanBeClearedButNotSet() {
+    @Test func statsMapCollectsItsValuesWhenAClientReadsThem() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(world.ask(client, Function.chooseMap) { $0.padded(1) }?.error == .ok)
@@ -138,7 +138,7 @@ import Totem
         #expect(get(&world, client, "stats.srp.gather_entered", room: 8)?.number(40) == 0)
     }
 
-    @Test func switchingMapsFailsWithOpenTrackerOrUnknownMap() {
+    @Test func clientCannotSwitchToTheStatsMapWhileItIsTrackingKeys() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         _ = world.ask(client, Function.track) {
@@ -151,7 +151,7 @@ import Totem
         #expect(world.ask(second, Function.chooseMap) { $0.padded(2) }?.error == .notExist)
     }
 
-    @Test func runtimeMembersKeysShowStatusAddressAndJoinCount() {
+    @Test func cmapDescribesEachMemberInTheRuntimeMembersKeys() {
         var map = ConfigurationMap(readOnly: .corosync)
         map.put("nodelist.node.0.nodeid", .uint32(1))
         map.put("nodelist.node.0.ring0_addr", .string("10.0.0.1"))
@@ -183,7 +183,7 @@ import Totem
         #expect(world.daemon.configurationMap.map.entries.allSatisfy { ConfigurationMap.isValid(key: $0.key) })
     }
 
-    @Test func statisticsTrackingReactsImmediatelyToClientAndLinkChanges() {
+    @Test func clientTrackingIPCStatisticsIsNotifiedImmediatelyOfNewConnections() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         world.receive(.linkChanged)
@@ -248,7 +248,7 @@ import Totem
         #expect(world.requests.last == .tune(changes))
     }
 
-    @Test func concurrentRuntimeSettingsApplySeriallyAndAccumulateUntilReload() {
+    @Test func concurrentChangesToTotemKeysAreAppliedOneAtATime() {
         var world = ServiceHarness()
         let (first, second) = (world.connect(.configurationMap), world.connect(.configurationMap))
         #expect(set(&world, first, "totem.merge", Self.uint32, [200, 0, 0, 0]) == nil)
@@ -295,7 +295,7 @@ import Totem
         }
     }
 
-    @Test func keysThatAreNotRuntimeSettingsAreStoredWithoutReconfiguring() {
+    @Test func writingAKeyThatHasNoRuntimeEffectDoesNotReconfigureTheDaemon() {
         var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         for key in [

@@ -8,7 +8,7 @@ import Testing
     private let load = SystemResource.load15Minutes
     private let memory = SystemResource.memoryUsed
 
-    @Test func resourceWithoutLimitIsNotPolled() {
+    @Test func systemLoadIsNotPolledWhenNoLimitIsSet() {
         var world = WatchdogHarness()
         world.start()
         world.run(for: .seconds(60))
@@ -16,7 +16,7 @@ import Testing
         #expect(world.text(load.key("state")) == "stopped")
     }
 
-    @Test func resourceIsPolledOncePerPeriodAndPublishedInCmap() {
+    @Test func memoryUsageIsPublishedInCmapOncePerPollPeriod() {
         var world = WatchdogHarness([
             memory.key("max"): .string("90"), memory.key("poll_period"): .uint64(1000),
         ])
@@ -34,7 +34,7 @@ import Testing
     @Test(arguments: [
         MapValue.string("0.1"), .string(" 0.1 percent"), .double(0.1), .float(0.1), .uint32(0), .string("-1"),
     ])
-    func settingLimitBelowCurrentLoadFailsTheResourceImmediately(limit: MapValue) {
+    func loadMonitorFailsImmediatelyWhenItsLimitIsSetBelowTheCurrentLoad(limit: MapValue) {
         var world = WatchdogHarness()
         world.start()
         world.set(load.key("max"), limit)
@@ -42,7 +42,7 @@ import Testing
         #expect(world.map.map[load.key("current")] == .double(0.5))
     }
 
-    @Test func failedStatePersistsUntilTheLimitIsSetAgain() {
+    @Test func loadMonitorStaysFailedUntilANewLimitIsSet() {
         var world = WatchdogHarness([load.key("max"): .string("0.1")])
         world.start()
         #expect(world.text(load.key("state")) == "failed")
@@ -54,7 +54,7 @@ import Testing
         #expect(world.text(load.key("state")) == "running")
     }
 
-    @Test func resourceFailsOnlyWhenTheReadingExceedsTheLimit() {
+    @Test func memoryMonitorFailsOnlyWhenUsageExceedsTheLimit() {
         var world = WatchdogHarness([memory.key("max"): .string("40")])
         world.start()
         #expect(world.text(memory.key("state")) == "running")
@@ -86,7 +86,7 @@ import Testing
         #expect(world.timers == [.systemMonitor(load): world.now + .milliseconds(500)])
     }
 
-    @Test func unavailableReadingIsLoggedOnceAndPollingContinues() {
+    @Test func repeatedFailureToReadTheSystemLoadIsLoggedOnce() {
         var world = WatchdogHarness([load.key("max"): .string("80")])
         world.readings = [:]
         world.start()

@@ -50,7 +50,7 @@ import Testing
         #expect(world.pings == [.zero, .seconds(2), .seconds(4), .seconds(6)])
     }
 
-    @Test func quorumLossStopsPingsOnlyWithWatchdogFencing() {
+    @Test func quorumLossStopsWatchdogPingsOnlyIfWatchdogFencingIsEnabled() {
         for (isForFencing, isPingedWithout) in [(true, false), (false, true)] {
             var world = fenced(by: isForFencing ? WatchdogLease(grace: .seconds(3600)) : nil)
             world.start()
@@ -82,7 +82,7 @@ import Testing
         #expect(world.pings.last == .seconds(60))
     }
 
-    @Test func daemonStalledBeyondItsLeaseDoesNotResumePings() {
+    @Test func watchdogPingsDoNotResumeAfterTheDaemonStallsBeyondTheGracePeriod() {
         var world = fenced(by: WatchdogLease(grace: .seconds(3)))
         world.start()
         world.quorumChanged(true)
@@ -101,7 +101,7 @@ import Testing
         #expect(world.pings == [.seconds(3)])
     }
 
-    @Test func watchdogFencingWaitCoversGracePeriodAndQuorumDeviceTimeouts() {
+    @Test func minimumWaitForWatchdogFencingIsLongerWithAQuorumDevice() {
         let (token, consensus) = (Duration.seconds(1), Duration.milliseconds(1200))
         let plain = WatchdogTimeouts(timeout: .seconds(5), token: token, consensus: consensus, device: nil)
         #expect(plain.shortestSetting == .seconds(10) && plain.shortestWait == .seconds(13))
@@ -145,7 +145,7 @@ import Testing
         #expect(world.pings.count == beginning + 2)
     }
 
-    @Test func excessiveLoadStopsPingsOnlyWhenRecoveryIsWatchdog() {
+    @Test func excessiveLoadStopsWatchdogPingsOnlyIfTheRecoveryKeyIsSetToWatchdog() {
         for (recovery, isPingedAfterwards) in [("watchdog", false), ("none", true)] {
             var world = world([load.key("max"): .string("80"), load.key("recovery"): .string(recovery)])
             world.start()
@@ -178,7 +178,7 @@ import Testing
     @Test(arguments: [
         ("failed", "quit", false), ("disabled", "quit", false), ("failed", "restart", true), ("stopped", "quit", true),
     ])
-    func failedOrDisabledProcessStopsPingsOnlyWhenRecoveryIsQuit(
+    func failedProcessStopsWatchdogPingsOnlyIfItsRecoveryKeyIsSetToQuit(
         state: String, recovery: String, isPingedAfterwards: Bool
     ) {
         var world = world()
@@ -190,7 +190,7 @@ import Testing
         #expect(isPinged(&world) == isPingedAfterwards)
     }
 
-    @Test func processThatStoppedCleanlyOrAwaitsQuorumNeedsNoHeartbeats() {
+    @Test func watchdogPingsContinueWithoutHeartbeatsFromAnInactiveProcess() {
         for change in ["stopped", "waiting for quorum", nil] {
             var world = world()
             world.start()
@@ -202,7 +202,7 @@ import Testing
         }
     }
 
-    @Test func resourcesPresentAtStartupAreWatchedOnlyIfRecoveryIsSet() {
+    @Test func processListedInCmapAtStartupIsSupervisedOnlyIfItHasARecoveryKey() {
         var world = world([
             process + "state": .string("failed"), process + "recovery": .string("quit"),
             process + "last_updated": .uint64(0), "resources.process.8.state": .string("failed"),

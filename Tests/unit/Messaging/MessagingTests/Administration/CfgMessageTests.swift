@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func configVersionIsCheckedOnlyOnFirstJoinWithOtherNodes() {
+    @Test func nodeChecksItsConfigVersionOnlyTheFirstTimeItJoinsAPeer() {
         var versions = ConfigurationVersions(own: 3)
         versions.synchronizationBegan(members: [NodeID(1)])
         var stays = [versions.activate()]
@@ -81,7 +81,7 @@ import Testing
         #expect(result == stays)
     }
 
-    @Test func messagesAreCountedByServiceAndFunction() {
+    @Test func trafficStatisticsCountMessagesPerServiceAndMessageType() {
         var traffic = ServiceTraffic()
         traffic.sent(1, like: CfgMessage.changeKeys(phase: 1).encoded(source: NodeID(1))[...])
         traffic.received(1, like: CmapMessage(version: 1, reason: 0).encoded()[...])
