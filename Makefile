@@ -25,8 +25,9 @@ BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -X
 BIN = .build/release
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
 PYTEST = /usr/bin/python3 -m pytest --verbose --numprocesses $(TEST_JOBS)
-# The files of the integration tests in ONLY. pytest rejects a name that has no file.
-named_tests = $(foreach name,$(ONLY),$(firstword $(wildcard Tests/integration/$(name).sh Tests/integration/test_$(subst -,_,$(name)).py) Tests/integration/$(name)))
+# The files of the integration tests in ONLY: NAME.sh or test_NAME.py.
+named_tests = $(foreach name,$(ONLY),$(or $(wildcard Tests/integration/$(name).sh Tests/integration/test_$(subst -,_,$(name)).py), \
+	$(error There is no test "$(name)" in Tests/integration)))
 seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 # Most Python scripts have no file name extension.
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))

@@ -1,10 +1,10 @@
 """Hosts that boot real systemd, with their networks, BMCs and a client. Lockstep is set up with the commands that a user would type."""
 import os
-import re
 import threading
+import time
 from xml.etree import ElementTree
 
-from harness import bmc, cgroup, wait_until, write_file
+from harness import bmc, cgroup, read_file, wait_until, write_file
 from harness.client import Client
 from harness.network import Network
 from harness.node import Container, Node
@@ -31,6 +31,18 @@ class Host(Container):
         self.bmc, self.is_powered, self.waits_in_firmware = None, False, False
         self._layer, self._shared, self._power = layer, f"{directory}/shared", threading.RLock()
         os.makedirs(self._shared, exist_ok=True)
+        threading.Thread(target=self._watch, daemon=True).start()
+
+    def _watch(self):
+        """Carries out a shutdown, reboot or SysRq reset that the host itself has started."""
+        while True:
+            time.sleep(0.1)
+            with self._power:
+                if self.pid and ((is_reset := read_file(f"{self._shared}/reset.{self.name}")) or not self.is_up()):
+                    restarts = is_reset.endswith(("b", "b\n")) or self.has_rebooted()
+                    self.power_off()
+                    if restarts:
+                        self.power_on()
 
     def power_on(self):
         with self._power:
@@ -98,10 +110,11 @@ class Lab:
             host.wait_for_boot()
 
     def form_cluster(self):
+        """Runs `crm cluster init` on n1, and the `crm cluster join` command that it prints on the others."""
         first, *others = self.hosts
+        join = first.sh("crm cluster init --address 10.77.0.1 --yes")
         for host in others:
-            command = "crm cluster init --address 10.77.0.1 --yes" if host is others[0] else "crm cluster invite"
-            host.sh(re.search(r"crm cluster join \S+", first.sh(command))[0])
+            host.sh(join if host is others[0] else first.sh("crm cluster invite"))
         self.wait_until_online()
 
     def set_up_fencing(self):

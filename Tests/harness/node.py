@@ -65,7 +65,7 @@ class Container(Node):
     """A node with its own file system, host name and process IDs. `pid` is its init process, or None while it is powered off."""
 
     pid = None
-    _background = ()
+    _background, _unshare = (), None
 
     def boot_overlay(self, layer, shared, has_systemd=False):
         """Powers the node on with the host's files, a `Layer` on top, and `shared` mounted at /run/lab.
@@ -81,7 +81,8 @@ class Container(Node):
 
     def _boot(self, words, ready_file):
         self.network.attach(self.name)
-        outer = self.spawn(["unshare", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", *words], self.log).pid
+        self._unshare = self.spawn(["unshare", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", *words], self.log)
+        outer = self._unshare.pid
 
         def init():
             return int(read_file(f"/proc/{outer}/task/{outer}/children") or 0)
@@ -96,6 +97,10 @@ class Container(Node):
 
     def is_up(self):
         return os.path.exists(f"/proc/{self.pid}")
+
+    def has_rebooted(self):
+        """Returns whether the container has ended because it called reboot(2) to restart, which sends SIGHUP to its init process."""
+        return not self.is_up() and self._unshare.wait() == -signal.SIGHUP
 
     def power_off(self):
         """Kills the init process, which takes all others with it, and removes the node from the network."""

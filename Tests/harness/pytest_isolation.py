@@ -8,16 +8,36 @@ import json
 import os
 import re
 import shutil
+import signal
+import tempfile
 import time
 from pathlib import Path
 
 import pytest
+import pytest_timeout
 from _pytest.runner import runtestprotocol  # pytest has no public way to run a test without reporting it.
 
 from harness import REPOSITORY, read_file
 from harness.sandbox import run_in_sandbox
 
-LOGS = Path(REPOSITORY, ".build/test-logs")
+# Other users cannot write to root's directory.
+LOGS = Path(os.environ.get("LOCKSTEP_TEST_LOGS") or (
+    f"{REPOSITORY}/.build/test-logs" if os.geteuid() == 0 else f"{tempfile.gettempdir()}/lockstep-test-logs-{os.geteuid()}"))
+# The seconds that a test gets after its timeout to report where it was, and to save its logs.
+GRACE_PERIOD = 60
+
+
+def pytest_configure():
+    # End as on Ctrl-C, so that the sandboxes' cgroups are removed. An xdist worker sometimes runs in a thread that cannot set handlers.
+    with contextlib.suppress(ValueError):
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_timeout_set_timer(item, settings):
+    """Leaves the timer to the sandbox, where a timeout can show what the test was doing."""
+    item.timeout_settings = settings
+    return os.geteuid() == 0 or None
 
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True, specname="pytest_runtest_protocol")
@@ -32,7 +52,8 @@ def pytest_wait_for_lane(item):
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item):
     item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
-    item.log_directory = LOGS / re.sub(r"[^\w.-]+", "-", item.name).strip("-")
+    name = item.name if item.name == item.path.stem else f"{item.path.stem}.{item.name}"
+    item.log_directory = LOGS / re.sub(r"[^\w.-]+", "-", name).strip("-")
     shutil.rmtree(item.log_directory, ignore_errors=True)
     item.log_directory.mkdir()
     reports = _run_isolated(item) if os.geteuid() == 0 else runtestprotocol(item, log=False)
@@ -54,19 +75,22 @@ def pytest_runtest_setup(item):
 
 
 def _run_isolated(item):
-    """Returns the test's reports, or that of a failure if it timed out or its process died."""
+    """Returns the test's reports, or that of a failure if its process died or had to be killed."""
     config, file, begin = item.config, item.log_directory / "reports.json", time.monotonic()
+    timeout = getattr(item, "timeout_settings", None)
 
     def work():
+        if timeout:
+            pytest_timeout.pytest_timeout_set_timer(item, timeout)
         reports = runtestprotocol(item, log=False)
         file.write_text(json.dumps([config.hook.pytest_report_to_serializable(config=config, report=report) for report in reports]))
 
-    try:
-        problem = f"the test's process exited with status {run_in_sandbox(work, allows_reboot=True, tmp=item.log_directory / 'tmp')}"
-    except pytest.fail.Exception as timeout:
-        problem = str(timeout)
+    status = run_in_sandbox(work, allows_reboot=True, tmp=item.log_directory / "tmp", limit=timeout and timeout.timeout + GRACE_PERIOD)
     with contextlib.suppress(FileNotFoundError):
         return [_restore(config, report) for report in json.loads(file.read_text())]
+    # Otherwise, what the test has printed would be reported for the next one.
+    output = "".join(config.pluginmanager.get_plugin("capturemanager").read_global_capture())
+    problem = f"The test's process exited with status {status}.\n{output}"
     return [pytest.TestReport(item.nodeid, item.location, {}, outcome, text, when, duration=duration)
             for when, outcome, text, duration in (("call", "failed", problem, time.monotonic() - begin), ("teardown", "passed", None, 0))]
 

@@ -44,11 +44,22 @@ def pytest_xdist_make_scheduler(config, log):
     return OneAtATime(config, log)
 
 
-@pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport():
-    report = (yield).get_result()
+def _fail_if_skipped_in_ci(report):
     if report.skipped and os.environ.get("CI") and not hasattr(report, "wasxfail"):
         report.outcome, report.longrepr = "failed", f"CI must not skip a test. {report.longrepr[2]}"
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport():
+    _fail_if_skipped_in_ci((yield).get_result())
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_make_collect_report(collector):
+    report = (yield).get_result()
+    _fail_if_skipped_in_ci(report)
+    if report.passed and not report.result and isinstance(collector, pytest.Module):
+        report.outcome, report.longrepr = "failed", "This file contains no test. The name of a test must begin with test_."
 
 
 def pytest_report_teststatus(report):

@@ -17,10 +17,11 @@ CAP_SYS_BOOT, CAP_SYS_TIME = 22, 25
 HOST_NETWORK = "/run/host-network"
 
 
-def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None):
+def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
     """Calls `work()` in a process with its own network, mounts and process IDs, and returns its result as an exit status.
 
     The directory `tmpfs` is backed by memory. With `allows_reboot`, containers may call reboot(2), which only ends the container.
+    After `limit` seconds, everything in the sandbox is killed, and the status is 124.
 
     With `tmp`, the sandbox stands in for a whole host: that directory is its /tmp, and it also has its own /dev/shm, cgroups and loopback.
     """
@@ -29,8 +30,8 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None):
 
     def begin():
         os.setsid()
-        # These may have been ignored, for example by nohup.
-        for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):
+        # These may have been ignored or caught, for example by nohup or pytest.
+        for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM):
             signal.signal(number, signal.SIG_DFL)
         _protect_host(allows_reboot)
         if tmpfs:
@@ -45,7 +46,7 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None):
     guard = os.fork()
     if guard == 0:
         # unshare(2) cannot be undone, so a child calls it.
-        os._exit(_dying_with_parent(lambda: _enter(begin)))
+        os._exit(_dying_with_parent(lambda: _enter(begin, limit)))
     try:
         return os.waitstatus_to_exitcode(os.waitpid(guard, 0)[1])
     except BaseException:
@@ -70,12 +71,12 @@ def _dying_with_parent(work):
         sys.stdout.flush()
 
 
-def _enter(work):
+def _enter(work, limit):
     guard = freeze_guard.start()
     _unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWNET)
     init = os.fork()
     if init == 0:
-        os._exit(_dying_with_parent(lambda: _act_as_init(work)))
+        os._exit(_dying_with_parent(lambda: _act_as_init(work, limit)))
     guard.close()
     return os.waitstatus_to_exitcode(os.waitpid(init, 0)[1]) & 0xFF
 
@@ -85,11 +86,13 @@ def _unshare(flags):
         raise OSError(ctypes.get_errno(), "cannot create namespaces")
 
 
-def _act_as_init(work):
+def _act_as_init(work, limit):
     """Reaps orphans until the work is done. When this process exits, the kernel kills all others in the PID namespace."""
     worker = os.fork()
     if worker == 0:
         os._exit(_dying_with_parent(work))
+    signal.signal(signal.SIGALRM, lambda *_: os._exit(124))
+    signal.setitimer(signal.ITIMER_REAL, limit or 0)
     while True:
         child, status = os.wait()
         if child == worker:

@@ -21,9 +21,12 @@ package final class HTTPReader<Start: Sendable & Equatable> {
     private var unread: ArraySlice<UInt8> = []
     /// The number of bytes decoded since the last part that were not part of the body.
     private var framingBytes = 0
-    private var lastPieceSize = 0
+    /// The number of lines in the current message that are not part of the body.
+    private var framingLines = 0
     private var bodyBytes = 0
     private var contentLength: Int?
+    /// `nil` unless a chunked body is being read.
+    private var chunks: ChunkBoundaries?
     /// Whether closing the connection has completed a message whose end `next()` has not returned yet.
     private var endedByClosing = false
 
@@ -33,6 +36,9 @@ package final class HTTPReader<Start: Sendable & Equatable> {
 
     /// Creates a reader for requests.
     ///
+    /// A line costs the decoder far more than a byte of the body. A request may therefore have only 1,000 header lines,
+    /// or half as many chunks, plus one chunk for every 64 bytes of its body.
+    ///
     /// - Parameters:
     ///   - headLimit: the maximum size in bytes of the start line and header fields, of the text between two chunks,
     ///     and of the trailer.
@@ -41,7 +47,7 @@ package final class HTTPReader<Start: Sendable & Equatable> {
         self.init(headLimit: headLimit, bodyLimit: bodyLimit, makeDecoder: MessageDecoder.forRequest)
     }
 
-    /// Creates a reader for responses, with the same limits. It skips interim responses such as `100 Continue`, and
+    /// Creates a reader for responses, with the same size limits. It skips interim responses such as `100 Continue`, and
     /// cannot read the response to a HEAD request.
     package convenience init(headLimit: Int = 128 << 10, bodyLimit: Int = .max) where Start == StatusLine {
         self.init(headLimit: headLimit, bodyLimit: bodyLimit, makeDecoder: MessageDecoder.forResponse)
@@ -77,17 +83,22 @@ package final class HTTPReader<Start: Sendable & Equatable> {
             try checkFramingLimit()
             guard !unread.isEmpty else { return nil }
             let piece = takePiece()
-            (framingBytes, lastPieceSize) = (framingBytes + piece.count, piece.count)
+            framingBytes += piece.count
             if decoder == nil { decoder = makeDecoder() }
             decoder?.write(piece)
         }
     }
 
-    /// Takes the rest of a body of known length, or else one line. A piece therefore never reaches into the next message,
-    /// and the limits do not depend on how the bytes arrived.
+    /// Takes the rest of a chunk or of a body of known length, or else one line. A piece therefore never reaches into the
+    /// next message, and the limits do not depend on how the bytes arrived.
     private func takePiece() -> ArraySlice<UInt8> {
-        var piece = unread.prefix(contentLength.map { max($0 - bodyBytes, 1) } ?? headLimit - framingBytes + 1)
-        if contentLength == nil, let end = piece.firstIndex(of: UInt8(ascii: "\n")) { piece = piece[...end] }
+        let bodySize = contentLength.map { max($0 - bodyBytes, 1) } ?? chunks?.remainingData
+        var piece = unread.prefix(bodySize ?? headLimit - framingBytes + 1)
+        if bodySize == nil, let end = piece.firstIndex(of: UInt8(ascii: "\n")) {
+            piece = piece[...end]
+            framingLines += 1
+        }
+        chunks?.advance(past: piece)
         unread = unread[piece.endIndex...]
         return piece
     }
@@ -97,12 +108,13 @@ package final class HTTPReader<Start: Sendable & Equatable> {
         case .head(let head):
             try checkFramingLimit()
             (framingBytes, contentLength) = (0, head.contentLength)
+            chunks = head.values("transfer-encoding").isEmpty ? nil : ChunkBoundaries()
         case .body(let bytes):
-            // A piece begins with its body bytes, so the rest of it counts toward the next chunk.
-            (framingBytes, bodyBytes) = (lastPieceSize - bytes.count, bodyBytes + bytes.count)
+            (framingBytes, bodyBytes) = (0, bodyBytes + bytes.count)
         case .end:
             try checkFramingLimit()
-            (decoder, framingBytes, bodyBytes, contentLength) = (nil, 0, 0, nil)
+            (decoder, contentLength, chunks) = (nil, nil, nil)
+            (framingBytes, framingLines, bodyBytes) = (0, 0, 0)
         }
         guard contentLength ?? bodyBytes <= bodyLimit else {
             throw HTTPFailure(413, "the body has more than \(bodyLimit) bytes")
@@ -112,6 +124,11 @@ package final class HTTPReader<Start: Sendable & Equatable> {
     private func checkFramingLimit() throws(HTTPFailure) {
         guard framingBytes <= headLimit else {
             throw HTTPFailure(431, "the header section has more than \(headLimit) bytes")
+        }
+        // A response may be an endless stream of small events.
+        guard Start.self != RequestLine.self || framingLines <= 1000 + bodyBytes / 32 else {
+            throw HTTPFailure(
+                431, "the request has too many header fields or small chunks; send Content-Length instead")
         }
     }
 }

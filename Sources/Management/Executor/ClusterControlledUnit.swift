@@ -23,7 +23,10 @@ enum ClusterControlledUnit {
             if [ -e "$directory/50-lockstep.conf" ]; then
                 rm -f "$directory/50-lockstep.conf"; rmdir "$directory" 2>/dev/null; "$program" daemon-reload
             fi
-            exec "$program" --no-pager stop "$0"
+            "$program" --no-pager stop "$0" && exit
+            status=$?
+            # systemd also refuses to stop some units that are not running, such as devices.
+            [ "$("$program" show -p ActiveState --value "$0")/$("$program" show -p Job --value "$0")" = inactive/ ] || exit $status
             """
 
     /// The exit status of systemctl and of these scripts for a unit that does not exist, and so cannot be active.
@@ -38,7 +41,12 @@ enum ClusterControlledUnit {
     private static let find = """
         directory=/run/systemd/system/$0.d
         [ -d /run/systemd/system ] || { echo "systemd is not running on this node" >&2; exit \(noSuchUnit); }
-        case ${0%.*} in *@) echo "$0 is a template; add an instance name after the @" >&2; exit \(noSuchUnit) ;; esac
+        case ${0%.*} in
+        @*) echo "$0 is not a valid unit name" >&2; exit \(noSuchUnit) ;;
+        *@*@) ;;
+        *@) echo "$0 is a template; add an instance name after the @" >&2; exit \(noSuchUnit) ;;
+        esac
+        [ ${#0} -le 255 ] || { echo "the unit name has more than 255 characters" >&2; exit \(noSuchUnit); }
         for program; do [ ! -x "$program" ] || break; done
         [ -x "$program" ] || { echo "systemctl not found" >&2; exit 1; }
 

@@ -102,6 +102,12 @@ let manualCommand = Command("__man", "Print a manual page", words: [.anything]) 
         throw CommandFailure.usage("__man \(name): expected the program's help text on standard input")
     }
     var page = ManualPage(name, summary)
+    if let start = lines.firstIndex(where: { $0.hasPrefix("USAGE: ") }) {
+        let usage = lines[start...].prefix { !$0.isEmpty }
+        lines.removeSubrange(usage.indices)
+        page.section("Synopsis")
+        page.example(usage.map { trimmed(String($0.trimmingPrefix("USAGE: "))) })
+    }
     page.section("Description")
     page.help(lines)
     page.section("See also")

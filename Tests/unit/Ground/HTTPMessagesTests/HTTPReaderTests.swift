@@ -93,6 +93,15 @@ private let examples = [
     }
 
     /// `curl --http2` and Java's client make such an offer, and continue with HTTP/1.1 if the server ignores it.
+    @Test(arguments: [(1, false), (64, true), (5000, true)])
+    func requestWithThousandsOfChunksIsRejectedIfTheyAreTiny(size: Int, isAccepted: Bool) {
+        let data = String(repeating: "\n", count: size)
+        let chunks = String(repeating: "\(String(size, radix: 16))\r\n\(data)\r\n", count: 2000)
+        let text = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n\(chunks)0\r\n\r\n"
+        let found = read(Array(text.utf8), with: HTTPReader<RequestLine>(), piece: 65536)
+        #expect(found.last?.utf8.count == (isAccepted ? 2000 * size : "431".count))
+    }
+
     @Test func readerKeepsParsingRequestsAfterAnUpgradeHeader() {
         let offer = "POST /a HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 2\r\n\r\n{}"
         #expect(read(Array((offer + offer).utf8)).filter { !$0.hasPrefix("HTTPHead") } == ["{}", "{}"])

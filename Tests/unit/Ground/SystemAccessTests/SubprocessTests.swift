@@ -55,7 +55,7 @@ private func output(of child: Subprocess, includingErrors: Bool = false) throws 
     }
 
     @Test(arguments: [Subprocess.Mode.attached, .detached, .supervised, .isolated])
-    func spawnModeDeterminesWhatTheChildProcessInherits(mode: Subprocess.Mode) throws {
+    func childInheritsSignalMaskAndSessionOnlyInTheModesThatAllowIt(mode: Subprocess.Mode) throws {
         let leaked = fcntl(STDERR_FILENO, F_DUPFD, 100)
         defer { close(leaked) }
         var (blocked, before) = (sigset_t(), sigset_t())
