@@ -117,7 +117,7 @@ previous-release:
 # Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
 test-low-priority:
 	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
-	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate fuzz
+	@nice $(MAKE) --no-print-directory unit simulate fuzz
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests

@@ -1,4 +1,5 @@
 /* A member of a process group, on libcpg: sends numbered messages of the sizes it is given and prints what it sees.
+ * It starts once a second member has joined, and ends when the messages of both have arrived, or after SECONDS.
  *
  *   cpg-peer GROUP SECONDS [SIZE ...]
  */
@@ -12,6 +13,7 @@
 
 static uint32_t order = 17;
 static int count;
+static int has_peer;
 
 static uint32_t sum(const unsigned char *bytes, size_t length, uint32_t start) {
     for (size_t index = 0; index < length; index++) start = start * 31 + bytes[index];
@@ -30,6 +32,7 @@ static void delivered(cpg_handle_t handle, const struct cpg_name *group, uint32_
 static void changed(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members, size_t member_count,
                     const struct cpg_address *left, size_t left_count, const struct cpg_address *joined, size_t joined_count) {
     (void)handle, (void)group, (void)joined, (void)joined_count;
+    has_peer |= member_count > 1;
     printf("members:");
     for (size_t index = 0; index < member_count; index++) printf(" %u", members[index].nodeid);
     for (size_t index = 0; index < left_count; index++) printf(" left:%u/%u", left[index].nodeid, left[index].reason);
@@ -51,13 +54,13 @@ int main(int argc, char **argv) {
     struct cpg_name group = {.length = strlen(argv[1])};
     memcpy(group.value, argv[1], group.length);
     if (cpg_join(handle, &group) != CS_OK) return 70;
-    double end = now() + atof(argv[2]), send = now() + 1;
+    double end = now() + atof(argv[2]);
     int next = 3, rounds = 0;
     cs_error_t result = CS_OK;
     while (now() < end) {
         rounds++;
         cpg_dispatch(handle, CS_DISPATCH_ALL);
-        if (next < argc && now() >= send) {
+        if (next < argc && has_peer) {
             size_t size = strtoul(argv[next], NULL, 10);
             unsigned char *bytes = malloc(size + 1);
             for (size_t index = 0; index < size; index++) bytes[index] = (unsigned char)(index * 7 + size);
@@ -65,6 +68,8 @@ int main(int argc, char **argv) {
             if ((result = cpg_mcast_joined(handle, CPG_TYPE_AGREED, &piece, 1)) == CS_OK) next++;
             free(bytes);
         }
+        /* Stay for another second, in which a duplicate would arrive. */
+        if (count == 2 * (argc - 3) && end > now() + 1) end = now() + 1;
         usleep(1000);
     }
     if (next < argc) printf("sent only %d of %d messages in %d rounds; last result %d\n", next - 3, argc - 3, rounds, result);

@@ -102,8 +102,8 @@ form() {
 exchange() {
     local first=$1 second=$2
     shift 2
-    inside "$first" "$scratch/cpg-peer" group 5 "$@" >"$scratch/first.out" &
-    inside "$second" "$scratch/cpg-peer" group 5 "$@" >"$scratch/second.out" &
+    inside "$first" "$scratch/cpg-peer" group 60 "$@" >"$scratch/first.out" &
+    inside "$second" "$scratch/cpg-peer" group 60 "$@" >"$scratch/second.out" &
     wait
     [ "$(tail -n 1 "$scratch/first.out")" = "$(tail -n 1 "$scratch/second.out")" ] ||
         fail "different deliveries: $(cat "$scratch/first.out") / $(cat "$scratch/second.out")"
@@ -167,7 +167,9 @@ sleep 1.5
 ip -n "$(namespace_of n3)" link set eth0 up
 [ "$(ring_of n3)" = "$before" ] || fail "the loss of one of two links ended ring $before"
 end_all
-form "1+2, corosync represents, aes128/sha256" 1 n3 "n1 n2" "crypto_cipher: aes128" "crypto_hash: sha256"
+# With the default settings, Corosync takes a link down after two lost pings, which the packet loss below would cause now and then.
+form "1+2, corosync represents, aes128/sha256" 1 n3 "n1 n2" "crypto_cipher: aes128" "crypto_hash: sha256" \
+    "interface.linknumber: 0" "interface.knet_ping_interval: 200" "interface.knet_ping_timeout: 3000"
 exchange n1 n2 10 300 5000 70000 300000 900000 1
 # Only small messages: Corosync resends a whole 64 KB frame when one of its packets is lost, so large ones rarely arrive.
 clusterctl packet-loss 5

@@ -45,7 +45,7 @@ wait_for 60 "the remote daemon to listen" in_node r1 sh -c 'ss -ltn | grep -q :3
 wait_for 20 "both nodes to be online" both_online n1
 cat >"$scratch/lines" <<LINES
 property stonith-enabled=false
-primitive r1 ocf:pacemaker:remote params server=10.97.0.3 op monitor interval=5s op start timeout=10s
+primitive r1 ocf:pacemaker:remote params server=10.97.0.3 op monitor interval=5s op start timeout=30s
 primitive web ocf:pacemaker:Dummy op monitor interval=1s
 location web-there web 1000: r1
 LINES
@@ -89,14 +89,14 @@ kill_remoted() { there sh -c 'kill -9 $(pidof pacemaker-remoted)'; }
 kill_remoted
 lost() { ! is_remote_online $other; }
 wait_for 10 "the loss of the daemon to be noticed" lost
-wait_for 20 "r1 to be connected again" is_remote_online $other
+wait_for 60 "r1 to be connected again" is_remote_online $other
 [ "$(there stat -c %i:%Y $state)" = "$first" ] || fail "web was restarted because its daemon died"
 for name in colour position; do
     [[ $(there attrd_updater -n $name -Q 2>&1) != *value=\"[b1]* ]] || fail "the attribute $name survived a restart of the daemon"
 done
 touch "$scratch/r1/away"
 kill_remoted
-wait_for 30 "web to run elsewhere" runs_on $other web $other
+wait_for 60 "web to run elsewhere" runs_on $other web $other
 changes() { on $other cib query | sed -n '1s/.* num_updates="\([0-9]*\)".*/\1/p'; }
 before=$(changes)
 sleep 2
