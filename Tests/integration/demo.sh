@@ -1,5 +1,6 @@
 #!/bin/bash
 # The demo completes without privileges, reports the downtime, and leaves nothing behind.
+# pytest: serial
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

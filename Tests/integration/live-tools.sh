@@ -1,5 +1,6 @@
 #!/bin/bash
 # What the tools report about a running pair: node queries in XML, a closed terminal, a real fencing and a blocked shutdown.
+# pytest: serial
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need /usr/lib/ocf/resource.d/heartbeat/Dummy /usr/sbin/attrd_updater python3
