@@ -1,5 +1,6 @@
 package import Agents
 package import ClusterTypes
+internal import Invariants
 internal import XMLTree
 
 /// Schedules resource operations on one node. It runs one operation at a time per resource, repeats recurring monitors,
@@ -317,9 +318,9 @@ extension OperationExecutor {
     package func checkInvariants() {
         for (resource, queue) in resources {
             let running = queue.operations.filter { $0.running != nil }
-            precondition(running.count <= 1, "\(running.count) operations of \(resource) are running at once")
+            invariant(running.count <= 1, "\(running.count) operations of \(resource) are running at once")
             for operation in queue.operations where operation.isCancelled {
-                precondition(operation.running != nil, "\(operation.request.key) was cancelled but not removed")
+                invariant(operation.running != nil, "\(operation.request.key) was cancelled but not removed")
             }
         }
     }

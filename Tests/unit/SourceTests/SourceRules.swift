@@ -13,7 +13,7 @@ import Testing
         "TransitionGraph",
     ]
     static let allowedInCores: Set<String> = cores.union([
-        "CJansson", "DequeModule", "HeapModule", "RegularExpressions", "XMLTree",
+        "CJansson", "DequeModule", "HeapModule", "Invariants", "RegularExpressions", "XMLTree",
     ])
 
     /// The layers under `Sources/`, each with the lower layers that it may import.
