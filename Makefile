@@ -33,8 +33,8 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
-	test-clean test-machines test-recorded test-low-priority previous-release lint unit \
-	simulate fuzz integration try chaos compare-scenarios bench reference install uninstall package docs clean
+	long-operator test-clean test-machines test-recorded test-low-priority previous-release lint unit \
+	simulate fuzz integration try chaos operate compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -70,7 +70,7 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority
 	@echo "make test: nothing failed"
 
-PARTS ?= simulator checkers integration chaos
+PARTS ?= simulator checkers integration chaos operator
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
@@ -96,6 +96,9 @@ long-chaos:
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@for nodes in 2 3 5; do Tests/chaos/run --scenario overload --nodes $$nodes --times 10 || exit; done
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
+
+long-operator:
+	@$(MAKE) --no-print-directory operate MINUTES=15
 
 test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
 	@tools/packages machines
@@ -167,6 +170,14 @@ try: check-compiler ## make a debug build, and run the integration tests in ONLY
 chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=, SEED=, ONLY=KIND,...
 	@tools/packages test
 	@Tests/chaos/run --minutes $(MINUTES) $(if $(NODES),--nodes $(NODES)) $(if $(SEED),--seed $(SEED)) $(if $(ONLY),--only $(ONLY))
+
+FENCING ?= device witness watchdog
+operate: programs ## let a random operator work on real clusters for MINUTES (5); also FENCING=, SEED=
+	@tools/packages test
+	@$(MAKE) --no-print-directory --jobs 3 --keep-going --output-sync=target $(FENCING:%=operate-%)
+
+operate-%:
+	@Tests/chaos/operate --fencing $* --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
 
 compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and show the differences; ONLY=NAME
 	@tools/packages test

@@ -10,10 +10,16 @@ PASSED, FAILED, FLAKY = 0, 1, 2
 
 def report(trial, command):
     """Prints the violations, and returns PASSED, FLAKY or FAILED."""
-    violations = sorted(trial.violations.entries, key=lambda violation: violation.doubt is not None)
-    if not violations:
+    if not trial.violations.entries:
         return PASSED
-    timeline, told = trial.cluster.timeline, -SECONDS
+    for name, machine in trial.cluster.machines.items():
+        shutil.copytree(machine.disk.mount_point, f"{trial.cluster.workspace.directory}/{name}/state", dirs_exist_ok=True, symlinks=True)
+    return print_violations(trial.violations.entries, trial.cluster.timeline, trial.cluster.workspace.directory, command)
+
+
+def print_violations(violations, timeline, directory, command):
+    """Returns FLAKY or FAILED. `directory` is where the reader finds the logs, and `command` repeats the run."""
+    violations, told = sorted(violations, key=lambda violation: violation.doubt is not None), -SECONDS
     for violation in violations[:MOST]:
         second = violation.moment - timeline.began
         verdict = f"flaky: ({violation.doubt})" if violation.doubt else "VIOLATION"
@@ -23,11 +29,9 @@ def report(trial, command):
             told = second
     if len(violations) > MOST:
         print(f"and {len(violations) - MOST} more")
-    for name, machine in trial.cluster.machines.items():
-        shutil.copytree(machine.disk.mount_point, f"{trial.cluster.workspace.directory}/{name}/state", dirs_exist_ok=True, symlinks=True)
-    with open(f"{trial.cluster.workspace.directory}/violations", "w", encoding="utf-8") as file:
+    with open(f"{timeline.directory}/violations", "w", encoding="utf-8") as file:
         file.writelines(f"{violation.text}\n" for violation in violations)
-    print(f"Logs are in {trial.cluster.workspace.directory}. To repeat this run: {command}", flush=True)
+    print(f"Logs are in {directory}. To repeat this run: {command}", flush=True)
     return FLAKY if all(violation.doubt for violation in violations) else FAILED
 
 
@@ -40,7 +44,7 @@ def matters(entry, violation):
     return who != "agents" or words[0] in ("FENCE", "VIOLATION") or words[-1] == "failed" or words[1] in violation.split()
 
 
-def print_timeline(entries):
+def print_timeline(entries, limit=LINES):
     """Prints one line per event. An event that several nodes log within half a second is printed once, with all their names."""
     lines = []
     for moment, who, text in entries:
@@ -49,5 +53,5 @@ def print_timeline(entries):
             lines.append((moment, [who], text))
         elif who not in same[1]:
             same[1].append(who)
-    for moment, nodes, text in lines[-LINES:]:
+    for moment, nodes, text in lines[-limit:]:
         print(f"  {moment:8.2f}  {' '.join(sorted(nodes)):<14}  {text}"[:WIDTH])

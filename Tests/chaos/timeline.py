@@ -7,7 +7,7 @@ import time
 # The log events that explain what the cluster did. There are hundreds of others.
 NOTABLE = re.compile(
     r"event (node-|ring-formed|quorum-changed|controller-changed|fencing-|resource-failed|scheduling-failed)|(warning|error): ")
-PREFIX = re.compile(r"^\S+ lockstepd\[\d+\] (info: event )?")
+PREFIX = re.compile(r"^(\S+ ){1,2}lockstepd\[\d+\] (info: event )?")
 
 
 class Timeline:

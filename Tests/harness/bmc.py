@@ -1,4 +1,5 @@
 """An emulated BMC for Debian's unmodified fence_ipmilan. OpenIPMI's ipmi_sim speaks the protocol, and passes power commands to this process."""
+import contextlib
 import socket
 import subprocess
 import threading
@@ -19,7 +20,7 @@ class BMC:
 
     def __init__(self, machine, address, bridge, on_command=lambda command: None):
         self.address, self.commands, self.off_delay = address, [], 0
-        self._machine, self._on_command, path = machine, on_command, f"{machine.directory}/bmc"
+        self._machine, self.on_command, path = machine, on_command, f"{machine.directory}/bmc"
         run("ip", "address", "add", f"{address}/24", "dev", bridge)
         write_file(f"{path}/control", f'echo "$*" | socat -t 60 - UNIX-CONNECT:{path}/socket\n')
         write_file(f"{path}/lan.conf", "\n".join([
@@ -30,6 +31,15 @@ class BMC:
         threading.Thread(target=self._serve, args=[socket.create_server(f"{path}/socket", family=socket.AF_UNIX)], daemon=True).start()
         subprocess.Popen(["ipmi_sim", "-n", "-p", "-c", "lan.conf", "-f", "commands", "-s", "."], cwd=path, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
 
+    @contextlib.contextmanager
+    def unreachable(self):
+        """Drops the BMC's replies for the duration of a `with` block."""
+        run("ip", "rule", "add", "from", self.address, "blackhole")
+        try:
+            yield
+        finally:
+            run("ip", "rule", "delete", "from", self.address, "blackhole")
+
     def _serve(self, listener):
         while True:
             with listener.accept()[0] as connection:
@@ -38,7 +48,7 @@ class BMC:
                     connection.send(b"power:%d\n" % self._machine.is_powered)
                 elif command := {"set power 0": "off", "set power 1": "on"}.get(request):
                     self.commands.append(command)
-                    self._on_command(command)
+                    self.on_command(command)
                     self._switch(command)
 
     def _switch(self, command):

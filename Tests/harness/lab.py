@@ -1,5 +1,6 @@
 """Hosts that boot real systemd, with their networks, BMCs and a client. Lockstep is set up with the commands that a user would type."""
 import os
+import shutil
 import threading
 import time
 from xml.etree import ElementTree
@@ -67,6 +68,19 @@ class Host(Container):
             super().power_off()
             self.is_powered = False
 
+    def reset(self):
+        with self._power:
+            self.power_off()
+            self.power_on()
+
+    def reinstall(self):
+        """Powers the host off, discards everything that it has written to its disk, and powers it on."""
+        with self._power:
+            self.power_off()
+            for place in ("usr", "etc", "var"):
+                shutil.rmtree(f"{self.directory}/{place}")
+            self.power_on()
+
     def wait_for_boot(self):
         eventually(lambda: self.run("systemctl", "is-system-running", "--wait").stdout.strip() in ("running", "degraded"), f"{self.name} to boot")
 
@@ -94,19 +108,24 @@ class Host(Container):
 
 
 class Lab:
-    """The hosts n1, n2, and so on, which have Lockstep installed and are powered on, but do not form a cluster yet."""
+    """The hosts n1, n2, and so on, which have Lockstep installed and are powered on, but do not form a cluster yet.
 
-    def __init__(self, directory, layer, count):
-        numbers = {f"n{number}": number for number in range(1, count + 1)}
+    `outsiders` names further hosts, which get the next addresses and are not meant to be nodes. The directory `shared` is /run/lab on all.
+    """
+
+    def __init__(self, directory, layer, count, outsiders=()):
+        self.shared = f"{directory}/shared"
+        numbers = {name: number for number, name in enumerate([*(f"n{number}" for number in range(1, count + 1)), *outsiders], 1)}
         self.network = Network("lab", numbers | {"client": 100}, [f"10.77.{link}" for link in (CLUSTER, CLIENTS, MANAGEMENT)])
         self.network.create()
         for link in (CLUSTER, MANAGEMENT):
             self.network.set_cable("client", False, link)
         self._client = Node("client", f"{directory}/client", self.network)
-        self.hosts = [Host(name, directory, self.network, layer) for name in numbers]
-        for host in self.hosts:
+        machines = [Host(name, directory, self.network, layer) for name in numbers]
+        self.hosts, self.outsiders = machines[:count], machines[count:]
+        for host in machines:
             host.power_on()
-        for host in self.hosts:
+        for host in machines:
             host.wait_for_boot()
 
     def form_cluster(self):
@@ -119,10 +138,14 @@ class Lab:
 
     def set_up_fencing(self):
         """Gives each host a BMC, and runs `crm fencing setup` with fence_ipmilan."""
+        self.hosts[0].sh(f"crm {self.add_bmcs()}")
+
+    def add_bmcs(self):
+        """Gives each host a BMC, and returns the arguments of the `crm` command that makes the cluster use them."""
         for host in self.hosts:
             host.bmc = bmc.BMC(host, f"10.77.{MANAGEMENT}.{200 + self.network.hosts[host.name]}", self.network.bridge(MANAGEMENT))
         addresses = " ".join(f"{host.name}:ip={host.bmc.address}" for host in self.hosts)
-        self.hosts[0].sh(f"crm fencing setup fence_ipmilan {bmc.PARAMETERS} {addresses} --yes")
+        return f"fencing setup fence_ipmilan {bmc.PARAMETERS} {addresses} --yes"
 
     def configure(self, statements):
         """Adds statements in crm syntax despite any warnings, and waits until the cluster has acted on them."""

@@ -1,0 +1,120 @@
+"""The faults that happen while the operator works. Each ends by itself, at the end of the round at the latest."""
+import contextlib
+import signal
+import time
+
+from harness import read_file
+from harness.lab import CLIENTS, CLUSTER
+from harness.network import both_ways
+from harness.node import send_signal
+from operating.steps import DURATIONS, FREQUENT, USUAL, fault
+
+
+def victim(step):
+    """Returns the host to hit. Two faults in three wait for an agent to begin a start or a stop, and then hit its host."""
+    since, anyone, action = time.monotonic(), step.rng.choice(step.installation.hosts), step.rng.choice([None, " start", " stop"])
+    while action and not step.wait(0.2) and time.monotonic() < since + 15:
+        for _, text in step.installation.truth.log(since):
+            if text.endswith(action):
+                return next(host for host in step.installation.hosts if host.name == text.split()[0])
+    return anyone
+
+
+def last(step, what):
+    seconds = step.rng.choice(DURATIONS)
+    step.note(f"{what} for {seconds} s")
+    step.wait(seconds)
+    step.note(f"over: {what}")
+
+
+def daemons(host):
+    """The scheduler's process has the same name, but is a child of the daemon."""
+    return [pid for pid in host.pids() if read_file(f"/proc/{pid}/comm") == "lockstepd\n" and f"\nPPid:\t{host.pid}\n" in read_file(f"/proc/{pid}/status")]
+
+
+@fault("power-loss")
+def power_loss(step):
+    hosts = [victim(step)] if step.rng.random() < 0.85 else step.installation.hosts
+    for host in hosts:
+        host.power_off()
+    last(step, f"no power at {' '.join(host.name for host in hosts)}")
+    for host in hosts:
+        host.power_on()
+
+
+@fault("daemon-crash", FREQUENT)
+def daemon_crash(step):
+    host = victim(step)
+    step.note(f"SIGKILL for the daemon of {host.name}")
+    send_signal(daemons(host), signal.SIGKILL)
+
+
+@fault("signal")
+def other_signal(step):
+    host, number = victim(step), step.rng.choice([signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
+    step.note(f"{number.name} for the daemon of {host.name}")
+    send_signal(daemons(host), number)
+
+
+@fault("reboot")
+def reboot(step):
+    step.installation.type(victim(step), "systemctl start --no-block reboot.target")
+
+
+@fault("service-crash")
+def service_crash(step):
+    step.installation.type(step.target, step.fill("fuser --silent --kill /run/{PRIMITIVE|db.promoted}.pid"))
+
+
+@fault("daemon-pause")
+def daemon_pause(step):
+    pids = daemons(host := victim(step))
+    send_signal(pids, signal.SIGSTOP)
+    last(step, f"the daemon of {host.name} is paused")
+    send_signal(pids, signal.SIGCONT)
+
+
+@fault("host-pause")
+def host_pause(step):
+    """The watchdog keeps running. One that is paused with its host guarantees nothing; see docs/how-to/witness.md."""
+    def freeze(value):
+        with contextlib.suppress(OSError), open(f"{host.group.path}/system.slice/cgroup.freeze", "w", encoding="ascii") as file:
+            file.write(value)
+
+    host = victim(step)
+    freeze("1")
+    last(step, f"all services of {host.name} are paused")
+    freeze("0")
+
+
+@fault("partition", FREQUENT)
+def partition(step):
+    """Cuts a host off from the other nodes. Half of the time, the witness or the fence devices are behind the same switch."""
+    installation, host, is_total = step.installation, victim(step), step.rng.random() < 0.5
+    others = [other.name for other in installation.hosts + installation.lab.outsiders * is_total if other is not host]
+    with contextlib.ExitStack() as outage:
+        for other in installation.hosts if is_total and host.bmc else []:
+            outage.enter_context(other.bmc.unreachable())
+        outage.enter_context(installation.network.dropping(both_ways([host.name], others), links=[CLUSTER, CLIENTS]))
+        last(step, f"{host.name} is cut off from {' '.join(others)}{', and no BMC answers' * bool(is_total and host.bmc)}")
+
+
+@fault("one-way-cut")
+def one_way_cut(step):
+    sender, receiver = (host.name for host in step.rng.sample(step.installation.hosts, 2))
+    with step.installation.network.dropping([(sender, receiver)], links=[CLUSTER, CLIENTS]):
+        last(step, f"{receiver} does not hear {sender}")
+
+
+@fault("fence-device-outage", USUAL, ("device",))
+def fence_device_outage(step):
+    with step.target.bmc.unreachable():
+        last(step, f"the BMC of {step.target.name} does not answer")
+
+
+@fault("witness-outage", USUAL, ("witness",))
+def witness_outage(step):
+    witness = step.installation.lab.outsiders[0]
+    witness.power_off()
+    last(step, "no power at the witness")
+    witness.power_on()

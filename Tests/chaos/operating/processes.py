@@ -1,0 +1,44 @@
+"""The services that the operator's cluster runs, and where their processes really are. `programs/process_service.c` is the other half."""
+import fcntl
+import os
+import struct
+
+from ground_truth import GroundTruth
+
+# How many milliseconds each service takes to start. A stop takes half as long.
+DURATIONS = {"address": 100, "web": 1500, "mail": 4000, "store": 8000, "db": 500}
+SINGLE = ["address", "web", "mail", "store"]
+# What an operator names in resource commands.
+RESOURCES = ["site", "web", "mail", "store", "dbs"]
+# The transient node attribute that attracts resources, as that of ocf:pacemaker:ping does.
+ATTRIBUTE = "connectivity"
+FLOCK = struct.Struct("hhqqi4x")
+
+
+def primitive(name):
+    monitors = "op monitor interval=10s" + " role=Unpromoted op monitor interval=11s role=Promoted" * (name == "db")
+    return f"primitive {name} ocf:chaos:Process params duration={DURATIONS[name]} {monitors}"
+
+
+def configuration():
+    """Returns the resources and constraints in crm syntax."""
+    lines = [*map(primitive, DURATIONS), "group site address web", "clone dbs db meta promotable=true"]
+    return "\n".join(lines + [f"location connected-{name} {name} rule {ATTRIBUTE}: defined {ATTRIBUTE}" for name in ("site", "mail", "store")]) + "\n"
+
+
+class Processes(GroundTruth):
+    """Asks the kernel, and never the cluster."""
+
+    def active(self):
+        marks = {name: {node for node in nodes if self._is_held(f"{name}@{node}")} for name, nodes in super().active().items()}
+        return {name: nodes for name, nodes in marks.items() if nodes}
+
+    def _is_held(self, mark):
+        with open(os.path.join(self.directory, "active", mark), "rb") as file:
+            return FLOCK.unpack(fcntl.fcntl(file, fcntl.F_OFD_GETLK, FLOCK.pack(fcntl.F_WRLCK, 0, 0, 0, 0)))[0] != fcntl.F_UNLCK
+
+    def missing(self, count):
+        """Describes the services that are not running as they should on `count` healthy nodes, or returns None."""
+        active, wanted = self.active(), dict.fromkeys([*SINGLE, "db.promoted"], 1) | {"db": count}
+        return "; ".join(f"{name} is on {', '.join(sorted(active.get(name, []))) or 'no node'}"
+                         for name, copies in wanted.items() if len(active.get(name, [])) != copies) or None
