@@ -486,7 +486,8 @@ let package = Package(
                         "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
                         "WitnessProtocol", "XMLTree", heap, argumentParser,
                     ]),
-                tests("Simulation", ["ClusterTypes", argumentParser]),
+                tests(
+                    "Simulation", ["ClusterSession", "ClusterShell", "ClusterTypes", "SystemAccess", argumentParser]),
                 library("WitnessModel", ["ClusterTypes", "WitnessProtocol"]),
                 tests("WitnessModel", []),
                 .executableTarget(

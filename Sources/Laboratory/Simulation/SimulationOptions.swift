@@ -35,6 +35,9 @@ package struct SimulationOptions: Sendable {
     package var hasWitness = false
     /// Whether applications use locks, checkpoints and queues in the `cluster` scope.
     package var usesAIS = false
+    /// Whether a random operator gives every kind of command in the `cluster` scope (see `RandomOperator`). Such a run is
+    /// never mild, and its kind of fencing is chosen from the seed unless another option selects one.
+    package var hasOperator = false
     package var selfTest: CheckerSelfTest?
     /// Whether to simulate attacks by users without write access. They occur only with `--hard`, in half of the runs.
     package var allowsHostileUsers = true
@@ -63,6 +66,8 @@ package struct SimulationOutcome: Sendable {
     package var packetCount = 0
     package var deliveredCount = 0
     package var faultCount = 0
+    /// The number of commands that the random operator gave.
+    package var commandCount = 0
     package var fencingCount = 0
     package var startCount = 0
     package var scheduleCount = 0

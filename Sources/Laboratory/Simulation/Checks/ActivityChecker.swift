@@ -10,13 +10,10 @@ struct ActivityChecker {
 
     /// Records and checks the beginning of a start operation.
     ///
-    /// - Parameter otherHosts: the other nodes on which the resource is currently running.
-    mutating func startBegan(_ resource: String, on node: NodeID, alsoOn otherHosts: [NodeID], at time: Instant) {
+    /// - Parameter otherHosts: the names of the other hosts on which the resource is currently running.
+    mutating func startBegan(_ resource: String, on node: NodeID, alsoOn otherHosts: [String], at time: Instant) {
         startCount += 1
-        for other in otherHosts {
-            violations.append(
-                .init(.oneActive, at: time, "\(resource) is started on \(node) while it runs on \(other)"))
-        }
+        becameActive(resource, on: node, alsoOn: otherHosts, at: time)
         if let holder = holders[resource], holder != node {
             violations.append(
                 .init(
@@ -25,6 +22,14 @@ struct ActivityChecker {
                 ))
         }
         holders[resource] = node
+    }
+
+    /// Checks a resource that has been started, or whose node has regained access to the shared storage.
+    mutating func becameActive(_ resource: String, on node: NodeID, alsoOn otherHosts: [String], at time: Instant) {
+        for other in otherHosts {
+            violations.append(
+                .init(.oneActive, at: time, "\(resource) becomes active on \(node) while it runs on \(other)"))
+        }
     }
 
     mutating func stopped(_ resource: String, on node: NodeID) { release(resource, from: node) }

@@ -8,6 +8,22 @@ struct CIBChecker {
 
     mutating func changeAcknowledged(_ id: String, at time: Instant) { acknowledged.append((id, time)) }
 
+    /// Returns the edit that marks a change. A tag is the cheapest one: it changes no option and needs no lookup.
+    static func marking(_ id: String) -> CIBOperation {
+        .create(XMLElement("tag", ["id": id], children: [XMLElement("obj_ref", ["id": "r1"])]), in: .section(.tags))
+    }
+
+    /// Whether a CIB descends from the initial one, unlike that of a node with an empty disk.
+    static func isConfigured(_ document: CIBDocument) -> Bool {
+        document.configuration.firstDescendant(id: "stonith") != nil
+    }
+
+    /// Stops requiring the changes that a CIB lacks, because an administrator has accepted their loss.
+    mutating func forgetChanges(missingFrom document: CIBDocument?) {
+        let present = Self.content(of: document)
+        acknowledged.removeAll { !present.contains($0.id) }
+    }
+
     var acknowledgedCount: Int { acknowledged.count }
     var acknowledgedChanges: Set<String> { Set(acknowledged.map(\.id)) }
 

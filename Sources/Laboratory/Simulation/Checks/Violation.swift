@@ -89,6 +89,10 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         package static let onlyInHardRuns: [Promise] = [
             .noNeedlessFencing, .oneFencing, .fencingIsRetried, .failuresRemembered, .honestAnswers,
         ]
+
+        /// The checks that assume a fixed node list and configuration, and so do not apply with a random operator. What
+        /// they protect is covered by `oneActive`, which looks only at the hosts.
+        static let notWithOperator: [Promise] = onlyInHardRuns + [.oneQuorum, .fencingFirst, .fencedMeansOff]
     }
 
     package let promise: Promise

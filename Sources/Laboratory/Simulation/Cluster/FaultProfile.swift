@@ -35,6 +35,17 @@ struct FaultProfile {
     /// Creates a profile with no extra faults, for a run without `--hard`.
     init() {}
 
+    /// Creates the profile of a run with a random operator. Its faults are rare enough for commands to complete.
+    init(forOperator generator: inout SeededGenerator) {
+        interval = .seconds(3)...(.seconds(generator.pick([15, 60])))
+        isQuiet = generator.chance(0.5)
+        time = .seconds(15)
+        failsStops = generator.chance(0.2)
+        rebootsImmediately = generator.chance(0.3)
+        delaysFencingResults = generator.chance(0.2)
+        hangsDisks = generator.chance(0.2)
+    }
+
     init(_ generator: inout SeededGenerator) {
         if generator.chance(0.2) { return }
         isQuiet = generator.chance(0.6)

@@ -110,13 +110,7 @@ extension SimulatedCluster {
         guard canReplaceDisk(node) else { return .zero }
         powerOff(node)
         trace(node, "gets a new disk")
-        nodes[node].storedDocument = nil
-        nodes[node].storedLineage = .none
-        // A real node chooses a random number. Collisions are so rare that the simulation avoids them.
-        nodes[node].storedRingSequence = UInt64(nodes[node].incarnation) % RingSettings.newNodeSequences.upperBound
-        nodes[node].storedExpectedVotes = 0
-        nodes[node].hasNewDisk = true
-        witness?.memories[node] = WitnessMemory()
+        eraseDisk(node)
         let absence = token * 3 + adversary.duration(in: .milliseconds(100)...(.seconds(2)))
         let isolation = adversary.chance(0.7) ? adversary.duration(in: token...token * 2 + .seconds(2)) : .zero
         if isolation > .zero { isolate(node, absence + isolation) }
@@ -124,10 +118,23 @@ extension SimulatedCluster {
         return absence + isolation + .seconds(2)
     }
 
+    /// Deletes the state that the node's daemon has stored.
+    func eraseDisk(_ node: Int) {
+        nodes[node].storedDocument = nil
+        nodes[node].storedLineage = .none
+        // A real node chooses a random number. Collisions are so rare that the simulation avoids them.
+        nodes[node].storedRingSequence = UInt64(nodes[node].incarnation) % RingSettings.newNodeSequences.upperBound
+        nodes[node].storedExpectedVotes = 0
+        nodes[node].hasNewDisk = true
+        witness?.memories[node] = WitnessMemory()
+    }
+
     /// Returns whether the node's disk can be replaced without destroying too many copies of a configuration change. If
     /// the disks of a majority are replaced faster than they resynchronize, even a correct cluster loses changes, so
     /// the simulator avoids that.
     private func canReplaceDisk(_ node: Int) -> Bool {
+        // The count below assumes that the node list has never changed.
+        if nodes.contains(where: { options.hasOperator && $0.file?.version != 1 }) { return false }
         // A pair with a witness can stay apart for so long that the other node has not recovered from its own new disk.
         if witness != nil, nodes[1 - node].storedDocument?.section(.resources)?.children.first == nil { return false }
         let atStake = cibChecker.acknowledgedChanges.union(CIBChecker.content(of: nodes[node].storedDocument))

@@ -1,6 +1,7 @@
 internal import ClusterTypes
 internal import LocalServices
 internal import Messaging
+internal import ResourceManager
 
 // Drives the `MessagingDaemon` of each node, as `MessagingDriver` does in the daemon.
 extension SimulatedCluster {
@@ -82,7 +83,9 @@ extension SimulatedCluster {
         case .deliverMessages, .deliverFragment, .quorumChanged, .flowControlChanged: break
         case .votingBegan(let ring, _): votingBegan(ring, on: node)
         case .storeExpectedVotes(let votes): nodes[node].storedExpectedVotes = votes
-        case .administration, .configurationVersion, .configurationOutdated: break
+        case .administration, .configurationVersion: break
+        case .configurationOutdated:
+            step(on: node, after: .zero) { [unowned self] in endDaemon(node, .failed("corosync.conf is out of date")) }
         case .report(let report): trace(node, "logs \(report)")
         }
     }

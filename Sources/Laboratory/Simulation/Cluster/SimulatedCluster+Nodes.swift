@@ -1,3 +1,4 @@
+internal import ClusterConfiguration
 internal import ClusterTypes
 internal import LocalServices
 internal import Messaging
@@ -5,7 +6,7 @@ internal import Totem
 
 extension SimulatedCluster {
     func start(_ node: Int) {
-        guard !nodes[node].isUp else { return }
+        guard !nodes[node].isUp, randomOperator?.hosts.boot(node) ?? true else { return }
         nodes[node].incarnation += 1
         nodes[node].timers = [:]
         nodes[node].pausedUntil = now
@@ -17,7 +18,9 @@ extension SimulatedCluster {
         nodes[node].reachable = Array(repeating: false, count: nodes.count)
         nodes[node].trustedLinks = nodes[node].reachable
         nodes[node].messaging = MessagingDaemon(
-            MessagingNode(ring: ringSettings(node), quorum: quorumRules(node)), localNode: nodes[node].id,
+            MessagingNode(
+                ring: ringSettings(node), quorum: quorumRules(node),
+                configurationVersion: nodes[node].file?.version ?? 0), localNode: nodes[node].id,
             daemonProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
             lease: watchdogLease(node), witness: witnessStart(node))
         qnetd?.clients[node].restart()
@@ -52,9 +55,7 @@ extension SimulatedCluster {
     /// Powers the node off. Only the data on its disk survives.
     func powerOff(_ node: Int) {
         trace(node, "loses power")
-        nodes[node].machine.powerCycle += 1
-        nodes[node].machine.active = []
-        nodes[node].machine.isOn = false
+        nodes[node].machine.powerOff()
         operateWatchdog(.disarm, on: node)
         nodes[node].pausedUntil = now
         nodes[node].daemonSuspendedUntil = now
@@ -81,16 +82,23 @@ extension SimulatedCluster {
         updateLinks()
     }
 
-    private func ringSettings(_ node: Int) -> RingSettings {
+    /// Returns whether `peer` is in the node list of `node`. The transport ignores all other hosts.
+    func knows(_ node: Int, _ peer: Int) -> Bool { nodes[node].file?.lists(nodes[peer].id) ?? true }
+
+    /// Returns the node list in a host's corosync.conf.
+    func nodeList(of node: Int) -> [NamedNode] { nodes[node].file?.nodes ?? nodes.indices.map(named) }
+
+    func ringSettings(_ node: Int) -> RingSettings {
         var settings = RingSettings(
-            node: nodes[node].id, peers: nodes.map(\.id).filter { $0 != nodes[node].id },
+            node: nodes[node].id, peers: nodeList(of: node).map(\.id).filter { $0 != nodes[node].id },
             timeouts: .derived(token: token), storedRingSequence: nodes[node].storedRingSequence)
         settings.packetSizeLimit = 1500
         settings.firstSequence = firstSequence
         return settings
     }
 
-    private func quorumRules(_ node: Int) -> QuorumRules {
+    func quorumRules(_ node: Int) -> QuorumRules {
+        if let file = nodes[node].file { return QuorumRules(file.settings, localNode: nodes[node].id) }
         var rules = votes.rules(
             node: node, waitsForAll: waitsForAll, storedExpectedVotes: nodes[node].storedExpectedVotes)
         if options.selfTest == .miscountVotes, node == 0 {
@@ -105,7 +113,7 @@ extension SimulatedCluster {
     func updateLinks() {
         for node in nodes.indices where nodes[node].isUp {
             for peer in nodes.indices where peer != node {
-                let isUp = nodes[peer].isUp && network.isLinked(node, peer)
+                let isUp = nodes[peer].isUp && network.isLinked(node, peer) && knows(node, peer) && knows(peer, node)
                 guard isUp != nodes[node].reachable[peer] else { continue }
                 nodes[node].reachable[peer] = isUp
                 nodes[node].linkGeneration[peer] += 1

@@ -51,10 +51,19 @@ extension SimulatedCluster {
         }
     }
 
+    /// Returns the limits that follow from a host's corosync.conf, from which the witness may have been removed.
+    func watchdogLimits(of node: Int) -> WatchdogLimits? {
+        witness != nil && witnessConfiguration(node) == nil ? nil : watchdogLimits
+    }
+
     func operateWatchdog(_ request: WatchdogRequest, on node: Int) {
         guard let timeout = watchdogLimits?.timeout else { return }
         if request == .disarm {
             nodes[node].watchdog.generation = nil
+            // A daemon that has stopped using its witness waits for this.
+            if options.hasOperator {
+                step(on: node, after: .zero) { [unowned self] in feedDaemon(node, .watchdog(.disarmed)) }
+            }
             return watchdogChecker.ended(nodes[node].id)
         }
         let generation = nextGeneration()
@@ -64,6 +73,7 @@ extension SimulatedCluster {
     }
 
     func watchdogExpires(_ node: Int, generation: UInt32) {
+        randomOperator?.hosts.watchdogExpired(generation: generation)
         guard nodes[node].watchdog.generation == generation, options.selfTest != .jamWatchdog else { return }
         trace(node, "is reset by its watchdog")
         crashFor(.milliseconds(200 + generator.below(1500)), node)

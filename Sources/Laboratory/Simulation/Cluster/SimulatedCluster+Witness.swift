@@ -8,10 +8,13 @@ internal import WitnessProtocol
 /// The witness of a simulated pair, and the network between it and the nodes.
 struct SimulatedWitness {
     static let timeouts = WitnessTimeouts(watchdog: .seconds(1))
+    static let firstID = "simulated"
 
     var generator: SeededGenerator
     /// Whether the cluster has a fence device as well.
     let hasFenceDevice: Bool
+    /// The ID under which the cluster is registered, if it is. Requests with any other ID fail.
+    private(set) var id: String? = firstID
     var record: WitnessRecord?
     /// An earlier record, to be restored from a backup.
     var backup: WitnessRecord?
@@ -27,6 +30,11 @@ struct SimulatedWitness {
         hasFenceDevice = generator.chance(0.3)
     }
 
+    /// Registers the cluster under another ID, or unregisters it. Either deletes its record.
+    mutating func register(_ newID: String?) {
+        if newID != id { (id, record, backup) = (newID, nil, nil) }
+    }
+
     /// Returns the time that a packet takes, or `nil` if it is lost. Some packets arrive after several takeovers.
     mutating func delay(of node: Int, at now: Instant, isFaulty: Bool) -> Duration? {
         if isFaulty, now < unreachableUntil[node] || generator.chance(0.03) { return nil }
@@ -37,12 +45,19 @@ struct SimulatedWitness {
 
 // Pairs that rely on a witness and their watchdogs.
 extension SimulatedCluster {
+    func witnessConfiguration(_ node: Int) -> WitnessConfiguration? {
+        guard witness != nil, let peer = nodeList(of: node).first(where: { $0.id != nodes[node].id }) else {
+            return nil
+        }
+        let usual = WitnessSettings(location: .directory("/witness"), id: SimulatedWitness.firstID)
+        let settings = if let file = nodes[node].file { file.settings.witness } else { Optional(usual) }
+        return settings.map { WitnessConfiguration(settings: $0, token: token, peer: peer.id) }
+    }
+
     func witnessStart(_ node: Int) -> WitnessStart {
         var start = WitnessStart()
         guard let witness else { return start }
-        start.configuration = WitnessConfiguration(
-            settings: WitnessSettings(location: .directory("/witness"), id: "simulated"),
-            token: token, peer: nodes[1 - node].id)
+        start.configuration = witnessConfiguration(node)
         start.memory = witness.memories[node]
         start.author = UInt64(nextGeneration())
         start.wasLeftArmed = nodes[node].watchdog.generation != nil
@@ -51,12 +66,14 @@ extension SimulatedCluster {
 
     func perform(_ task: WitnessTask, on node: Int) {
         switch task {
-        case .exchange(let number, let request, _):
+        case .exchange(let number, let request, let settings):
             step(on: node, after: .seconds(1)) { [unowned self] in
                 self.feedDaemon(node, .witness(.failed(number, reason: "no reply")))
             }
             // The client sends each request several times.
-            for attempt in 0..<2 { send(request, number: number, from: node, after: .milliseconds(150) * attempt) }
+            for attempt in 0..<2 {
+                send(request, number: number, as: settings.id, from: node, after: .milliseconds(150) * attempt)
+            }
         case .store(let number, let memory):
             let start = max(now, nodes[node].diskIsFreeAt, nodes[node].diskHangsUntil)
             nodes[node].diskIsFreeAt = start + .milliseconds(3)
@@ -77,14 +94,15 @@ extension SimulatedCluster {
     }
 
     /// Runs `work` later, when the node is not paused, unless its daemon has exited by then.
-    private func step(on node: Int, after delay: Duration, _ work: @escaping () -> Void) {
+    func step(on node: Int, after delay: Duration, _ work: @escaping () -> Void) {
         schedule(.daemonStep(node: node, incarnation: nodes[node].incarnation, work), after: delay)
     }
 
-    private func send(_ request: WitnessRequest, number: UInt64, from node: Int, after wait: Duration) {
+    private func send(_ request: WitnessRequest, number: UInt64, as id: String, from node: Int, after wait: Duration) {
         guard let delay = witness?.delay(of: node, at: now, isFaulty: isInFaultPhase) else { return }
         let incarnation = nodes[node].incarnation
         let arrive = { [unowned self] in
+            guard witness?.id == id else { return }
             var record = request.applied(to: witness?.record)
             if options.selfTest == .acceptEveryClaim, case .replace(_, let new) = request { record = new }
             if record != witness?.record { traceCluster("the witness holds \(record.map { "\($0)" } ?? "nothing")") }
@@ -148,7 +166,8 @@ extension SimulatedCluster {
 
     /// Checks that a node counts its peer as down only if that peer runs nothing.
     func checkWitness(_ view: QuorumView, on node: Int) {
-        guard view.witness?.isPeerDown == true, case let running = nodes[1 - node].machine.active else { return }
+        guard !options.hasOperator, view.witness?.isPeerDown == true, case let running = nodes[1 - node].machine.active
+        else { return }
         activityChecker.met(nodes[1 - node].id, running: running)
         if running.isEmpty { return outcome.fencingCount += 1 }
         violations.append(

@@ -41,6 +41,8 @@ final class SimulatedCluster {
     var failCountChecker = FailCountChecker()
     var cibChecker = CIBChecker()
     lazy var ais = options.usesAIS ? AISSimulation(self) : nil
+    let site: OperatedSite?
+    lazy var randomOperator = options.hasOperator ? RandomOperator(self) : nil
     var violations: [Violation] = []
     var outcome: SimulationOutcome
     var isInFaultPhase = true
@@ -84,7 +86,11 @@ final class SimulatedCluster {
         diskFaultGenerator = SeededGenerator(seed: options.seed ^ 0x6469_736B)
         evidenceGenerator = SeededGenerator(seed: options.seed ^ 0x6576_6964)
         faultInjection = FaultInjection(isDisabled: options.scope != .messaging, &adversary)
-        faultProfile = options.scope == .cluster && !options.isMild ? FaultProfile(&adversary) : FaultProfile()
+        site = options.hasOperator ? OperatedSite(options) : nil
+        let isHard = options.scope == .cluster && !options.isMild
+        faultProfile =
+            options.hasOperator
+            ? FaultProfile(forOperator: &adversary) : isHard ? FaultProfile(&adversary) : FaultProfile()
         protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
         // With watchdogs, the token timeout must be long enough for a stalled quorum device to outlast two watchdog
         // timeouts, but short enough to simulate quickly.
@@ -92,7 +98,7 @@ final class SimulatedCluster {
         let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
         // The `wide-area` scope uses the default token timeout and `token_coefficient`.
         token = options.scope == .wideArea ? .milliseconds(1000 + 650 * (count - 2)) : drawnToken
-        let typicalInterval = Duration.milliseconds([200, 600, 1500][generator.below(3)])
+        let typicalInterval = Duration.milliseconds([200, 600, 1500][generator.below(3)]) * (site?.calm ?? 1)
         faultInterval = typicalInterval / 4...typicalInterval * 2
         // With watchdogs, the two device timeouts keep their default ratio, which determines how dangerous a stalled
         // device is.
@@ -144,14 +150,14 @@ final class SimulatedCluster {
     func run() -> SimulationOutcome {
         for index in nodes.indices { schedule(.machineStarts(node: index), after: .milliseconds(generator.below(200))) }
         if hasManagers {
-            let document = addHostileUsers(to: initialDocument(resourceCount: resourceCount))
+            let document = addHostileUsers(to: initialDocument())
             for index in nodes.indices {
                 nodes[index].storedDocument = document
                 // Act as if all nodes had run with this CIB before, so that a node that loses its disk is behind the
                 // others.
                 nodes[index].storedLineage = CIBLineage(1, reserved: 1)
             }
-            scheduleOperator()
+            if let randomOperator { randomOperator.begin() } else { scheduleOperator() }
             if faultProfile.hasBusyOperators {
                 for number in 0...1 { schedule(.busyOperatorActs(number: number), after: token) }
             }
@@ -163,8 +169,12 @@ final class SimulatedCluster {
             scheduleHardFault()
             if faultInjection.hasNetworkAttacker { scheduleAdversary() }
             advance(to: .origin + faultTime)
-            repairEverything()
-            converge()
+            if let randomOperator {
+                randomOperator.repair()
+            } else {
+                repairEverything()
+                converge()
+            }
         }
         let present = nodes.flatMap(\.clients).filter { $0.isJoined && !$0.isLeaving }.map(\.member)
         orderChecker.finish(at: now, present: present)
@@ -174,6 +184,9 @@ final class SimulatedCluster {
         if shouldStopEarly { outcome.violations.removeAll { $0.promise != options.stopAtCheck } }
         if options.isMild {
             outcome.violations.removeAll { Violation.Promise.onlyInHardRuns.contains($0.promise) }
+        }
+        if options.hasOperator {
+            outcome.violations.removeAll { Violation.Promise.notWithOperator.contains($0.promise) }
         }
         if faultInjection.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
         outcome.aisRequestCount = ais?.checker.successCount ?? 0
@@ -218,7 +231,7 @@ final class SimulatedCluster {
     private func happen(_ event: SimulationEvent) {
         switch event {
         case .packetArrives(let node, let from, let packet):
-            guard nodes[node].isUp else { return }
+            guard nodes[node].isUp, knows(node, from) else { return }
             if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
             guard !isPaused(node, event) else { return }
             feed(node, .packetReceived(packet, from: nodes[from].id))

@@ -6,7 +6,10 @@ internal import LocalServices
 ///
 /// This is a class for speed. As a struct, it is so large that copying it would take half of the simulator's run time.
 final class SimulatedNode {
-    let id: NodeID
+    /// It changes if the host is removed from the cluster and joins again.
+    var id: NodeID
+    /// The host's corosync.conf if the cluster has a random operator, unless the host has discarded it.
+    var file: SimulatedCorosyncFile?
     /// The daemon's messaging layer, or `nil` while the daemon is down.
     var messaging: MessagingDaemon?
     /// The number of times that the node's daemon has started. Scheduled events carry this number, so that events meant

@@ -4,7 +4,8 @@ internal import ClusterTypes
 /// The effect that a simulated agent has on its own node or another node when it completes.
 enum AgentTask {
     case metadata(String)
-    case operation(resource: String, name: String)
+    /// `isDeferred` marks a start or promotion that no monitor can see until it is complete.
+    case operation(resource: String, name: String, isDeferred: Bool = false)
     /// A fencing action (`reboot`, `off` or `on`) on the node `target`. `targetView` is what the node that ran the
     /// fence agent knew about the target at that time.
     case power(action: String, target: String, targetView: TargetView = TargetView())
@@ -37,6 +38,16 @@ enum AgentTask {
         </resource-agent>
         """
 
+    /// An agent like `fence_scsi`, whose `on` action runs on the target and restores its access to shared storage.
+    static let storageAgent = "fence_storage"
+
+    static let storageMetadata = """
+        <resource-agent name="\(storageAgent)" shortdesc="simulated"><parameters><parameter name="port">\
+        <content type="string"/></parameter></parameters><actions><action name="on" on_target="1" automatic="1"/>\
+        <action name="off"/><action name="status"/><action name="monitor"/><action name="metadata"/></actions>\
+        </resource-agent>
+        """
+
     /// Determines the task from a resource agent invocation.
     init(operation invocation: AgentInvocation) {
         let name = invocation.arguments.first ?? ""
@@ -57,7 +68,9 @@ enum AgentTask {
         }
         let action = String(options["action"] ?? "reboot")
         switch (action, options["port"] ?? options["plug"] ?? options["nodename"]) {
-        case ("metadata", _): self = .metadata(Self.fenceMetadata)
+        case ("metadata", _):
+            let isForStorage = invocation.executables.contains { $0.hasSuffix(Self.storageAgent) }
+            self = .metadata(isForStorage ? Self.storageMetadata : Self.fenceMetadata)
         case ("reboot", let target?), ("off", let target?), ("on", let target?):
             self = .power(action: action, target: String(target))
         case ("status", let target?): self = .powerStatus(target: String(target))

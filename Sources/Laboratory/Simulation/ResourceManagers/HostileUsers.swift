@@ -86,5 +86,5 @@ struct HostileUsers {
         return change
     }
 
-    private mutating func pick<Choice>(_ choices: [Choice]) -> Choice { choices[generator.below(choices.count)] }
+    private mutating func pick<Choice>(_ choices: [Choice]) -> Choice { generator.pick(choices) }
 }

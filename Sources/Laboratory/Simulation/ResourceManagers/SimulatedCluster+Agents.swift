@@ -19,14 +19,23 @@ extension SimulatedCluster {
         if isInFaultPhase {
             if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
             if case .power = task, generator.chance(0.25) { ending = .exited(1) }
-            if case .operation(let resource, "stop") = task, faultProfile.failsStops, adversary.chance(0.1) {
+            if case .operation(let resource, "stop", _) = task, faultProfile.failsStops, adversary.chance(0.1) {
                 trace(node, "cannot stop \(resource)")
                 witness?.failingStopEnds.append(now + duration)
                 ending = .exited(1)
             }
         }
         if case .power = task, deviceIsBrokenUntil > now { ending = .exited(1) }
-        if case .operation(let resource, "start") = task { beginStart(resource, on: node) }
+        if case .operation(let resource, let name, _) = task, name != "monitor" {
+            let hosts = isInFaultPhase ? randomOperator?.hosts : nil
+            duration = hosts?.beginAction(on: node, usually: duration) ?? duration
+            if name == (resource == MachineState.replicated ? "promote" : "start") {
+                let isDeferred = hosts?.chance(0.7) == true
+                if hosts?.chance(0.03) == true { ending = .exited(1) }
+                task = .operation(resource: resource, name: name, isDeferred: isDeferred)
+                beginStart(resource, on: node, isDeferred: isDeferred)
+            }
+        }
         if duration > invocation.timeout {
             duration = invocation.timeout
             ending = .timedOut
@@ -47,7 +56,8 @@ extension SimulatedCluster {
     /// describes the moment of the query, so a late answer can also be out of date.
     private func reportPower(of target: String, _ run: AgentRun, on node: Int) {
         guard let subject = nodes.indices.first(where: { name($0) == target }) else { return }
-        var status: Int32 = deviceIsBrokenUntil > now ? 1 : nodes[subject].machine.isOn ? 0 : 2
+        let isOn = site?.fencesStorageOnly == true ? nodes[subject].machine.hasStorage : nodes[subject].machine.isOn
+        var status: Int32 = deviceIsBrokenUntil > now ? 1 : isOn ? 0 : 2
         var delay = evidenceGenerator.duration(in: .milliseconds(1)...(.milliseconds(30)))
         if isInFaultPhase, evidenceGenerator.chance(0.2) { delay = evidenceGenerator.duration(in: .zero...token * 3) }
         if isInFaultPhase, faultProfile.isPresent, evidenceGenerator.chance(0.2) {
@@ -80,13 +90,23 @@ extension SimulatedCluster {
         return .query
     }
 
-    /// Records that a start operation has begun, and checks that the resource is not running elsewhere. The resource
+    /// Records that a start or promotion has begun, and checks that the resource is not running elsewhere. The resource
     /// counts as active from this moment, even before the operation completes.
-    private func beginStart(_ resource: String, on node: Int) {
+    private func beginStart(_ resource: String, on node: Int, isDeferred: Bool) {
         trace(node, "is starting \(resource)")
-        let otherHosts = nodes.indices.filter { $0 != node && nodes[$0].machine.runs(resource) }.map { nodes[$0].id }
-        activityChecker.startBegan(resource, on: nodes[node].id, alsoOn: otherHosts, at: now)
-        nodes[node].machine.activate(resource)
+        activityChecker.startBegan(resource, on: nodes[node].id, alsoOn: rivals(of: node, for: resource), at: now)
+        if isDeferred {
+            nodes[node].machine.beginCommand(for: resource)
+        } else {
+            nodes[node].machine.activate(resource)
+        }
+    }
+
+    /// Returns the names of the other hosts that could write to the resource's data together with `node`.
+    private func rivals(of node: Int, for resource: String) -> [String] {
+        guard nodes[node].machine.hasStorage else { return [] }
+        return nodes.indices.filter { $0 != node && nodes[$0].machine.holds(resource) }.map(name)
+            + (randomOperator?.hosts.originals(holding: resource) ?? [])
     }
 
     /// Applies the effect of an agent that has finished, and returns its result. The agent has no effect if its node
@@ -97,8 +117,21 @@ extension SimulatedCluster {
         _ task: AgentTask, on node: Int, incarnation: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
     ) -> AgentOutcome {
         guard nodes[node].machine.powerCycle == powerCycle else { return AgentOutcome(ending) }
+        if case .operation(let resource, _, isDeferred: true) = task {
+            // A command that fails may have done its work nevertheless.
+            nodes[node].machine.endCommand(for: resource)
+            if resource != MachineState.replicated || nodes[node].machine.hasReplica {
+                trace(node, "has started \(resource)")
+                nodes[node].machine.activate(resource)
+            }
+        }
+        // An agent dies with its daemon, but the command that it waits for may continue.
+        let isOrphan = nodes[node].incarnation != incarnation || nodes[node].manager == nil
+        if isOrphan, case .operation = task, randomOperator?.hosts.chance(0.5) == true {
+            return AgentOutcome(.terminated)
+        }
         guard ending == .exited(0) else {
-            if case .operation(_, "stop") = task { fencingChecker.expectFencing(nodes[node].id) }
+            if case .operation(_, "stop", _) = task { fencingChecker.expectFencing(nodes[node].id) }
             return AgentOutcome(ending)
         }
         switch task {
@@ -109,16 +142,37 @@ extension SimulatedCluster {
                 switchPower(action, victim, by: node, incarnation: incarnation, targetView)
             }
             return AgentOutcome(.exited(0))
-        case .operation(let resource, "monitor"):
+        case .operation(MachineState.replicated, let name, _): return finishForClone(name, on: node)
+        case .operation(let resource, "monitor", _):
             let isActive = nodes[node].machine.runs(resource)
             if !isActive { activityChecker.foundInactive(resource, on: nodes[node].id) }
             return AgentOutcome(.exited(isActive ? 0 : 7))
-        case .operation(let resource, "stop"):
+        case .operation(let resource, "stop", _):
             trace(node, "has stopped \(resource)")
             nodes[node].machine.deactivate(resource)
             activityChecker.stopped(resource, on: nodes[node].id)
             return AgentOutcome(.exited(0))
         case .operation: return AgentOutcome(.exited(0))
+        }
+    }
+
+    private func finishForClone(_ operation: String, on node: Int) -> AgentOutcome {
+        let (resource, machine) = (MachineState.replicated, nodes[node].machine)
+        if operation == "monitor" {
+            return AgentOutcome(.exited(machine.runs(resource) ? 8 : machine.hasReplica ? 0 : 7))
+        }
+        trace(node, "has finished the \(operation) of \(resource)")
+        if ["demote", "stop"].contains(operation) { nodes[node].machine.deactivate(resource) }
+        if ["start", "stop"].contains(operation) { nodes[node].machine.hasReplica = operation == "start" }
+        return AgentOutcome(.exited(0))
+    }
+
+    /// Cuts a node off from the shared storage, or restores its access. The node keeps running.
+    private func switchStorage(of node: Int, isOn: Bool) {
+        let wasOn = nodes[node].machine.hasStorage
+        nodes[node].machine.hasStorage = isOn
+        for resource in nodes[node].machine.held where isOn && !wasOn {
+            activityChecker.becameActive(resource, on: nodes[node].id, alsoOn: rivals(of: node, for: resource), at: now)
         }
     }
 
@@ -136,7 +190,9 @@ extension SimulatedCluster {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")
         if options.selfTest == .fenceNothing { return }
+        if site?.fencesStorageOnly == true { return switchStorage(of: victim, isOn: action == "on") }
         if action != "on" {
+            randomOperator?.hosts.powerOffOriginals(of: victim)
             // If the target has rejoined before a slow device acts, the other nodes see a new failure.
             let isBelated = !targetView.isMember && counts(victim, asMemberOn: node)
             // If the caller had not seen the target's current incarnation, the result confirms only that an earlier one

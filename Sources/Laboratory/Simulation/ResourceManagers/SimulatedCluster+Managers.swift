@@ -23,17 +23,19 @@ enum ManagerEvent {
 extension SimulatedCluster {
     var hasManagers: Bool { options.scope == .cluster }
 
-    func name(_ node: Int) -> String { "n\(nodes[node].id)" }
+    func name(_ node: Int) -> String { "n\(node + 1)" }
+
+    func named(_ node: Int) -> NamedNode { NamedNode(id: nodes[node].id, name: name(node)) }
 
     func startManager(_ node: Int) {
         let member = GroupMember(node: nodes[node].id, processID: nextProcessID)
         nextProcessID += 1
         var settings = ManagerSettings(
             member: member, nodeName: name(node),
-            nodes: nodes.indices.map { .init(id: nodes[$0].id, name: name($0)) }, clusterName: "simulated",
+            nodes: nodeList(of: node), clusterName: "simulated",
             seed: options.seed &+ UInt64(member.processID))
         configureProtocol(&settings.replication, node: node)
-        settings.watchdog = watchdogLimits
+        settings.watchdog = watchdogLimits(of: node)
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))
@@ -142,12 +144,16 @@ extension SimulatedCluster {
             scheduleForManager(
                 node, .scheduleDone(id, SchedulerInput(cib: snapshot, now: time)),
                 after: generator.duration(in: .milliseconds(1)...(.milliseconds(10))))
-        case .storeSecret, .readSecrets, .changeFiles: break  // Secrets and node list changes are not simulated.
+        case .storeSecret, .readSecrets: break  // Secrets are not simulated.
+        case .changeFiles(let request): randomOperator?.hosts.changeFiles(request, on: node)
         case .remoteConnection(.open(let connection, let address)):
             scheduleForManager(
                 node, .input(.remoteConnectionChanged(.closed(connection, reason: "no simulated host at \(address)"))))
         case .remoteConnection, .remoteClientMessage, .remoteClientsDisconnected: break
-        case .respond(let id, let response): answered(id, response, by: node)
+        case .respond(let id, let response):
+            if randomOperator?.client.received(response, to: id, from: node) != true {
+                answered(id, response, by: node)
+            }
         case .publish(let event):
             trace(node, "timeline \(event.name) \(event.fields.map { "\($0.name)=\($0.value)" })")
             watchFencing(event, on: node)
@@ -175,7 +181,11 @@ extension SimulatedCluster {
         let isExpected =
             switch reason {
             case .shutDown: nodes[node].isAskedToStop
+            // The operator may fence a node that keeps running, or is powered on again before it receives the result.
+            case .fenced where options.hasOperator: true
             case .fenced(_, let resetsMachine): resetsMachine && watchdogChecker.mustReset(nodes[node].id)
+            // The operator may shorten `shutdown-escalation`.
+            case .failed where options.hasOperator && nodes[node].isAskedToStop: true
             case .failed, .incompatible: protocolFaults.explains(reason, of: node)
             }
         if !isExpected {
@@ -190,6 +200,7 @@ extension SimulatedCluster {
         if faultProfile.isPresent { feed(node, .leaveRequested) }
         if reason == .shutDown { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)
+        if let randomOperator { return randomOperator.hosts.daemonExited(on: node, reason) }
         let usual = Duration.milliseconds(500 + generator.below(1500))
         let absence = isInFaultPhase ? nodes[node].absence ?? usual : usual
         if isInFaultPhase, nodes[node].isolation > .zero { isolate(node, absence + nodes[node].isolation) }

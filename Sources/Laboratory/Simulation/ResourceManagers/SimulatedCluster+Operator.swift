@@ -5,8 +5,36 @@ internal import ResourceManager
 internal import XMLTree
 
 extension SimulatedCluster {
+    /// The resources that may be active on only one node. For the promotable clone, that applies to its promoted role.
+    var resources: [String] {
+        (1...max(1, resourceCount)).map { "r\($0)" }
+            + (site?.hasPromotableClone == true ? [MachineState.replicated] : [])
+    }
+
+    var hasFenceDevice: Bool { witness?.hasFenceDevice ?? !options.hasWatchdogs }
+
+    func fenceDevice(delay: String) -> XMLElement {
+        ConfigurationEdits.fenceDevice(
+            hosts: nodes.indices.map(name), delay: delay, isForStorage: site?.fencesStorageOnly == true)
+    }
+
     /// Returns the CIB that every node starts with.
-    func initialDocument(resourceCount: Int) -> CIBDocument? {
+    func initialDocument() -> CIBDocument? {
+        guard var root = plainDocument()?.root, options.hasOperator else { return plainDocument() }
+        let devices = hasFenceDevice ? [fenceDevice(delay: site?.fencingDelay ?? "0")] : []
+        root.withChild("configuration") { configuration in
+            configuration.withChild("nodes") {
+                $0.children = nodes.indices.map { ConfigurationEdits.entry(of: named($0)) }
+            }
+            configuration.withChild("resources") {
+                $0.children = devices + resources.map(ConfigurationEdits.definition)
+            }
+            configuration.withChild("constraints") { $0.children = [ConfigurationEdits.connectivityPreference] }
+        }
+        return try? CIBDocument(root)
+    }
+
+    private func plainDocument() -> CIBDocument? {
         let primitives = (1...max(1, resourceCount)).map { number in
             """
             <primitive id="r\(number)" class="ocf" provider="heartbeat" type="Dummy"><operations>\
@@ -25,7 +53,7 @@ extension SimulatedCluster {
             <configuration><crm_config><cluster_property_set id="cib-bootstrap-options">\
             <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.reliesOnWatchdogs ? watchdog : "")\
             </cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
-            <resources>\(witness?.hasFenceDevice ?? !options.hasWatchdogs ? device : "")\
+            <resources>\(hasFenceDevice ? device : "")\
             \(primitives.joined())</resources><constraints/></configuration><status/></cib>
             """
         return try? CIBDocument(parsing: Array(text.utf8))
@@ -54,14 +82,11 @@ extension SimulatedCluster {
         guard nodes[node].manager != nil, isAwake(node) else { return }
         changeCount += 1
         let id = "change-\(changeCount)"
-        // A tag is the cheapest change for the cluster: it changes no option and needs no lookup.
-        let tag = XMLElement("tag", ["id": id], children: [XMLElement("obj_ref", ["id": "r1"])])
-        let operation = CIBOperation.create(tag, in: .section(.tags))
         trace(node, "operator requests \(id)")
         feedManager(
             node,
             .clientRequested(
-                RequestID(UInt64(changeCount)), .changeCIB([operation], expectedVersion: nil),
+                RequestID(UInt64(changeCount)), .changeCIB([CIBChecker.marking(id)], expectedVersion: nil),
                 by: ClientIdentity(user: "root", client: "simulator")))
     }
 
@@ -107,7 +132,8 @@ extension SimulatedCluster {
     var isSettled: Bool {
         guard nodes.allSatisfy({ $0.manager != nil }) else { return false }
         let active = nodes.flatMap(\.machine.active)
-        guard active.count == resourceCount, Set(active).count == resourceCount else { return false }
+        let count = resourceCount + (site?.hasPromotableClone == true ? 1 : 0)
+        guard active.count == count, Set(active).count == count else { return false }
         guard let first = nodes[0].manager?.core.document else { return false }
         return nodes.allSatisfy { $0.manager?.core.document.version == first.version }
     }
@@ -132,9 +158,14 @@ extension SimulatedCluster {
         isSending = false
         // A slow fence device may still fence a node.
         guard waitUntilSettled(for: .seconds(1)) != nil else { return }
+        checkReplicas()
+        ais?.finish()
+    }
+
+    /// Checks that all nodes have the same CIB, with every change that was acknowledged.
+    func checkReplicas() {
         let documents = nodes.compactMap { node in node.manager.map { (node: node.id, document: $0.core.document) } }
         violations += cibChecker.violations(documents, at: now)
-        ais?.finish()
     }
 
     /// Powers off a node while the fence device is broken. The cluster must recover fully once the device works again.

@@ -29,6 +29,35 @@ struct MachineState {
     var isOn = false
     /// The resources running on the node, sorted.
     var active: [String] = []
+    /// Whether an instance of the promotable clone runs here. It is in `active` only while it is promoted.
+    var hasReplica = false
+    /// Whether the node can write to the shared storage. Without that, its resources can do no harm.
+    var hasStorage = true
+    /// The resources whose start or promotion is in progress but not yet visible, once for each such command. A command
+    /// can outlive the daemon that began it.
+    private var pending: [String] = []
+
+    /// The name of the promotable clone's primitive.
+    static let replicated = "db"
+
+    /// The resources that run here or are about to.
+    var held: [String] { active + pending }
+
+    var isBusy: Bool { !pending.isEmpty }
+
+    func holds(_ resource: String) -> Bool { hasStorage && (runs(resource) || pending.contains(resource)) }
+
+    mutating func beginCommand(for resource: String) { pending.append(resource) }
+
+    mutating func endCommand(for resource: String) {
+        if let index = pending.firstIndex(of: resource) { pending.remove(at: index) }
+    }
+
+    mutating func powerOff() { self = MachineState(powerCycle: powerCycle + 1, hasStorage: hasStorage) }
+
+    init(powerCycle: UInt32 = 0, hasStorage: Bool = true) {
+        (self.powerCycle, self.hasStorage) = (powerCycle, hasStorage)
+    }
 
     mutating func activate(_ resource: String) {
         let place = place(of: resource)

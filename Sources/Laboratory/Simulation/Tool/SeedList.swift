@@ -10,6 +10,8 @@ struct SeedList {
     private static let mild = "mild"
     /// Another such word, which stands for `--hard --witness`.
     private static let witness = "witness"
+    /// Another such word, which stands for `--operator`.
+    private static let randomOperator = "operator"
 
     /// The runs, in file order.
     private(set) var runs: [SimulationOptions] = []
@@ -20,8 +22,10 @@ struct SeedList {
             let words = content.split(separator: " ")
             if words.isEmpty { continue }
             let (isMild, hasWitness) = (words[0] == Self.mild, words[0] == Self.witness)
+            let hasOperator = words[0] == Self.randomOperator
             guard words.count >= 2, let seed = UInt64(words[1]),
-                let scope = isMild || hasWitness ? .cluster : SimulationOptions.Scope(rawValue: String(words[0]))
+                let scope = isMild || hasWitness || hasOperator
+                    ? .cluster : SimulationOptions.Scope(rawValue: String(words[0]))
             else {
                 throw Failure(description: "line \(index + 1) must be a scope and a seed, not '\(line)'")
             }
@@ -29,6 +33,7 @@ struct SeedList {
             run.scope = scope
             run.isMild = isMild
             run.hasWitness = hasWitness
+            run.hasOperator = hasOperator
             runs.append(run)
         }
     }

@@ -5,6 +5,7 @@ struct SimulationSummary: Sendable {
     var seedCount = 0
     var failedSeeds: [UInt64] = []
     var faultCount = 0
+    var commandCount = 0
     var packetCount = 0
     var deliveredCount = 0
     var startCount = 0
@@ -20,6 +21,7 @@ struct SimulationSummary: Sendable {
         seedCount += 1
         if !outcome.violations.isEmpty { failedSeeds.append(outcome.seed) }
         faultCount += outcome.faultCount
+        commandCount += outcome.commandCount
         packetCount += outcome.packetCount
         deliveredCount += outcome.deliveredCount
         startCount += outcome.startCount
@@ -36,6 +38,7 @@ struct SimulationSummary: Sendable {
         seedCount += other.seedCount
         failedSeeds = (failedSeeds + other.failedSeeds).sorted()
         faultCount += other.faultCount
+        commandCount += other.commandCount
         packetCount += other.packetCount
         deliveredCount += other.deliveredCount
         startCount += other.startCount
@@ -60,6 +63,7 @@ struct SimulationSummary: Sendable {
             "\(faultCount) faults",
             "\(packetCount) packets",
         ]
+        if commandCount > 0 { counts.append("\(commandCount) commands") }
         if deliveredCount > 0 { counts.append("\(deliveredCount) deliveries") }
         if scheduleCount > 0 {
             counts += [

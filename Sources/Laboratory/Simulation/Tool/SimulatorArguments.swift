@@ -68,6 +68,11 @@ struct SimulatorArguments: ParsableCommand {
     @Flag(name: .customLong("witness"), help: "Cluster scope: simulate a pair with a witness.")
     var hasWitness = false
 
+    @Flag(
+        name: .customLong("operator"),
+        help: "Cluster scope: a random operator gives commands. By default, the seed chooses the kind of fencing.")
+    var hasOperator = false
+
     @Flag(name: .customLong("ais"), help: "Cluster scope: applications use AIS locks, checkpoints and queues.")
     var usesAIS = false
 

@@ -121,6 +121,7 @@ package enum SimulatorTool {
         options.hasQuorumDevice = arguments.hasQuorumDevice
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
         options.hasWitness = (arguments.hasWitness || options.hasWitness) && options.scope == .cluster
+        options.hasOperator = (arguments.hasOperator || options.hasOperator) && options.scope == .cluster
         options.usesAIS = arguments.usesAIS && options.scope == .cluster
         return options
     }
@@ -141,7 +142,9 @@ package enum SimulatorTool {
         if options.hasWatchdogs { command += " --watchdog" }
         if let defect = options.selfTest { command += " --self-test \(defect.rawValue)" }
         if !options.allowsHostileUsers { command += " --no-hostile-users" }
-        if options.scope == .cluster { command += options.isMild ? " --mild" : " --hard" }
+        if options.scope == .cluster {
+            command += options.hasOperator ? " --operator" : options.isMild ? " --mild" : " --hard"
+        }
         lines.append("seed \(outcome.seed): replay with: \(command) --trace")
         return lines
     }

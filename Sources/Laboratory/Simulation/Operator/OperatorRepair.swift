@@ -1,0 +1,81 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterConfiguration
+internal import ClusterTypes
+internal import ResourceManager
+
+/// The end of a run with a random operator, who puts everything back by safe means. The cluster must then recover.
+struct OperatorRepair {
+    /// The operator looks at the cluster this often, and takes the next step.
+    private static let interval = Duration.seconds(4)
+    private static let rounds = 20
+
+    let cluster: SimulatedCluster
+    let client: OperatorClient
+    let hosts: SimulatedHosts
+    let procedures: NodeProcedures
+
+    func run() {
+        hosts.repair()
+        cluster.repairEverything()
+        let start = cluster.now
+        var isRestored = false
+        for _ in 0..<Self.rounds {
+            if repairHosts(), repairNodeList(), let local = client.reachable.first {
+                if isRestored, isStable() {
+                    cluster.outcome.settlingTime = cluster.now - start
+                    return cluster.checkReplicas()
+                }
+                restoreConfiguration(on: local) { isRestored = true }
+            }
+            cluster.advance(to: cluster.now + Self.interval)
+        }
+        let text =
+            "not stable \(cluster.now - start) after the operator began to repair everything: \(cluster.unsettled)"
+        cluster.violations.append(.init(.convergence, at: cluster.now, text))
+    }
+
+    /// Starts the daemons. A host that is cut off from its storage must reboot first. Returns whether all were running.
+    private func repairHosts() -> Bool {
+        procedures.pushNewestFile()
+        let stopped = cluster.nodes.indices.filter { !cluster.nodes[$0].isUp && cluster.nodes[$0].file != nil }
+        for node in stopped {
+            if !cluster.nodes[node].machine.hasStorage { cluster.powerOff(node) }
+            cluster.start(node)
+        }
+        return stopped.isEmpty
+    }
+
+    /// Lets a removed host join again, or sets up the witness. Returns whether there was nothing left to do.
+    private func repairNodeList() -> Bool {
+        guard let file = procedures.newestFile,
+            let local = client.reachable.first(where: { file.lists(cluster.nodes[$0].id) })
+        else { return false }
+        if let missing = cluster.nodes.indices.first(where: { !file.lists(cluster.nodes[$0].id) }) {
+            procedures.join(missing, on: local)
+            return false
+        }
+        guard cluster.witness != nil, file.settings.witness == nil else { return true }
+        procedures.setUpWitness(on: local)
+        return false
+    }
+
+    private func restoreConfiguration(on local: Int, then completion: @escaping () -> Void) {
+        guard let original = cluster.initialDocument() else { return }
+        cluster.trace(local, "operator restores the original configuration")
+        client.change(ConfigurationEdits.restore(original), on: local) { [cluster, client] response in
+            guard case .changed(_, isDurable: true, _) = response else { return }
+            for name in cluster.nodes.indices.map(cluster.name) {
+                client.send(.setAttribute(.init(node: name, name: "standby", value: nil, lifetime: .reboot)), to: local)
+            }
+            client.send(.cleanup(resource: nil, node: nil), to: local) { _ in completion() }
+        }
+    }
+
+    /// Whether the cluster is settled, and stays so for as long as a monitor needs to notice anything.
+    private func isStable() -> Bool {
+        !cluster.advance(by: .milliseconds(100), atMost: .seconds(3)) {
+            !cluster.isSettled || cluster.nodes.contains(where: \.machine.isBusy)
+        }
+    }
+}
