@@ -1,22 +1,15 @@
 """The commands that the operator never types, and why. Every entry of the command table must be here, or be registered as a step."""
 import json
 import subprocess
+from pathlib import Path
 
-from harness import BINARIES
+from harness import BINARIES, REPOSITORY
 from operating.steps import COMMANDS
 
 # For each reason, a list of commands. "LEVEL: A B" stands for "LEVEL A" and "LEVEL B".
 REASONS = {
     "It changes nothing in the cluster.": [
-        "status explain placement picture verify events messaging report completion help iso8601 crm_verify rule simulate convert",
-        "corosync-cpgtool corosync-vqsim demo crm_mon crm_diff crmadmin crm_error crm_report fence_watchdog",
-        "pacemaker-based pacemaker-controld pacemaker-schedulerd pacemaker-fenced",
-        "configure: show validate-all graph ptest get_property verify refresh", "script: list show verify",
-        "resource: status locate operations log scores constraints", "node: list show server", "fencing: status",
-        "cib: new use reset list import query verify diff md5", "cibstatus: load save origin show quorum node ticket op run simulate",
-        "ra: classes list providers info validate", "cluster: status health wait_for_startup", "corosync: status show get diff log",
-        "history: events latest outages info changes transitions transition graph", "check: survive", "web: status", "amf: convert",
-        "ais: status checkpoints locks queues channels components members sections get"],
+        line for line in Path(REPOSITORY, "Tests/chaos/read-only-commands.txt").read_text().splitlines() if not line.startswith("#")],
     "It is part of the setup, of another step or of the repair.": [
         "cluster: init invite", "configure: commit group clone", "cib: delete", "witness"],
     "It is another way to make a change that a step makes.": [
