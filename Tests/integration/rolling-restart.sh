@@ -62,6 +62,17 @@ said "could not run the command on gamma: it exited with status 1"
 exits 0 gamma "touch /run/fixed; crm cluster upgrade --resume"
 is_restored
 
+# Once maintenance mode has been ended by hand, --abort neither restores saved attributes nor ends a later maintenance mode.
+stop_at_beta
+exits 0 beta "rm /run/broken; crm cluster start"
+wait_for 60 "beta to rejoin" shows "Online: .*beta"
+exits 0 alpha "crm maintenance off && crm maintenance on && crm cluster upgrade --abort"
+said "are not restored.*maintenance mode stays on"
+! placement | grep "set by hand" || fail "an outdated attribute was restored"
+exits 0 alpha "crm_attribute --name maintenance-mode --delete && crm --wait resource cleanup"
+wait_for 60 "the web server on beta" shows "server.*Started beta"
+is_restored
+
 # After a missing node is confirmed to be down, --abort lets the others take over.
 stop_at_beta
 clusterctl power-off beta

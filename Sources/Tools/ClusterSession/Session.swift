@@ -5,6 +5,7 @@ package import CommandLineSupport
 package import ConfigurationLanguage
 package import Supervision
 package import ToolReports
+internal import XMLTree
 
 /// The state of one program run: its console, its options, and the cluster or CIB file in use.
 package final class Session {
@@ -168,6 +169,7 @@ extension Session {
     /// the cluster immediately.
     ///
     /// If another client changed the configuration in the meantime, `change` is called again on the new version.
+    /// A draft that `replaysSavedState` is merged with that version instead.
     package func edit(
         checks: Bool = true, consequences: ImpactNotice = .none,
         _ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void
@@ -185,7 +187,7 @@ extension Session {
                 try commit(edited, checks: checks, consequences: consequences)
                 return
             } catch {
-                guard error.code == .outdated, attempt < 5 else { throw error }
+                guard error.code == .outdated, !edited.replaysSavedState, attempt < 5 else { throw error }
                 invalidateCachedCIB()
             }
         }
@@ -195,6 +197,24 @@ extension Session {
     package func commit(
         _ draft: ConfigurationDraft, checks: Bool = true, consequences: ImpactNotice = .none
     ) throws(CommandFailure) {
+        guard draft.replaysSavedState else { return try send(draft, checks: checks, consequences: consequences) }
+        for attempt in 1... {
+            let merged = RebasedDraft(draft, onto: try connection().document())
+            guard merged.conflicts.isEmpty else {
+                throw CommandFailure(
+                    .outdated,
+                    "nothing was changed, because of conflicting changes in the meantime: "
+                        + merged.conflicts.joined(separator: "; "),
+                    advice: "To review them, run: \(programName) history changes"
+                        + (isBatch ? ". To discard the pending changes, run: refresh" : ""))
+            }
+            do { return try send(merged.draft, checks: checks, consequences: consequences) } catch {
+                guard error.code == .outdated, attempt < 20 else { throw error }
+            }
+        }
+    }
+
+    private func send(_ draft: ConfigurationDraft, checks: Bool, consequences: ImpactNotice) throws(CommandFailure) {
         for note in draft.notes + draft.redirections.map(\.note) { once(note, console.note) }
         // Even without a change, `--wait` must wait for actions that were requested earlier.
         let plan = draft.plan
@@ -222,11 +242,16 @@ extension Session {
     package func store(
         _ operation: CIBOperation, consequences: ImpactNotice = .confirm, warnsAboutIneffectiveSettings: Bool = true
     ) throws(CommandFailure) {
+        var version: CIBVersion?
         // A user who can read only part of the CIB cannot predict the effects.
-        if commandLine.isEmpty, let present = try? connection().document() {
+        if let present = try? connection().document() {
             try reportImpact([operation], insteadOf: present, consequences)
+            // A replacement must not overwrite what others changed while the user was being asked.
+            if case .replace = operation, commandLine.isEmpty, console.isTerminal, present.root["epoch"] != nil {
+                version = present.version
+            }
         }
-        try changeWithRollback([operation], expecting: nil)
+        try changeWithRollback([operation], expecting: version)
         if warnsAboutIneffectiveSettings, let document = try? connection().document() {
             warn(of: CIBProblem.ineffectiveSettings(of: operation, in: document))
         }

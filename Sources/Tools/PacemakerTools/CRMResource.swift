@@ -231,7 +231,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
             throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
         }
         let deletion = CIBOperation.delete(XMLElement(type, ["id": id]), in: .section(.resources))
-        try reportingConfigurationErrors { _ = try session.connection().change([deletion], expecting: nil) }
+        try reportingConfigurationErrors { try session.store(deletion, warnsAboutIneffectiveSettings: false) }
     } else {
         try runParameterCommand(of: element, id: id, session, arguments, &output)
     }

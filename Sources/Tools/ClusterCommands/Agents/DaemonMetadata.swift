@@ -1,4 +1,5 @@
 internal import Agents
+internal import ClusterSession
 package import ClusterTypes
 package import CommandLineSupport
 package import ToolReports
@@ -78,7 +79,8 @@ package enum OptionList: String, CaseIterable {
         var document = list.document(output.api)
         document.withChild("parameters") { parameters in
             for index in parameters.children.indices {
-                let isSetByCluster = parameters.children[index]["name"].map(namesSetByCluster.contains) ?? false
+                let isSetByCluster =
+                    parameters.children[index]["name"].map(ClusterOwnedSettings.options.contains) ?? false
                 parameters.children[index]["advanced"] = "0"
                 parameters.children[index]["generated"] = isSetByCluster ? "1" : "0"
             }
@@ -90,8 +92,6 @@ package enum OptionList: String, CaseIterable {
         return true
     }
 }
-
-private let namesSetByCluster: Set<String> = ["cluster-infrastructure", "dc-version", "have-watchdog"]
 
 /// How an option list shows legacy names, such as `stonith-enabled`. pcs can set only the names that are listed.
 private enum LegacyNames {

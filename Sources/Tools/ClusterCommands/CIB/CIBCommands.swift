@@ -134,7 +134,7 @@ private func replace(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure(
             error.code, error.message,
             advice:
-                "To restore only its configuration section, run: cibadmin --replace --scope configuration --xml-file FILE"
+                "To restore only its configuration section, run: crm configure load xml replace FILE"
         )
     }
 }

@@ -119,10 +119,6 @@ func deleteShadow(_ name: String, _ session: Session) throws(CommandFailure) {
 /// Prints the changes that committing a shadow CIB would make.
 func showShadowChanges(_ name: String?, _ session: Session) throws(CommandFailure) {
     let copy = try session.shadowCommit(try shadowInUse(name, session))
-    session.console.write(copy.patch.text)
-    if !copy.conflicts.isEmpty {
-        session.console.warning(
-            "shadow CIB \(copy.name) conflicts with later changes to the live configuration: "
-                + list(copy.conflicts, last: "and"))
-    }
+    session.console.write(try copy.patch().text)
+    if !copy.conflicts.isEmpty { session.console.warning(copy.conflictText) }
 }

@@ -97,6 +97,7 @@ private struct ObjectText {
                 advice: "To delete everything, run: \(session.programName) configure erase")
         }
         try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+            draft.replaysSavedState = true
             // Loading merges options into their sets, so clear the sets first to remove deleted options.
             for object in objects where isSetOfOptions(object) { draft.clear(object) }
             let kept = try draft.load(edited, from: source, session)

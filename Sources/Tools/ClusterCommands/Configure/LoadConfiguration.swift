@@ -1,5 +1,7 @@
 internal import CIB
+internal import ClusterClient
 internal import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import ToolReports
@@ -13,6 +15,8 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
     }
     let bytes = try readFile(words[1])
     let source = words[1] == "-" ? "standard input" : words[1]
+    // A CIB file belongs to no cluster, so it may get any nodes.
+    let owned: ClusterOwnedSettings? = if case .file = session.place { nil } else { ClusterOwnedSettings(session) }
     try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
         let original = draft.base.configuration
         if words[0] == "replace" { draft.erase() }
@@ -24,11 +28,17 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
             // The object may already have been deleted as a dependent of another one.
             if draft.object(object.id) != nil { _ = try draft.delete(object.id) }
         }
-        // The cluster would set this option again at once. Without it, the checks would report that fencing is missing.
-        if ConfigurationDraft(draft.base).clusterOption("have-watchdog") == "true",
-            draft.clusterOption("have-watchdog") == nil
-        {
-            try draft.add(try parseStatement(["property", "have-watchdog=true"]))
+        if let owned {
+            let skipped = owned.preserve(in: &draft, keepsName: words[0] != "update")
+            draft.notes += skipped
+        } else if words[0] != "update", draft.clusterOption("have-watchdog") == nil {
+            // Without this option, the checks would report that fencing is missing.
+            ClusterOwnedSettings.preserveValues(in: &draft) { $0 == "have-watchdog" }
+        }
+        if words[0] != "update" {
+            draft.replaysSavedState = true
+            owned?.preserveReplicationState(in: &draft)
+            draft.notes += changedModes(in: draft).map { "\(source) \($0)" }
         }
         let choosesIDs = bytes.contains(UInt8(ascii: "$")) || bytes.contains(Array("id=".utf8))
         if !isXML(bytes), isEquivalent(draft.configuration, to: original, comparesIDs: choosesIDs) {
@@ -71,6 +81,23 @@ private func restoreOrder(of configuration: inout XMLElement, from base: XMLElem
         }
         configuration.children[index].children = ordered.map(\.element)
     }
+}
+
+/// Describes the changes to standby and maintenance mode, which are easy to overlook in a whole configuration.
+private func changedModes(in draft: ConfigurationDraft) -> [String] {
+    func modes(_ draft: ConfigurationDraft) -> [String] {
+        func isOn(_ value: String?) -> Bool { Bool(flagText: value ?? "") == true }
+        let nodes = draft.configuration.child("nodes")?.children ?? []
+        return (isOn(draft.clusterOption("maintenance-mode")) ? ["maintenance mode for the cluster"] : [])
+            + nodes.flatMap { node in
+                node.values(in: "instance_attributes")
+                    .filter { ["standby", "maintenance"].contains($0.name) && isOn($0.value) }
+                    .map { "\($0.name) mode for \(node["uname"] ?? "")" }
+            }
+    }
+    let (old, new) = (modes(ConfigurationDraft(draft.base)), modes(draft))
+    return old.filter { !new.contains($0) }.map { "ends \($0)" }
+        + new.filter { !old.contains($0) }.map { "starts \($0)" }
 }
 
 extension ConfigurationDraft {

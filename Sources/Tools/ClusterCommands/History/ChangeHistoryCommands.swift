@@ -1,8 +1,7 @@
 internal import CIB
 internal import ClusterClient
-package import ClusterSession
-package import CommandLineSupport
-internal import ConfigurationLanguage
+internal import ClusterSession
+internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
@@ -38,68 +37,35 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
 
 /// Reverts one change, keeping later changes.
 func undoChange(_ session: Session, _ arguments: Arguments) throws {
-    let changes = try ConfigurationChange.all(root: session.root)
-    let change: ConfigurationChange?
-    if let word = arguments.word(0) {
-        change = changes.first { String($0.number) == word }
-    } else {
-        change = changes.last
+    let word = arguments.word(0)
+    let owned = ClusterOwnedSettings(session)
+    if word == nil { try waitForCompleteHistory(session) }
+    var selected: ConfigurationChange?
+    try ConfigurationChange.forEachFromNewest(root: session.root) { change in
+        if word.map({ $0 == String(change.number) }) ?? !change.isAutomatic(owned) { selected = change }
+        return selected == nil
     }
-    guard let change else {
+    guard let change = selected else {
         throw CommandFailure(
             .noSuchObject, "the configuration change to revert is not in this node's history",
             advice: "To list the changes, run: crm history changes")
     }
-    try revertChange(change, session)
+    try change.undo(allowsCombined: word != nil && session.options.forces, session)
     session.console.note(
         "reverted change \(change.number). To review the result, run: \(session.programName) history changes")
 }
 
-package func revertChange(_ change: ConfigurationChange, _ session: Session) throws(CommandFailure) {
-    var former = change.new.root
-    former.withChild("configuration") { $0 = change.old.configuration }
-    var patch: CIBPatch
-    do { patch = CIBPatch(from: change.new, to: try CIBDocument(former)) } catch { throw CommandFailure(error) }
-    (patch.source, patch.target) = (nil, nil)
-    let (old, new) = (resourcesByID(in: change.old.configuration), resourcesByID(in: change.new.configuration))
-    let advice = "Revert the later changes first. To list them, run: crm history changes"
-    try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
-        let before = resourcesByID(in: draft.configuration)
-        do {
-            var document = try CIBDocument(draft.edited)
-            let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
-            try document.apply(CIBChange([.patch(patch)], origin: origin))
-            draft.configuration = document.configuration
-        } catch {
-            throw CommandFailure(
-                .failure, "cannot revert change \(change.number) because later changes depend on it: \(error)",
-                advice: advice)
-        }
-        // A patch deletes a group or clone with all its current members, and recreates the former ones as they were.
-        let after = resourcesByID(in: draft.configuration)
-        for id in before.keys.sorted() where before[id]?.element != after[id]?.element {
-            let wasMoved = old[id] != nil && old[id]?.containers != new[id]?.containers
-            let wasEditedLater = before[id]?.element != new[id]?.element
-            guard old[id]?.element == new[id]?.element || wasMoved && wasEditedLater else { continue }
-            throw CommandFailure(
-                .failure, "cannot revert change \(change.number) because later changes to \(id) would be lost",
-                advice: advice)
-        }
+/// Waits until this node has saved the latest change. Otherwise, an earlier one would be taken for the latest.
+private func waitForCompleteHistory(_ session: Session) throws(CommandFailure) {
+    guard try session.connection().isLive else { return }
+    let present = try session.connection().document().version
+    for _ in 0..<50 {
+        guard let saved = ConfigurationChange.newestSavedVersion(root: session.root), saved < present,
+            !saved.sameConfiguration(as: present)
+        else { return }
+        session.facilities.pause(.milliseconds(200))
     }
-}
-
-/// A resource and the IDs of the groups, clones and bundles around it, outermost first.
-private typealias NestedResource = (element: XMLElement, containers: [String])
-
-private func resourcesByID(in configuration: XMLElement) -> [String: NestedResource] {
-    var resources: [String: NestedResource] = [:]
-    func addMembers(of parent: XMLElement, containers: [String]) {
-        for element in parent.children where isResource(element) {
-            guard let id = element.id else { continue }
-            resources[id] = (element, containers)
-            addMembers(of: element, containers: containers + [id])
-        }
-    }
-    if let section = configuration.child("resources") { addMembers(of: section, containers: []) }
-    return resources
+    throw CommandFailure(
+        .unavailable, "nothing was changed: this node has not saved the latest change to its disk",
+        advice: "Run the command on another node. To look for the cause, run: \(session.programName) status")
 }

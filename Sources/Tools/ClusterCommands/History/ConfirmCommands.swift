@@ -31,21 +31,25 @@ package let rollbackCommand = Command(
         session.facilities.pause(.seconds(1))
         guard trials.isOpen(version) else { return }
     }
-    defer { trials.end(version) }
     session.options.forces = true
-    // Retry, because later unconfirmed changes may depend on this one, and the cluster may temporarily lack quorum.
-    for attempt in 1... {
+    var (attempts, reported) = (0, "")
+    while let change = trials.change(version) {
+        let awaitsLaterRollback = trials.hasPendingChange(after: version)
         do throws(CommandFailure) {
-            let changes = try ConfigurationChange.all(root: session.root)
-            guard let change = changes.last(where: { $0.new.version.sameConfiguration(as: version) }) else {
-                throw CommandFailure(.noSuchObject, "the change is no longer in this node's history")
-            }
-            try revertChange(change, session)
+            session.invalidateCachedCIB()
+            try change.revert("the change", session)
+            trials.end(version)
             return logToSystem("rolled back configuration change \(version) because it was not confirmed in time")
         } catch {
-            guard attempt < 60, trials.isOpen(version) else {
-                return logToSystem("could not roll back configuration change \(version): \(error.message)")
+            if error.message != reported {
+                reported = error.message
+                logToSystem("could not roll back configuration change \(version): \(reported)")
+                try trials.recordFailure(of: version, reported)
             }
+            // The rollback of a later change may resolve a conflict. Other errors, such as a restart of the daemon,
+            // may be temporary.
+            if !awaitsLaterRollback { attempts += 1 }
+            guard attempts < (error.code == .outdated ? 3 : 60) else { return }
             session.facilities.pause(.seconds(2))
         }
     }

@@ -53,7 +53,10 @@ package let historyLevel = CommandLevel(
             words: [.anything], run: showChangesOfConfiguration),
         Command(
             "undo", "Revert a configuration change (by default, the last one)", usage: ["[NUMBER]"],
-            details: "Later changes are kept. The effect on running resources is shown first.",
+            details: """
+                Later changes are kept; if one conflicts, nothing is changed. The effect on running resources and on
+                fencing is shown first. Changes that the cluster made by itself are skipped.
+                """,
             words: [.anything], run: undoChange),
         confirmCommand,
         Command("transitions", ["peinputs"], "List the saved transitions (scheduler inputs)") { session, _ in

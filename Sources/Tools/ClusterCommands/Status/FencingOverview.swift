@@ -164,21 +164,6 @@ extension FencingConfiguration.TestStatus {
     }
 }
 
-extension ClusterSnapshot {
-    /// Returns the fencing configuration as the cluster interprets it.
-    ///
-    /// - Parameter withBans: Whether to also find the nodes that are banned from running each device, which evaluates
-    ///   all constraints again.
-    package func fencing(withBans: Bool = false) -> FencingConfiguration {
-        var fencing = FencingConfiguration(configuration: input.cib.child("configuration") ?? .init("configuration")) {
-            withBans ? avoidedNodes(of: $0, input) : [:]
-        }
-        // Only the daemon needs the real wait time.
-        if status.summary.options.countsOnWatchdogs { fencing.watchdogResetWait = .zero }
-        return fencing
-    }
-}
-
 extension Session {
     /// Returns the state of fencing for each cluster node.
     package func fencingReadiness(_ present: ClusterSnapshot) throws(CommandFailure) -> [FencingReadiness] {

@@ -41,7 +41,7 @@ package struct StatusWarnings {
         if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let boot = bootWarning(activity) { lines.append(boot) }
-        if let reminder = session.rollbackReminder { lines.append(reminder) }
+        lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {
             lines.insert("A migration is unfinished. To see its state, run: lockstep cluster migrate --dry-run", at: 0)
         }

@@ -27,6 +27,12 @@ package struct ConfigurationChange {
         return changes.reversed()
     }
 
+    /// Returns the version of the newest CIB on this node's disk, or `nil` if none can be read.
+    package static func newestSavedVersion(root: String?) -> CIBVersion? {
+        let store = CIBFileStore(directory: NodeDirectory(root: root).cib)
+        return store.copies.last.flatMap(store.copy)?.version
+    }
+
     /// Reads the recorded changes, newest first, until `receive` returns false.
     package static func forEachFromNewest(root: String?, _ receive: (ConfigurationChange) -> Bool)
         throws(CommandFailure)

@@ -4,42 +4,97 @@ internal import ClusterTypes
 package import CommandLineSupport
 internal import Glibc
 internal import ToolReports
+internal import XMLTree
 
 /// The configuration changes made with `--confirm-within` that will be rolled back unless they are confirmed.
 ///
-/// Each change has a marker file in this directory and a waiting process on this node. Removing the file confirms the
-/// change. The rollback does not survive a reboot, so a change that could get a node fenced should be made from another
-/// node.
+/// Each change has a file in this directory, with the configuration before and after it, and a waiting process on this
+/// node. Removing the file confirms the change. The rollback does not survive a reboot, so a change that could get a
+/// node fenced should be made from another node.
 package struct PendingRollbacks {
     /// The name of the internal command that waits in the background and then rolls back an unconfirmed change.
     package static let revertCommandName = "__take-back"
 
-    package let directory: String
+    private let root: String?
+    private var directory: String { NodeDirectory(root: root).run + "/trials" }
 
-    package init(root: String?) { directory = NodeDirectory(root: root).run + "/trials" }
+    package init(root: String?) { self.root = root }
 
     private func file(of version: CIBVersion) -> String { "\(directory)/\(version.adminEpoch).\(version.epoch)" }
 
     /// Checks that this user can schedule a rollback, before anything is changed.
-    package func prepare(root: String?) throws(CommandFailure) {
+    package func prepare() throws(CommandFailure) {
         try makeDirectory(directory)
         guard access(directory, W_OK) == 0 else {
             throw CommandFailure(
                 .insufficientPrivileges, "--confirm-within requires root privileges; nothing was changed")
         }
-        _ = try ConfigurationChange.all(root: root)
     }
 
-    /// Records that the change which produced `version` will be rolled back at `end`, in seconds since the epoch.
-    package func begin(_ version: CIBVersion, until end: Int64) throws(CommandFailure) {
-        try writeFile(file(of: version), Array("\(end)".utf8), mode: 0o600)
+    /// Saves the change from `old` to `new`, and starts the process that rolls it back. The node's history cannot serve
+    /// this purpose, because it may save several users' changes as one.
+    ///
+    /// - Parameters:
+    ///   - end: The time of the rollback, in seconds since the epoch.
+    ///   - seconds: The time until then.
+    func begin(from old: CIBDocument, to new: CIBDocument, until end: Int64, in seconds: Int) throws(CommandFailure) {
+        let versions = [old, new].map(\.withoutStatus.root)
+        try write(XMLElement("rollback", ["due": String(end)], children: versions), for: new.version)
+        let place = root.map { ["--root", $0] } ?? []
+        let words = [Self.revertCommandName, "\(new.version.adminEpoch)", "\(new.version.epoch)", "\(seconds)"]
+        _ = try BackgroundProcess.start(["lockstep"] + place + words)
     }
 
-    /// The time of the next rollback in seconds since the epoch, or `nil` if none is pending.
-    var nextRollbackTime: Int64? {
-        directoryEntries(directory).compactMap { name in
-            (try? readFile("\(directory)/\(name)")).flatMap { Int64(String(decoding: $0, as: UTF8.self)) }
-        }.min()
+    /// Returns the change that produced `version`, or `nil` if it has been confirmed.
+    package func change(_ version: CIBVersion) -> ConfigurationChange? {
+        guard let versions = try? record(file(of: version))?.children.map({ try CIBDocument($0) }), versions.count == 2
+        else { return nil }
+        return ConfigurationChange(number: 0, old: versions[0], new: versions[1], times: (0, 0))
+    }
+
+    /// Records why a change has not been rolled back. `crm status` reports this until the change is confirmed.
+    package func recordFailure(of version: CIBVersion, _ reason: String) throws(CommandFailure) {
+        guard var record = record(file(of: version)) else { return }
+        record["failure"] = reason
+        try write(record, for: version)
+    }
+
+    /// Whether a change that was made after `version` is still to be rolled back.
+    package func hasPendingChange(after version: CIBVersion) -> Bool {
+        records.contains { record in
+            let later = record.children.last.flatMap { try? CIBDocument($0).version } ?? .initial
+            return record["failure"] == nil && later > version
+        }
+    }
+
+    /// Returns messages about the changes that could not be rolled back, or that are waiting for confirmation.
+    package func reminders(programName: String) -> [String] {
+        var messages: [String] = []
+        var next: Int64?
+        for record in records {
+            guard let due = Int64(record["due"] ?? "") else { continue }
+            guard let reason = record["failure"] else {
+                next = min(next ?? due, due)
+                continue
+            }
+            messages.append(
+                "An unconfirmed configuration change was not rolled back at \(TimeText.local.local(due)): \(reason). "
+                    + "To review it, run: \(programName) history changes. To keep it and dismiss this message, run on "
+                    + "this node: \(programName) history confirm")
+        }
+        guard let next else { return messages }
+        return messages + [
+            "A configuration change will be rolled back at \(TimeText.local.local(next)) unless you run on this node: "
+                + "\(programName) history confirm"
+        ]
+    }
+
+    private var records: [XMLElement] { directoryEntries(directory).compactMap { record("\(directory)/\($0)") } }
+
+    private func record(_ path: String) -> XMLElement? { try? XMLElement(parsing: readFile(path)) }
+
+    private func write(_ record: XMLElement, for version: CIBVersion) throws(CommandFailure) {
+        try writeFile(file(of: version), Array(record.compact().utf8), mode: 0o600)
     }
 
     package func isOpen(_ version: CIBVersion) -> Bool { fileExists(file(of: version)) }
@@ -53,25 +108,27 @@ package struct PendingRollbacks {
 
 extension Session {
     /// Changes the configuration. With `--confirm-within`, also starts a background process that rolls the change back.
+    ///
+    /// - Parameter version: If set, the change fails with `.outdated` unless the configuration is that of this version.
     package func changeWithRollback(
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) {
-        guard let limit = options.confirmTimeout, try connection().isLive else {
-            _ = try connection().change(operations, expecting: version)
+        let connection = try connection()
+        guard let limit = options.confirmTimeout, connection.isLive else {
+            if let version {
+                _ = try connection.change(operations, ifConfigurationIs: version)
+            } else {
+                _ = try connection.change(operations, expecting: nil)
+            }
             return
         }
         let trials = PendingRollbacks(root: root)
-        try trials.prepare(root: root)
-        let version = try connection().change(operations, expecting: version)
+        try trials.prepare()
+        let (old, new) = try connection.changeWithKnownResult(operations, expecting: version)
+        guard new.configuration != old.configuration else { return }
         let end = facilities.now().seconds + Int64(limit)
-        try trials.begin(version, until: end)
+        try trials.begin(from: old, to: new, until: end, in: limit)
         hasUnconfirmedChange = true
-        let place = root.map { ["--root", $0] } ?? []
-        let words =
-            ["lockstep"] + place + [
-                PendingRollbacks.revertCommandName, "\(version.adminEpoch)", "\(version.epoch)", "\(limit)",
-            ]
-        _ = try BackgroundProcess.start(words)
         console.note(
             "this change will be rolled back at \(TimeText.local.local(end)) unless you run: \(programName) history confirm"
         )
@@ -85,12 +142,30 @@ extension Session {
         guard options.confirmTimeout != nil else { return }
         throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
     }
+}
 
-    /// A reminder that a change on this node is waiting for confirmation, or `nil` if none is.
-    package var rollbackReminder: String? {
-        PendingRollbacks(root: root).nextRollbackTime.map { end in
-            "A configuration change will be rolled back at \(TimeText.local.local(end)) unless you run on this node: "
-                + "\(programName) history confirm"
+extension ClusterConnection {
+    /// Changes the configuration, and returns the CIB just before and just after, without any other user's change.
+    fileprivate func changeWithKnownResult(
+        _ operations: [CIBOperation], expecting version: CIBVersion?
+    ) throws(CommandFailure) -> (old: CIBDocument, new: CIBDocument) {
+        let change = CIBChange(
+            operations, isFromClient: true, origin: CIBOrigin(node: "", client: "", user: "", seconds: 0))
+        var attempts = 0
+        while true {
+            let old = try document()
+            if let version, !version.sameConfiguration(as: old.version) {
+                throw CommandFailure(.outdated, "nothing was changed, because the configuration has just changed")
+            }
+            var new = old
+            do { try new.apply(change) } catch { throw CommandFailure(error) }
+            do {
+                _ = try self.change(operations, ifConfigurationIs: old.version)
+                return (old, new)
+            } catch {
+                attempts += 1
+                guard error.code == .outdated, attempts < 20 else { throw error }
+            }
         }
     }
 }

@@ -58,6 +58,25 @@ extension ClusterConnection {
 
     package func root() throws(CommandFailure) -> XMLElement { try document().root }
 
+    /// Applies all operations atomically, provided that the configuration is still that of `version`.
+    ///
+    /// - Throws: `.outdated` if the configuration has changed. Changes to the status section do not count.
+    package func change(
+        _ operations: [CIBOperation], ifConfigurationIs version: CIBVersion
+    ) throws(CommandFailure) -> CIBVersion {
+        var (expected, attempts) = (version, 0)
+        while true {
+            do { return try change(operations, expecting: expected) } catch {
+                attempts += 1
+                guard error.code == .outdated, attempts < 50 else { throw error }
+                // The daemon compares whole versions, which also change with every operation result.
+                let current = try activity()?.cibVersion ?? expected
+                guard current != expected, current.sameConfiguration(as: version) else { throw error }
+                expected = current
+            }
+        }
+    }
+
     /// Sets a node attribute, or removes it when `value` is `nil`.
     package func setAttribute(
         node: String, name: String, value: String?, lifetime: NodeAttributeChange.Lifetime

@@ -11,6 +11,9 @@ package struct ChangeImpact: Equatable {
     package private(set) var affected: Set<String> = []
     /// For each resource, the nodes where it stops without moving elsewhere.
     package private(set) var stops: [String: Set<String>] = [:]
+    /// The phrases that say that a node is fenced, or that fencing is disabled.
+    package private(set) var fencingPhrases: [String] = []
+    package private(set) var disablesFencing = false
 
     /// Runs the scheduler with and without the change, and compares the planned actions.
     ///
@@ -32,6 +35,7 @@ package struct ChangeImpact: Equatable {
             affected.insert(node)
             phrases.append("fences \(node)" + (element["reason"].map { " (\($0))" } ?? ""))
         }
+        fencingPhrases = phrases
         let planned = before.compactMap(Effect.init)
         let coming = after.compactMap(Effect.init)
         let known = Set(planned)
@@ -65,6 +69,13 @@ package struct ChangeImpact: Equatable {
         guard !others.isEmpty else { return }
         affected.formUnion(others)
         phrases.append("removes \(ResourceGroups().sentence(others)) from the configuration while still running")
+    }
+
+    /// Puts a phrase first that says which fencing the change disables.
+    mutating func add(lostFencing phrase: String) {
+        phrases.insert(phrase, at: 0)
+        fencingPhrases.insert(phrase, at: 0)
+        disablesFencing = true
     }
 
     /// Returns the target of a fencing action. Unfencing is ignored, because it is not disruptive.

@@ -5,9 +5,9 @@ package import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// How to report the effects of a change before making it.
+/// How to report the effects of a change before making it. A change that disables fencing is always reported.
 package enum ImpactNotice: Equatable {
-    /// Report nothing. Used for changes made by programs.
+    /// Report only the effects on fencing, and only if its settings change. Used for changes made by programs.
     case none
     /// Report the resources that stop or move, and the nodes that are fenced.
     case show
@@ -27,7 +27,6 @@ extension Session {
     /// Tells the user how a configuration change will affect running resources, if at all. `notice` determines whether
     /// to also ask for confirmation.
     package func reportImpact(_ draft: ConfigurationDraft, _ notice: ImpactNotice) throws(CommandFailure) {
-        guard notice != .none else { return }
         let edited: CIBDocument
         do { edited = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
         try reportImpact(edited, insteadOf: draft.base, notice)
@@ -36,11 +35,18 @@ extension Session {
     package func reportImpact(
         _ new: CIBDocument, insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
-        // A CIB file has no running resources, and the Pacemaker-compatible tools print no such reports.
-        guard notice != .none, reportsImpact, commandLine.isEmpty, try connection().isLive else { return }
+        // A CIB file has no running resources.
+        guard reportsImpact, try connection().isLive else { return }
+        // The Pacemaker-compatible tools are run by agents and other programs, which must not be asked or slowed down.
+        guard notice != .none, commandLine.isEmpty else {
+            guard new.mayAffectFencing(since: old) else { return }
+            let phrases = try consequences(of: new, insteadOf: old).fencingPhrases
+            if !phrases.isEmpty { once("this " + list(phrases, last: "and"), console.warning) }
+            return
+        }
         let consequences = try consequences(of: new, insteadOf: old)
         guard !consequences.phrases.isEmpty else { return }
-        if case .reportedIfOthersAffected(let ids) = notice {
+        if case .reportedIfOthersAffected(let ids) = notice, consequences.fencingPhrases.isEmpty {
             var expected = Set(ids)
             for id in ids {
                 ConfigurationDraft(old).resource(id)?.forEachDescendant {
@@ -51,7 +57,9 @@ extension Session {
         }
         let text = "this " + list(consequences.phrases, last: "and")
         guard printedMessages.insert(text).inserted else { return }
-        guard notice == .confirm else { return console.note(text) }
+        guard notice == .confirm else {
+            return consequences.disablesFencing ? console.warning(text) : console.note(text)
+        }
         console.warning(text)
         guard console.isTerminal, !options.forces else { return }
         guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
@@ -71,6 +79,11 @@ extension Session {
                 includesStarts: includesStarts)
             : ChangeImpact(of: schedulerInput(new), insteadOf: schedulerInput(old), includesStarts: includesStarts)
         try consequences.add(abandoned: runningResourcesRemoved(in: old, notIn: new))
+        if new.mayAffectFencing(since: old),
+            let loss = try clusterSnapshot(of: new).fencingLost(since: clusterSnapshot(of: old))
+        {
+            consequences.add(lostFencing: loss)
+        }
         return consequences
     }
 
@@ -91,7 +104,7 @@ extension Session {
     package func reportImpact(
         _ operations: [CIBOperation], insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
-        guard reportsImpact, commandLine.isEmpty, try connection().isLive else { return }
+        guard reportsImpact, try connection().isLive else { return }
         var changed = old
         let origin = CIBOrigin(node: "", client: programName, user: "", seconds: 0)
         // If the operations are invalid, the cluster reports the error when they are applied.

@@ -11,6 +11,8 @@ struct RollingUpgrade {
     private let cluster: UpgradingCluster
     private let console: Console
     private var record: UpgradeRecord
+    /// The node whose daemon this command has just restarted, so that its saved attributes are still up to date.
+    private var restartedNode: String?
 
     init(_ record: UpgradeRecord, of cluster: UpgradingCluster, _ console: Console) {
         self.record = record
@@ -90,7 +92,8 @@ struct RollingUpgrade {
         let before = try cluster.settle(accepting: record.acceptedFailures) {
             try cluster.examine(node, $0.cib, plan: plan).problems(forces: plan.forces).first
         }
-        let hold = hold ?? UpgradeHold(node: node.name, drains: plan.drains, original: before)
+        var hold = UpgradeHold(node: node.name, drains: plan.drains, original: before)
+        if let earlier = self.hold, try !cluster.hasLapsed(earlier) { hold = earlier }
         record.original = hold.original.document
         try save()
         try cluster.edit(hold.apply)
@@ -105,7 +108,7 @@ struct RollingUpgrade {
         }
     }
 
-    private func restart(_ node: UpgradeNode) throws {
+    private mutating func restart(_ node: UpgradeNode) throws {
         var present = try cluster.reach(node)
         if record.needsReboot(present) {
             console.print("\(node.name): rebooting")
@@ -115,6 +118,7 @@ struct RollingUpgrade {
         let restarts = present == record.incarnation
         console.print("\(node.name): \(restarts ? "restarting" : "starting") lockstepd")
         try cluster.startDaemon(on: node, restarts: restarts)
+        if restarts { restartedNode = node.name }
     }
 
     /// This command does not survive the reboot, so another node continues if it can.
@@ -137,9 +141,8 @@ struct RollingUpgrade {
         try cluster.settle(accepting: nil)
         // After a reboot, the attributes are no longer valid, and the cluster has to start the resources.
         guard let hold, let prepared = record.prepared.map(cluster.read),
-            try node.incarnation().boot == record.incarnation?.boot
+            try node.incarnation().boot == record.incarnation?.boot, try restoreAttributes(hold, from: prepared)
         else { return }
-        try cluster.restoreAttributes(of: node.name, from: prepared)
         if plan.drains { return }
         try cluster.settle(accepting: record.acceptedFailures) { health in
             if let difference = health.cib.differences(from: prepared, rebooted: []).first { return difference }
@@ -147,6 +150,21 @@ struct RollingUpgrade {
                 "after maintenance mode, the cluster would \($0)"
             }
         }
+    }
+
+    /// Gives the current node the transient attributes that the restart of its daemon has erased.
+    ///
+    /// - Returns: `false` if they are outdated, because the cluster has managed the node's resources since. An agent may
+    ///   then have deleted one on purpose.
+    @discardableResult private func restoreAttributes(_ hold: UpgradeHold, from prepared: ObservedCIB) throws -> Bool {
+        guard try !cluster.hasLapsed(hold) else {
+            console.note(
+                "\(plan.drains ? "standby" : "maintenance") mode was ended during the upgrade, so the saved attributes "
+                    + "of \(hold.node) are outdated and are not restored")
+            return false
+        }
+        try cluster.restoreAttributes(of: hold.node, from: prepared, keepsValues: restartedNode != hold.node)
+        return true
     }
 
     private func release(_ node: UpgradeNode) throws {
@@ -170,10 +188,11 @@ struct RollingUpgrade {
             let health = try cluster.health()
             try requireKnownResources(hold, health)
             if health.isOnline(hold.node), let prepared = record.prepared,
-                (try? cluster.node(hold.node).incarnation())?.boot == record.incarnation?.boot
+                let present = try? cluster.node(hold.node).incarnation(), present.boot == record.incarnation?.boot,
+                present != record.incarnation
             {
                 try waitUntilIdle()
-                try cluster.restoreAttributes(of: hold.node, from: cluster.read(prepared))
+                try restoreAttributes(hold, from: cluster.read(prepared))
                 try waitUntilIdle()
             }
         }
@@ -196,6 +215,13 @@ struct RollingUpgrade {
 
     /// Ends standby or maintenance mode, unless the cluster could then start a resource a second time.
     private func end(_ hold: UpgradeHold) throws {
+        guard try !cluster.hasLapsed(hold) else {
+            if hold.isInEffect(in: try cluster.health().cib.document) {
+                console.note(
+                    "\(plan.drains ? "standby" : "maintenance") mode stays on, because it has been set by hand since")
+            }
+            return
+        }
         if !plan.drains {
             let health = try cluster.health()
             if health.cib.isInMaintenance { try requireKnownResources(hold, health) }
@@ -242,6 +268,7 @@ struct RollingUpgrade {
         var text = "\(node) is at the step \"\(record.step.rawValue)\"."
         if record.pending.count > 1 { text += " Not begun: \(list(Array(record.pending.dropFirst()), last: "and"))." }
         guard record.original != nil, record.step != .release else { return text }
+        if let hold, let present = try? cluster.health().cib.document, !hold.isInEffect(in: present) { return text }
         if plan.drains { return text + " \(node) is in standby." }
         return text + " The cluster is in maintenance mode, so resources are not monitored or recovered."
     }

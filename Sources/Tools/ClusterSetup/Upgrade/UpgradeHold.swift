@@ -1,4 +1,5 @@
 internal import CIB
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import Scheduler
@@ -17,22 +18,36 @@ struct UpgradeHold {
     private static let prefix = "lockstep-rolling-upgrade"
 
     func apply(to draft: inout ConfigurationDraft) throws(CommandFailure) {
-        if drains { return try draft.setValue("standby", "on", in: "instance_attributes", ofNode: node) }
-        try setMaintenanceMode("true", in: &draft)
-        pin(in: &draft)
+        try begin(in: &draft)
+        if !drains { pin(in: &draft) }
     }
 
-    /// Restores standby or maintenance mode to what the administrator had set.
+    /// Restores standby or maintenance mode to what the administrator had set, unless it has been changed since.
     func release(in draft: inout ConfigurationDraft) throws(CommandFailure) {
-        guard drains else { return try setMaintenanceMode(original.option("maintenance-mode"), in: &draft) }
-        guard draft.nodeNames.contains(node) else { return }
-        let entry = try ConfigurationDraft(original.document).requireNode(node)
-        let value = entry.values(in: "instance_attributes").first { $0.name == "standby" }?.value
-        try draft.setValue("standby", value, in: "instance_attributes", ofNode: node)
-        // `apply` may have had to create the attribute set.
-        _ = draft.configuration.editDescendant("node", id: entry.id ?? "") {
-            $0.removeChildren { $0.children.isEmpty && entry.childIndex($0.name, id: $0.id) == nil }
-        }
+        var held = ConfigurationDraft(original.document)
+        try begin(in: &held)
+        draft.configuration =
+            ThreeWayMerge(from: held.configuration, to: held.base.configuration, onto: draft.configuration).result
+    }
+
+    /// Whether the node is in standby, or the cluster in maintenance mode.
+    func isInEffect(in document: CIBDocument) -> Bool {
+        let draft = ConfigurationDraft(document)
+        let value =
+            drains
+            ? (try? draft.requireNode(node))?.values(in: "instance_attributes").first { $0.name == "standby" }?.value
+            : draft.clusterOption("maintenance-mode")
+        return Bool(flagText: value ?? "") == true
+    }
+
+    private func begin(in draft: inout ConfigurationDraft) throws(CommandFailure) {
+        if drains { return try draft.setValue("standby", "on", in: "instance_attributes", ofNode: node) }
+        let name = "maintenance-mode"
+        guard draft.clusterOption(name) != "true" else { return }
+        let set = original.propertySets.first { $0.children.contains { $0["name"] == name } }
+        let pair = XMLElement("nvpair", ["name": name, "value": "true"])
+        try draft.mergeOptions(
+            XMLElement("cluster_property_set", ["id": set?.id], children: [pair]), into: .clusterOptions)
     }
 
     /// Fence devices stop with the daemon. Everything stays in place until they have started on the same node again,
@@ -57,21 +72,31 @@ struct UpgradeHold {
             draft.configuration.withChild(name) { $0.removeChildren { $0.id?.hasPrefix(prefix) == true } }
         }
     }
-
-    private func setMaintenanceMode(_ value: String?, in draft: inout ConfigurationDraft) throws(CommandFailure) {
-        let name = "maintenance-mode"
-        guard draft.clusterOption(name) != value else { return }
-        guard let value else { return try draft.removeOptions([name], from: .clusterOptions) }
-        let set = original.propertySets.first { $0.children.contains { $0["name"] == name } }
-        let pair = XMLElement("nvpair", ["name": name, "value": value])
-        try draft.mergeOptions(
-            XMLElement("cluster_property_set", ["id": set?.id], children: [pair]), into: .clusterOptions)
-    }
 }
 
 extension ObservedCIB {
     func instances(on node: String) -> [ResourceCondition] {
         status.instances.filter { $0.places.contains { $0.node == node } }
+    }
+
+    /// Returns the transient attributes that a node had in `saved`, and that it lacks or that differ now.
+    ///
+    /// - Parameter keepsValues: Whether the current values are newer than the saved ones. Just after a restart they are
+    ///   not, because they come from probes that ran without the saved values.
+    func attributesToRestore(on node: String, from saved: ObservedCIB, keepsValues: Bool) -> [(
+        name: String, value: String
+    )] {
+        func set(_ cib: ObservedCIB) -> XMLElement {
+            let pairs = cib.transientAttributes(except: []).filter { $0.node == node }
+            return XMLElement(
+                "instance_attributes",
+                children: pairs.map { XMLElement("nvpair", ["name": $0.name, "value": $0.value]) })
+        }
+        let present = set(self)
+        // The restart erased all attributes.
+        let base = keepsValues ? XMLElement("instance_attributes") : present
+        return ThreeWayMerge(from: base, to: set(saved), onto: present).result.children
+            .filter { !present.children.contains($0) }.map { ($0["name"] ?? "", $0["value"] ?? "") }
     }
 
     /// Returns this CIB as it would be after a change to its configuration.

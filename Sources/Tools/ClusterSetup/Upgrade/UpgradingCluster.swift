@@ -128,13 +128,28 @@ struct UpgradingCluster {
             restarts: restarts, hasQuorumDevice: configuration.settings.quorum.device != nil, timeout: timeout)
     }
 
+    /// Whether the standby or maintenance mode of `hold` is not in effect, or was ended and then started again. In the
+    /// second case, it is now the administrator's own setting.
+    func hasLapsed(_ hold: UpgradeHold) throws(CommandFailure) -> Bool {
+        guard hold.isInEffect(in: try session.connection().document()) else { return true }
+        var wasEnded = false
+        // Without a history, only the current value counts.
+        try? ConfigurationChange.forEachFromNewest(root: session.root) { change in
+            guard change.new.version > hold.original.document.version else { return false }
+            wasEnded = hold.isInEffect(in: change.old) && !hold.isInEffect(in: change.new)
+            return !wasEnded
+        }
+        return wasEnded
+    }
+
     /// Gives a node the transient attributes that it had in `saved`, and repeats the probes that failed without them.
-    func restoreAttributes(of node: String, from saved: ObservedCIB) throws(CommandFailure) {
+    ///
+    /// - Parameter keepsValues: Whether the attributes that the node has now take precedence.
+    func restoreAttributes(of node: String, from saved: ObservedCIB, keepsValues: Bool) throws(CommandFailure) {
         try requireOwnership()
         let connection = try session.connection()
-        let attributes = saved.transientAttributes(except: []).filter { $0.node == node }
-        if attributes.isEmpty { return }
-        for (_, name, value) in attributes {
+        guard saved.transientAttributes(except: []).contains(where: { $0.node == node }) else { return }
+        for (name, value) in try health().cib.attributesToRestore(on: node, from: saved, keepsValues: keepsValues) {
             try connection.setAttribute(node: node, name: name, value: value, lifetime: .reboot)
         }
         let probe = "_monitor_0"

@@ -16,6 +16,9 @@ package struct ConfigurationDraft: Sendable {
     package var notes: [String] = []
     /// The redirections that later edits have not superseded. They are printed after the notes.
     package internal(set) var redirections: [ConstraintRedirection] = []
+    /// Whether the changes come from saved state, such as a backup or the history. They are then merged with changes
+    /// that others make before the commit, instead of being applied on top of them.
+    package var replaysSavedState = false
 
     package init(_ document: CIBDocument) {
         base = document

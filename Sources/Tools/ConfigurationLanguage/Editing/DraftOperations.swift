@@ -4,7 +4,7 @@ internal import XMLTree
 /// The CIB operations that apply a draft's changes to the cluster.
 package struct DraftPlan: Sendable, Equatable {
     package var operations: [CIBOperation]
-    /// Whether whole sections are replaced, which requires the CIB to be unchanged since the draft was read.
+    /// Whether the configuration must be unchanged since the draft was read, as when whole sections are replaced.
     package var needsSameVersion: Bool
 }
 
@@ -12,6 +12,8 @@ extension ConfigurationDraft {
     /// The smallest set of edits, which preserves concurrent changes to other objects.
     package var plan: DraftPlan {
         var plan = DraftPlan(operations: [], needsSameVersion: false)
+        // A user whose ACLs hide the version cannot name it in a request.
+        plan.needsSameVersion = replaysSavedState && isChanged && base.root["epoch"] != nil
         let old = base.configuration
         for section in configuration.children {
             guard let before = old.child(section.name) else {

@@ -19,6 +19,7 @@ struct HistoryPage {
     /// Returns the changes for display, without those that the user may not read.
     func json(for cluster: UserCluster) throws -> JSON {
         let session = cluster.dryRun().session
+        let owned = ClusterOwnedSettings(session)
         let visible = changes.filter(cluster.mayRead)
         let entries = try visible.map { change -> JSON in
             let root = change.new.root
@@ -26,8 +27,8 @@ struct HistoryPage {
                 "number": .integer(Int64(change.number)), "version": .string(change.new.version.description),
                 "time": .number(change.times.new), "user": root["update-user"].map(JSON.string),
                 "client": root["update-client"].map(JSON.string), "node": root["update-origin"].map(JSON.string),
-                "combined": .bool(
-                    !change.old.version.afterConfigurationChange.sameConfiguration(as: change.new.version)),
+                "combined": .bool(change.isCombined(owned)),
+                "automatic": .bool(change.isAutomatic(owned)),
                 "difference": try SecretMask(names: secrets).difference(from: change.old, to: change.new, session),
             ])
         }
@@ -45,7 +46,7 @@ struct HistoryPage {
         try requireNoNewSecrets(from: change.new, to: change.old, undoing: number)
         // Also check the result, because reverting can recreate a whole set of parameters with its old values.
         let before = try session.connection().document()
-        try revertChange(change, session)
+        try change.undo(allowsCombined: false, session)
         let after = try session.connection().document()
         try requireNoNewSecrets(from: before, to: after, undoing: number)
     }

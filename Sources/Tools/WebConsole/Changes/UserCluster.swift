@@ -1,4 +1,3 @@
-internal import APIMessages
 internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
@@ -101,13 +100,10 @@ struct UserCluster {
     ///
     /// - Returns: The new version.
     func commit(_ operations: [CIBOperation], previewed: CIBVersion) throws(CommandFailure) -> CIBVersion {
-        var current = version
-        // The daemon compares whole versions, which also change with every operation result.
-        for _ in 0..<50 where current.sameConfiguration(as: previewed) {
-            do { return try live.change(operations, expecting: current) } catch {
+        if version.sameConfiguration(as: previewed) {
+            do { return try live.change(operations, ifConfigurationIs: version) } catch {
                 guard error.code == .outdated else { throw error }
             }
-            current = try live.activity()?.cibVersion ?? current
         }
         throw CommandFailure(
             .outdated, "the cluster changed after the preview", advice: "Nothing was changed. Preview the change again."

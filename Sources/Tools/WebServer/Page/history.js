@@ -17,7 +17,7 @@ const card = (change) => make("article", { class: "card change" },
   make("header", {},
     make("p", {}, make("strong", {}, `Change ${change.number} `), make("time", {}, moment(change.time)),
       ` · ${change.combined ? "several changes, the last by " : ""}${author(change)}`),
-    known.configuration?.may_change && button("Undo", () => undo(change.number), { "data-key": change.number, "aria-label": `Undo change ${change.number}` })),
+    known.configuration?.may_change && !change.automatic && button("Undo", () => undo(change.number), { "data-key": change.number, "aria-label": `Undo change ${change.number}` })),
   diff(change.difference) || quiet("Only the order or the internal IDs of objects changed."));
 
 async function showOlder() {

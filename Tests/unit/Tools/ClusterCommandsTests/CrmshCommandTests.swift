@@ -268,6 +268,6 @@ import XMLTree
         let cluster = try TestCluster(pair)
         let outcome = try run("cibadmin -R -X '<cib epoch=\"0\"/>'", on: cluster)
         #expect(outcome.status == ExitCode.outdated.rawValue)
-        #expect(outcome.errors.contains("cibadmin --replace --scope configuration"), "\(outcome.errors)")
+        #expect(outcome.errors.contains("crm configure load xml replace"), "\(outcome.errors)")
     }
 }

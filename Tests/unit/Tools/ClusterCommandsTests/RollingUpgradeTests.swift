@@ -86,6 +86,26 @@ import XMLTree
         #expect(released.document.configuration == original.document.configuration)
     }
 
+    @Test func releaseKeepsMaintenanceModeValueThatWasSetByHand() throws {
+        let hold = UpgradeHold(node: "n1", drains: false, original: try cib())
+        #expect(try cib(maintenance: "off").changed { try hold.release(in: &$0) }.option("maintenance-mode") == "off")
+    }
+
+    @Test func savedAttributeReplacesPresentValueOnlyRightAfterTheRestart() throws {
+        func cib(with attributes: [String: String]) throws -> ObservedCIB {
+            var document = try self.cib().document
+            let operations = attributes.map { CIBOperation.transientAttribute($0, $1, ofNode: "1") }
+            try document.apply(CIBChange(operations, origin: CIBOrigin(node: "", client: "", user: "", seconds: 0)))
+            return ObservedCIB(document, at: WallTime(seconds: 100))
+        }
+        let saved = try cib(with: ["master-r": "1000", "lost": "1", "same": "1"])
+        let present = try cib(with: ["master-r": "-INFINITY", "new": "1", "same": "1"])
+        func names(keepsValues: Bool) -> [String] {
+            present.attributesToRestore(on: "n1", from: saved, keepsValues: keepsValues).map(\.name).sorted()
+        }
+        #expect(names(keepsValues: true) == ["lost"] && names(keepsValues: false) == ["lost", "master-r"])
+    }
+
     @Test func upgradeCheckReportsWhyNodeCannotBeDrainedSafely() throws {
         var checks = UpgradeChecks(node: "n1")
         try checks.checkDrain(cib())

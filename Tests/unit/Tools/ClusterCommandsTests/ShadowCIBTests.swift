@@ -174,7 +174,7 @@ import XMLTree
             #expect(try crm("resource param a set state /z").status == 0)
             let refused = try crm("cib commit draft")
             #expect(
-                refused.status == ExitCode.outdated.rawValue && refused.errors.contains("a-instance_attributes-state"))
+                refused.status == ExitCode.outdated.rawValue && refused.errors.contains("state of a was changed"))
             #expect(refused.errors.contains("crm cib commit draft --force"), "\(refused.errors)")
             #expect(try crm("resource param a show state").output == "/z\n")
             #expect(try crm("cib commit draft force").status == 0)

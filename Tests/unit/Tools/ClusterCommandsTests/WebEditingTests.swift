@@ -141,7 +141,7 @@ import XMLTree
     }
 
     @Test func undoIsRefusedIfItWouldWriteSecretBackIntoTheCIB() throws {
-        let text = cluster.stored.root.compact().replacing(#""web-instance_attributes""#, with: #""previous""#)
+        let text = cluster.stored.root.compact().replacing(#"value="one""#, with: #"value="previous""#)
         let old = try CIBDocument(parsing: Array(text.utf8))
         history.changes = [ConfigurationChange(number: 1, old: old, new: cluster.stored, times: (0, 0))]
         try apply(save("'object':'web'", "'params.state':'lrm://'"))
@@ -149,15 +149,25 @@ import XMLTree
         #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .insufficientPrivileges)
     }
 
-    @Test(arguments: [false, true])
-    func undoOfMoveIntoGroupIsRefusedIfItWouldDiscardLaterEdits(includesEdit: Bool) throws {
-        if includesEdit { try apply(save("'object':'web'", "'meta.priority':'1'")) }
+    @Test func undoOfMoveIntoGroupKeepsLaterEdits() throws {
         try apply(save("'kind':'group'", "'id':'g','members':'web'"))
-        // Combine the edit and the move into one change.
-        history.changes[0].new = cluster.stored
-        try ask(.plan, "'action':'undo','change':1")
         try apply(save("'object':'web'", "'params.state':'two'"))
-        #expect(refusal { try ask(.plan, "'action':'undo','change':1") } == .failure)
+        try apply("'action':'undo','change':1")
+        let web = cluster.stored.section(.resources)?.children.first { $0.id == "web" }
+        #expect(web?.child("instance_attributes")?.child("nvpair")?["value"] == "two")
+    }
+
+    @Test func undoWorksForUserWhoseRoleDeniesAnotherResource() throws {
+        try apply(save("'object':'web'", "'meta.priority':'1'"), as: "alice")
+        try apply(save("'object':'web'", "'params.state':'two'"), as: "alice")
+        try apply("'action':'undo','change':1", as: "alice")
+        #expect(cluster.stored.configuration.firstDescendant(id: "web")?.child("meta_attributes") == nil)
+        #expect(cluster.stored.configuration.firstDescendant(id: "db") != nil)
+    }
+
+    @Test func previewSaysThatChangeDisablesFencing() throws {
+        let preview = try ask(.plan, "'action':'delete','objects':['bmc']")
+        #expect(preview["does"]?.array?.first?.string == "disables fencing of n1 and n2")
     }
 
     @Test func webUIEnforcesACLsOnViewingAndEditing() throws {

@@ -1,0 +1,73 @@
+internal import CIB
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+package import Fencing
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+extension ClusterSnapshot {
+    /// Returns the fencing configuration as the cluster interprets it.
+    ///
+    /// - Parameter withBans: Whether to also find the nodes that are banned from running each device, which evaluates
+    ///   all constraints again.
+    package func fencing(withBans: Bool = false) -> FencingConfiguration {
+        var fencing = FencingConfiguration(configuration: input.cib.child("configuration") ?? .init("configuration")) {
+            withBans ? avoidedNodes(of: $0, input) : [:]
+        }
+        // Only the daemon needs the real wait time.
+        if status.summary.options.countsOnWatchdogs { fencing.watchdogResetWait = .zero }
+        return fencing
+    }
+
+    /// Describes the fencing that `old` has and this cluster lacks, or returns `nil` if nothing is lost.
+    func fencingLost(since old: ClusterSnapshot) -> String? {
+        let (before, after) = (old.status.summary.options, status.summary.options)
+        let protected = old.fenceableNodes
+        guard before.isFencingEnabled, !protected.isEmpty else { return nil }
+        guard after.isFencingEnabled else { return "disables fencing" }
+        let (remaining, names) = (fenceableNodes, status.nodes.map(\.name))
+        let exposed = protected.filter { names.contains($0) && !remaining.contains($0) }
+        if !exposed.isEmpty { return "disables fencing of \(list(exposed, last: "and"))" }
+        return before.countsOnWatchdogs && !after.countsOnWatchdogs ? "disables watchdog fencing" : nil
+    }
+
+    /// The nodes that the configuration has a way to fence.
+    private var fenceableNodes: [String] {
+        let fencing = fencing(withBans: true)
+        let members = status.nodes.filter { $0.kind == .member }.map(\.name)
+        return status.nodes.filter { $0.kind == .member || $0.kind == .remote }.map(\.name).filter { node in
+            // A node can fence itself, but not after it has failed.
+            let others = members.filter { $0 != node }
+            return fencing.canFence(node, from: others.isEmpty ? members : others, hasMajority: true)
+        }
+    }
+}
+
+extension CIBDocument {
+    /// Whether the fence devices, the nodes or the options differ from those in `old`. This needs no scheduler run, so
+    /// it is cheap enough for every change, including those of agents.
+    func mayAffectFencing(since old: CIBDocument) -> Bool { fencingInputs != old.fencingInputs }
+
+    private var fencingInputs: FencingInputs {
+        var fencing = FencingConfiguration(configuration: configuration)
+        if fencing.levels.isEmpty {
+            for index in fencing.nodes.indices { fencing.nodes[index].attributes = [] }
+        }
+        let options = section(.clusterOptions)?.children.flatMap(\.children).filter { pair in
+            pair.name != "nvpair" || OptionTable.cluster[pair["name"] ?? ""] != nil
+        }
+        let devices = Set(fencing.devices.map(\.id))
+        let constraints = section(.constraints)?.children.filter { constraint in
+            constraint["loss-policy"] == "fence"
+                || constraint.name == "rsc_location" && constraint["rsc"].map(devices.contains) ?? true
+        }
+        return FencingInputs(fencing: fencing, elements: (options ?? []) + (constraints ?? []))
+    }
+}
+
+private struct FencingInputs: Equatable {
+    var fencing: FencingConfiguration
+    var elements: [XMLElement]
+}
