@@ -11,12 +11,12 @@ from operating.steps import DURATIONS, FREQUENT, USUAL, fault
 
 
 def victim(step):
-    """Returns the host to hit. Two faults in three wait for an agent to begin a start or a stop, and then hit its host."""
-    since, anyone, action = time.monotonic(), step.rng.choice(step.installation.hosts), step.rng.choice([None, " start", " stop"])
-    while action and not step.wait(0.2) and time.monotonic() < since + 15:
-        for _, text in step.installation.truth.log(since):
-            if text.endswith(action):
-                return next(host for host in step.installation.hosts if host.name == text.split()[0])
+    """Returns the host to hit. Two faults in three wait until a start or a stop is in progress, and then hit its host."""
+    since, anyone, action = time.monotonic(), step.rng.choice(step.installation.hosts), step.rng.choice([None, "start", "stop"])
+    while action and not step.wait(0.3) and time.monotonic() < since + 10:
+        latest = {tuple(text.split()[:2]): text for _, text in step.installation.truth.log(time.monotonic() - 2)}
+        if busy := sorted(node for (node, _), text in latest.items() if text.endswith(f" {action}")):
+            return next(host for host in step.installation.hosts if host.name == busy[0])
     return anyone
 
 
@@ -58,7 +58,7 @@ def other_signal(step):
 
 @fault("reboot")
 def reboot(step):
-    step.installation.type(victim(step), "systemctl start --no-block reboot.target")
+    step.installation.type(victim(step), "systemctl start --no-block --job-mode=replace-irreversibly reboot.target")
 
 
 @fault("service-crash")

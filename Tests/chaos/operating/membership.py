@@ -36,13 +36,13 @@ def delete(step):
 
 
 def replace(installation, host, sponsor):
-    """Installs a removed host anew and lets it join, because discarding only its configuration would take --force."""
+    """Reinstalls a removed host and lets it join, because discarding only its configuration would take --force."""
     if host.waits_in_firmware:
         return
     invitation = installation.type(sponsor, "lockstep cluster invite --quiet")
     if invitation.returncode != 0:
         return
-    installation.timeline.note("operator", f"{host.name} is installed anew")
+    installation.timeline.note("operator", f"{host.name} is reinstalled")
     host.reinstall()
     wait_until(20, lambda: host.run("systemctl", "is-active", "host.service").returncode == 0, 0.3)
     # The cluster would refuse the new host under a name that an interrupted attempt has left behind.
@@ -52,7 +52,7 @@ def replace(installation, host, sponsor):
         installation.removed.discard(host)
 
 
-@command("cluster join", FREQUENT)
+@command("cluster join")
 @exclusively
 def join(step):
     for host in [host for host in step.installation.hosts if host in step.installation.removed][:1]:

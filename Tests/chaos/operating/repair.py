@@ -94,6 +94,8 @@ def _release(installation):
     installation.type(first, "lockstep cluster upgrade --abort --timeout 20")
     installation.type(first, f'lockstep cib delete --all --xpath "{LEFTOVERS}"')
     installation.type(first, "lockstep configure load update -", text=processes.configuration())
+    for host in installation.hosts:
+        installation.type(host, f"attrd_updater --name {processes.ATTRIBUTE} --update 100")
     installation.type(first, "lockstep node online --all; lockstep resource cleanup")
 
 

@@ -8,18 +8,18 @@ from dataclasses import dataclass
 from operating import processes
 
 COMMANDS, FAULTS = {}, {}
-# The shortest and longest time between two steps, in seconds. Steps do not wait for each other, as if there were several operators.
-PAUSES = (0.1, 1.4)
+# Steps begin during the first seconds of a round. In the rest, their effects wear off one by one, and the cluster has time to react.
+BUSY_SECONDS, ROUND_SECONDS = 12, 27
 # How many seconds a fault, or the effect of a command, may last. They range from less than any timeout to longer than any recovery.
-DURATIONS = (0.5, 2, 5, 10, 15, 30)
-# The shares of faults among the steps. Each round has one of them.
-FAULT_SHARES = (0.05, 0.1, 0.2)
+DURATIONS = (0.5, 2, 5, 8, 12, 30)
+# The fewest and most kinds that a round draws, and the fewest and most steps that it makes of them.
+COMMAND_KINDS, COMMAND_STEPS, FAULT_KINDS, FAULT_STEPS = (3, 10), (5, 16), (1, 2), (0, 3)
 # Every this many seconds, a further command sets a note, so that every round has changes to lose.
 NOTE_INTERVAL = 4
 # A round ends early after this many seconds in which no node has had quorum, because little can go wrong in such a cluster.
 STANDSTILL = 10
-# Relative frequencies. What changes where the cluster may run things, or which nodes it has, is frequent; what only stores a value is rare.
-RARE, USUAL, FREQUENT = 1, 3, 9
+# Relative frequencies. What changes which daemons run, which nodes are members, or what the cluster manages is frequent.
+RARE, USUAL, FREQUENT = 1, 3, 18
 
 
 @dataclass
@@ -82,33 +82,29 @@ class Step:
         self.installation.timeline.note("fault", text)
 
 
-def plan(seed, fencing, seconds):
-    """Returns a round's steps as (second, kind).
+def plan(seed, fencing):
+    """Returns a round's steps as (second, kind). Steps do not wait for each other, as if there were several operators.
 
-    Each round leaves out a random half of the kinds. The others then meet each other more often than in an even mix (swarm testing).
+    Each round uses only a few kinds. They then meet each other more often than in an even mix, and hide each other less (swarm testing).
     """
     rng = random.Random(f"{seed}.{fencing}")
 
-    def some(registry):
+    def draw(registry, kind_range, step_range):
         kinds = [kind for _, kind in sorted(registry.items()) if fencing in (kind.fencing or [fencing])]
-        return rng.sample(kinds, (len(kinds) + 1) // 2)
+        kinds = rng.choices(kinds, [kind.weight for kind in kinds], k=rng.randint(*kind_range))
+        return [(rng.uniform(0, BUSY_SECONDS), kinds[number % len(kinds)]) for number in range(rng.randint(*step_range))]
 
-    commands, faults, share = some(COMMANDS), some(FAULTS), rng.choice(FAULT_SHARES)
-    steps, second = [], 0
-    while (second := second + rng.uniform(*PAUSES)) < seconds:
-        kinds = faults if rng.random() < share else commands
-        steps.append((second, rng.choices(kinds, [kind.weight for kind in kinds])[0]))
-    steps += [(second, COMMANDS["crm_attribute"]) for second in range(0, seconds, NOTE_INTERVAL)]
-    return sorted(steps, key=lambda step: step[0])
+    notes = [(second, COMMANDS["crm_attribute"]) for second in range(0, ROUND_SECONDS, NOTE_INTERVAL)]
+    return sorted(draw(COMMANDS, COMMAND_KINDS, COMMAND_STEPS) + draw(FAULTS, FAULT_KINDS, FAULT_STEPS) + notes, key=lambda step: step[0])
 
 
-def perform(installation, seed, seconds, guarded):
-    """Runs a round's steps until its time is up or a check has failed, ends the faults, and returns the kinds that it has run.
+def perform(installation, seed, guarded):
+    """Runs a round until its time is up or a check has failed, ends the faults, and returns the kinds that it has run.
 
     `guarded` calls a function, and records its exceptions.
     """
     began, ending, threads, kinds = time.monotonic(), threading.Event(), [], []
-    for number, (second, kind) in enumerate([*plan(seed, installation.fencing, seconds), (seconds, None)]):
+    for number, (second, kind) in enumerate([*plan(seed, installation.fencing), (ROUND_SECONDS, None)]):
         time.sleep(max(0, began + second - time.monotonic()))
         if installation.has_failed() or not kind or time.monotonic() > max(began, installation.last_quorum) + STANDSTILL:
             break
