@@ -1,6 +1,7 @@
 """The faults that happen while the operator works. Each ends by itself, at the end of the round at the latest."""
 import contextlib
 import signal
+import threading
 import time
 
 from harness import read_file
@@ -12,11 +13,16 @@ from operating.steps import DURATIONS, FREQUENT, USUAL, fault
 
 def victim(step):
     """Returns the host to hit. Two faults in three wait until a start or a stop is in progress, and then hit its host."""
-    since, anyone, action = time.monotonic(), step.rng.choice(step.installation.hosts), step.rng.choice([None, "start", "stop"])
-    while action and not step.wait(0.3) and time.monotonic() < since + 10:
+    anyone, action = step.rng.choice(step.installation.hosts), step.rng.choice([None, "start", "stop"])
+    restart = threading.Thread(target=step.installation.type, args=(step.host, step.fill("lockstep resource restart RESOURCE")), daemon=True)
+    for attempt in range(40 if action else 0):
+        if step.wait(0.3):
+            break
         latest = {tuple(text.split()[:2]): text for _, text in step.installation.truth.log(time.monotonic() - 2)}
         if busy := sorted(node for (node, _), text in latest.items() if text.endswith(f" {action}")):
             return next(host for host in step.installation.hosts if host.name == busy[0])
+        if attempt == 5:  # The cluster is idle, so give it something to do.
+            restart.start()
     return anyone
 
 

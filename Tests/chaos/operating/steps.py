@@ -13,12 +13,13 @@ BUSY_SECONDS, ROUND_SECONDS = 12, 27
 # How many seconds a fault, or the effect of a command, may last. They range from less than any timeout to longer than any recovery.
 DURATIONS = (0.5, 2, 5, 8, 12, 30)
 # The fewest and most kinds that a round draws, and the fewest and most steps that it makes of them.
-COMMAND_KINDS, COMMAND_STEPS, FAULT_KINDS, FAULT_STEPS = (3, 10), (5, 16), (1, 2), (0, 3)
+COMMAND_KINDS, COMMAND_STEPS, FAULT_KINDS, FAULT_STEPS = (3, 8), (4, 12), (1, 2), (0, 3)
 # Every this many seconds, a further command sets a note, so that every round has changes to lose.
 NOTE_INTERVAL = 4
 # A round ends early after this many seconds in which no node has had quorum, because little can go wrong in such a cluster.
 STANDSTILL = 10
-# Relative frequencies. What changes which daemons run, which nodes are members, or what the cluster manages is frequent.
+# Relative frequencies. What changes which daemons run, which nodes are members, or what the cluster manages is frequent,
+# as are options and locks.
 RARE, USUAL, FREQUENT = 1, 3, 18
 
 
