@@ -124,5 +124,6 @@ nav:
       - development/testing.md
       - development/scenarios.md
       - development/protocol.md
+      - development/holdings.md
       - development/ais-design.md
       - development/scheduler-speed.md

@@ -609,6 +609,27 @@ components:
               node: { type: string }
               failures: { type: integer, description: How many times in a row it has failed soon after starting }
               next_attempt_in_ms: { type: integer }
+        unreleased:
+          type: array
+          description: The work that absent nodes may still be doing, so that no other node may take it over
+          items:
+            type: object
+            required: [node, kind, resources]
+            properties:
+              node: { type: string }
+              kind: { type: string, enum: [not-fenced, left-running, lock-holders] }
+              resources: { type: array, items: { type: string }, description: The resources that were left running }
+        duplicate_nodes:
+          type: array
+          items: { type: string }
+          description: The nodes as which a second host has tried to join within the last hour
+        shutdown_waits_for:
+          type: string
+          enum: [lock-holders, left-running-note, other-nodes]
+          description: Present if this node's shutdown is waiting for something other than its resources
+        spare_votes:
+          type: integer
+          description: How many votes can leave before the others lose quorum. Absent without quorum, or with a witness.
         witness:
           type: object
           description: Present if the cluster has a witness (docs/how-to/witness.md)

@@ -4,10 +4,22 @@
 #include <linux/rtnetlink.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <stdbool.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 int lockstep_pidfd_open(pid_t pid) { return (int)syscall(SYS_pidfd_open, pid, 0); }
+
+int lockstep_open_sysfs(void) {
+    // From <linux/mount.h>, which conflicts with <sys/mount.h> in some versions of glibc.
+    enum { close_on_exec = 1, command_create = 6 };
+    int context = (int)syscall(SYS_fsopen, "sysfs", close_on_exec);
+    if (context < 0) return -1;
+    bool is_created = syscall(SYS_fsconfig, context, command_create, NULL, NULL, 0) == 0;
+    int root = is_created ? (int)syscall(SYS_fsmount, context, close_on_exec, 0) : -1;
+    close(context);
+    return root;
+}
 
 int lockstep_peer_credentials(int socket, pid_t *pid, uid_t *uid, gid_t *gid) {
     struct ucred credentials;

@@ -9,7 +9,7 @@ package struct FencingState: Sendable, Equatable {
     /// The members that the CIB records as such. Only these may use the AIS services, because any other node could be lost
     /// while the CIB still says that it is down.
     package var members: Set<NodeID>
-    /// The nodes that have been fenced or have shut down cleanly.
+    /// The absent nodes whose lock holders are known to have stopped. Storage fencing is not enough for that.
     package var down: Set<NodeID>
     /// All nodes that the CIB has a state for. A node that was removed from corosync.conf may still have to be fenced.
     package var recorded: Set<NodeID> = []

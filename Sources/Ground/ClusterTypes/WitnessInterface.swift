@@ -8,7 +8,8 @@ package enum WitnessStanding: String, Sendable, Hashable {
     case undecided
     /// This node is alone and may continue, but its peer may still be running resources.
     case won
-    /// This node is alone and may continue. Its peer runs no resources, and cannot start any on its own.
+    /// This node is alone and may continue. Its peer cannot start resources on its own, and runs none, unless its daemon
+    /// has left some running in a clean shutdown. Only the resource manager knows about those.
     case peerDown = "peer-down"
     /// This node is alone and may continue, because an administrator has confirmed that its peer is down. The witness
     /// has not recorded that yet, so the peer could still win if it started.
@@ -19,7 +20,7 @@ package enum WitnessStanding: String, Sendable, Hashable {
     /// Whether this node is the only one that can act for the cluster.
     package var hasWon: Bool { self == .won || isPeerDown }
 
-    /// Whether the peer runs no resources.
+    /// Whether the peer runs no resources that its watchdog guarded.
     package var isPeerDown: Bool { self == .peerDown || self == .peerAssumedDown }
 }
 
@@ -33,6 +34,8 @@ package enum WitnessHint: Sendable, Equatable {
     case resourcesStopped(RingID)
     /// An administrator has confirmed that the peer is down. This node is the only member of this ring.
     case peerConfirmedDown(RingID)
+    /// This node is shutting down. The other member of this ring has its CIB, and knows what it leaves running.
+    case readyToHandOver(RingID)
     /// Applications have begun to use the AIS services. From now on, only a reset is certain to stop them.
     case applicationsConnected
 }

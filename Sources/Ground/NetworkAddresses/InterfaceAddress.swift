@@ -40,6 +40,22 @@ package struct InterfaceAddress: Sendable, Equatable {
         return states
     }
 
+    /// Returns the MAC address of a network interface, as in `52:54:00:12:34:56`, or `nil` if it has none.
+    package static func hardwareAddress(of interface: String) -> String? {
+        var result: String?
+        forEachEntry { entry in
+            guard let address = entry.ifa_addr, Int32(address.pointee.sa_family) == AF_PACKET,
+                String(cString: entry.ifa_name) == interface
+            else { return }
+            // In a sockaddr_ll, the length is at offset 11, and the address follows it. See packet(7).
+            let raw = UnsafeRawPointer(address)
+            let bytes = UnsafeRawBufferPointer(
+                start: raw + 12, count: Int(raw.load(fromByteOffset: 11, as: UInt8.self)))
+            result = bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
+        }
+        return result
+    }
+
     private static func forEachEntry(_ body: (ifaddrs) -> Void) {
         var list: UnsafeMutablePointer<ifaddrs>?
         guard getifaddrs(&list) == 0 else { return }

@@ -10,6 +10,7 @@ package final class AgentRunner<Key: Hashable> {
     private let loop: EventLoop
     private let completion: (Key, AgentOutcome) -> Void
     private let spawner: Spawner?
+    private let journal: ActionJournal?
     private var processes: [Key: AgentProcess] = [:]
 
     /// Creates a runner that monitors its agents on `loop`.
@@ -17,12 +18,15 @@ package final class AgentRunner<Key: Hashable> {
     /// - Parameters:
     ///   - startsInBackground: Whether processes are started on worker threads, so that a hung file system cannot block
     ///     the loop. A new process then appears in `processIDs` only after its worker thread has reported the start.
+    ///   - journal: Where to note the running resource actions. Those that `killAll` ends stay in it.
     ///   - completion: Called on the loop's thread with the outcome of each run.
     package init(
-        loop: EventLoop, startsInBackground: Bool = false, completion: @escaping (Key, AgentOutcome) -> Void
+        loop: EventLoop, startsInBackground: Bool = false, journal: ActionJournal? = nil,
+        completion: @escaping (Key, AgentOutcome) -> Void
     ) {
         spawner = startsInBackground ? Spawner(loop: loop) : nil
         self.loop = loop
+        self.journal = journal
         self.completion = completion
     }
 
@@ -35,7 +39,9 @@ package final class AgentRunner<Key: Hashable> {
     /// Starts a run. `key` must not belong to a run that is still in progress.
     package func run(_ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil) {
         precondition(processes[key] == nil, "a run with this key is still in progress")
-        let process = AgentProcess(SpawnJob(invocation, prepare: prepare), loop: loop) { [weak self] outcome in
+        let process = AgentProcess(SpawnJob(invocation, prepare: prepare, journal: journal), loop: loop) {
+            [weak self] outcome in
+            self?.journal?.finished(invocation)
             self?.finish(key, outcome)
         }
         processes[key] = process

@@ -13,9 +13,11 @@ package typealias AgentPreparation = @Sendable (inout AgentInvocation) -> AgentO
 final class SpawnJob: Sendable {
     let invocation: AgentInvocation
     private let prepare: AgentPreparation?
+    private let journal: ActionJournal?
     private let isCancelled = Atomic(false)
 
-    init(_ invocation: AgentInvocation, prepare: AgentPreparation?) {
+    init(_ invocation: AgentInvocation, prepare: AgentPreparation?, journal: ActionJournal?) {
+        self.journal = journal
         self.invocation = invocation
         self.prepare = prepare
     }
@@ -31,7 +33,7 @@ final class SpawnJob: Sendable {
         }
         // Do not start a job that was cancelled while the file system was hung.
         if isCancelled.load(ordering: .sequentiallyConsistent) { return .failure(SpawnFailure(.refused("cancelled"))) }
-        let result = spawn(path, invocation)
+        let result = journal?.record(invocation) { spawn(path, $0) } ?? spawn(path, invocation)
         if case .success(let child) = result, isCancelled.load(ordering: .sequentiallyConsistent) {
             kill(-child.process, SIGKILL)
         }

@@ -21,6 +21,17 @@ package struct AgentInvocation: Sendable, Equatable {
         }
     }
 
+    /// An action that starts, stops or otherwise changes a resource.
+    package struct ResourceAction: Sendable, Equatable {
+        package var resource: String
+        package var operation: String
+
+        package init(resource: String, operation: String) {
+            self.resource = resource
+            self.operation = operation
+        }
+    }
+
     /// The `PATH` in which agents find system programs.
     package static let standardPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
@@ -47,6 +58,8 @@ package struct AgentInvocation: Sendable, Equatable {
     package var secretsResource: String?
     /// Whether to run the agent even if one of its secrets is missing. This is set for stop operations.
     package var runsWithoutSecrets = false
+    /// The action that this run performs, if it must not be forgotten when the daemon dies in the middle of it.
+    package var resourceAction: ResourceAction?
 
     package init(
         executables: [String], arguments: [String] = [], environment: [Variable] = [], standardInput: [UInt8] = [],
@@ -61,6 +74,18 @@ package struct AgentInvocation: Sendable, Equatable {
         self.killGrace = killGrace
         self.account = account
         self.outputLimit = outputLimit
+    }
+}
+
+/// An action that was still running when an earlier daemon ended, without a reboot since.
+package struct InterruptedAction: Sendable, Equatable {
+    package var action: AgentInvocation.ResourceAction
+    /// Whether some of its processes could not be killed.
+    package var hasSurvivors: Bool
+
+    package init(_ action: AgentInvocation.ResourceAction, hasSurvivors: Bool = false) {
+        self.action = action
+        self.hasSurvivors = hasSurvivors
     }
 }
 

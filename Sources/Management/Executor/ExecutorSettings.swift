@@ -21,6 +21,8 @@ package struct ExecutorSettings: Sendable, Equatable {
     /// - reports every run of a recurring operation;
     /// - cancels recurring operations only for a stop, not for other state changes.
     package var servesIPCClients = false
+    /// The actions that the previous daemon did not finish. Their resources must be stopped before they run anywhere.
+    package var interruptedActions: [InterruptedAction] = []
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(),

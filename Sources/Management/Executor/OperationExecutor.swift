@@ -74,6 +74,7 @@ package struct OperationExecutor: Sendable {
     private var resources: [String: ResourceOperations] = [:]
     private var purposes: [AgentRunID: Purpose] = [:]
     private var metadata = MetadataCache()
+    private var interrupted: InterruptedResources
     private var lastRun: UInt64 = 0
     private var lastCall: Int32
 
@@ -83,6 +84,8 @@ package struct OperationExecutor: Sendable {
     package init(settings: ExecutorSettings, lastCall: Int32 = 0) {
         self.settings = settings
         self.lastCall = lastCall
+        interrupted = InterruptedResources(
+            settings.isRemote || settings.servesIPCClients ? [] : settings.interruptedActions)
     }
 
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
@@ -162,7 +165,10 @@ package struct OperationExecutor: Sendable {
                 break
             }
             switch OperationInvocation(settings: settings).invocation(of: request, metadata: metadata[request.agent]) {
-            case .success(let invocation):
+            case .success(var invocation):
+                if request.changesState {
+                    invocation.resourceAction = .init(resource: resource, operation: request.operation)
+                }
                 let run = nextRun(.operation(resource: resource))
                 queue.begin(index, run, moment)
                 effects.append(.run(run, invocation))
@@ -198,7 +204,9 @@ package struct OperationExecutor: Sendable {
                 queue.remove(index)
             } else if let times = operation.running {
                 let standard = OperationInvocation(settings: settings).resolved(operation.request.agent.standard)
-                let verdict = known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard)
+                let verdict = interrupted.review(
+                    known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard),
+                    of: operation.request)
                 effects = conclude(
                     &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
                     lastRun: times.wallTime, moment)

@@ -97,6 +97,11 @@ struct DeviceOptions {
         metadata?.actions.contains { $0.name == action && $0.isOnTarget } ?? false
     }
 
+    /// Whether the device only cuts a node off from storage or the network. Such devices need unfencing.
+    var leavesNodeRunning: Bool {
+        device.unfences || metadata?.actions.contains { $0.name == "on" && $0.isAutomatic } == true
+    }
+
     func timeout(_ action: String) -> Duration? {
         device["pcmk_\(action)_timeout"].flatMap { Duration(timeText: $0) }.flatMap { $0 > .zero ? $0 : nil }
     }

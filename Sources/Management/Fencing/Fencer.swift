@@ -93,6 +93,8 @@ package struct Fencer: Sendable {
     private var evidence: EvidenceCollector
     private var resets = WatchdogWaits()
     private var runIDs = RunIDSource()
+    /// What each node may still hold. The fencer records membership changes and fencing, and its owner the rest.
+    package var holdings = Holdings()
     /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
     /// The retry backoff for nodes that could not be fenced. It is the same on all members.
@@ -129,6 +131,8 @@ package struct Fencer: Sendable {
         case .partitionChanged(let partition): return resets.partitionChanged(partition)
         case .operationsSynced(let syncState):
             coordinator.restore(syncState, at: now)
+            if syncState.holdings.isEmpty { holdings.merge(absent: syncState.absent) }
+            holdings.merge(syncState.holdings)
             return []
         case .devicesStarted(let devices):
             startedDevices = devices
@@ -142,11 +146,11 @@ package struct Fencer: Sendable {
         case .stepRequested(let step, let executor):
             coordinator.stepRequested(step, executor)
             guard executor == settings.nodeName else { return [] }
+            let request = operations.first { $0.request.id == step.id.request }?.request
             guard step.device == FencingConfiguration.watchdog else {
-                let purpose = operations.first { $0.request.id == step.id.request }?.request.purpose
-                return runner.fence(step, pausesBeforeRetry: purpose == .order, context, &runIDs)
+                return runner.fence(step, pausesBeforeRetry: request?.purpose == .order, context, &runIDs)
             }
-            return resets.begin(step)
+            return resets.begin(step, objection: request.flatMap(context.objectionToWatchdog))
         case .outcomeAnnounced(let outcome): return outcomeDelivered(outcome, context)
         case .deviceOperationRequested(let executorRun, let operation):
             return runner.operate(executorRun, operation, context, &runIDs)
@@ -187,8 +191,11 @@ package struct Fencer: Sendable {
     private mutating func change(
         to new: [FencingMember], controller: String, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
-        let joined = new.filter { !members.contains($0) }
+        let joined = new.filter { member in
+            !members.contains { $0.name == member.name && $0.incarnation == member.incarnation }
+        }
         members = new.sorted { $0.name < $1.name }
+        holdings.membersChanged(members)
         if !joined.isEmpty { backoff.reset() }
         for member in joined { backoff.forget(member.name) }
         let context = context(now, wallTime)
@@ -196,7 +203,8 @@ package struct Fencer: Sendable {
     }
 
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
-        var (complete, effects) = coordinator.outcomeDelivered(outcome, context)
+        var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
+        if let proof { holdings.release(outcome.target, by: proof) }
         let present = context.incarnation(of: complete.target)
         complete.wasTargetGone = present == nil || complete.targetIncarnation.hasRestarted(at: present)
         backoff.record(outcome, at: context.now)
@@ -245,7 +253,8 @@ package struct Fencer: Sendable {
         if !resets.hasMajority { configuration.watchdogResetWait = nil }
         return FencerContext(
             configuration: configuration, metadata: metadata, startedDevices: startedDevices,
-            hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, pacemakerNodes: pacemakerNodes,
+            hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, holdings: holdings,
+            hasWitness: resets.hasWitness, pacemakerNodes: pacemakerNodes,
             now: now, wallTime: wallTime)
     }
 }
@@ -263,15 +272,14 @@ extension Fencer {
     /// Returns the incarnation of the node's daemon that a new fencing request applies to: the current one, or the last
     /// known one if the node is not a member.
     package func targetIncarnation(of name: String) -> TargetIncarnation {
-        coordinator.targetIncarnation(of: name, context(.origin, WallTime(seconds: 0)))
+        TargetIncarnation(incarnation: holdings[name]?.incarnation, isLost: !members.contains { $0.name == name })
     }
 
-    /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.
-    package var nodesKnownToBeDown: Set<String> { coordinator.ended }
-
-    /// Returns what this fencer knows about each node that is not in `names`: the last known run (incarnation) of its
-    /// daemon, and whether it is known to be down.
-    package func absent(except names: Set<String>) -> [AbsentNode] { coordinator.absent(except: names) }
+    /// Returns whether waiting for the watchdog of an absent node would prove that the node is down.
+    package func canRelyOnWatchdog(of name: String) -> Bool {
+        resets.hasMajority && configuration.hasWatchdog(name)
+            && holdings.objectionToWatchdog(of: name, hasWitness: resets.hasWitness) == nil
+    }
 
     /// The pending fencing operations of the whole cluster.
     package var operations: [FencingOperation] { coordinator.operations }

@@ -10,12 +10,33 @@ struct FencerContext {
     let hasWatchdogs: Bool
     /// The nodes that can run agents, including this one, sorted by name.
     let members: [FencingMember]
+    let holdings: Holdings
+    let hasWitness: Bool
     let pacemakerNodes: [String]
     let now: Instant
     let wallTime: WallTime
 
     /// Returns the number of the current run (incarnation) of a node's daemon, or `nil` if the node is not a member.
     func incarnation(of name: String) -> UInt64? { members.first { $0.name == name }?.incarnation }
+
+    /// Returns why waiting for a node's watchdog cannot fulfill a request, or `nil` if it can.
+    func objectionToWatchdog(for request: FencingRequest) -> String? {
+        let target = request.target
+        // A member resets itself when it is asked to.
+        if incarnation(of: target) != nil { return nil }
+        if let objection = holdings.objectionToWatchdog(of: target, hasWitness: hasWitness) { return objection }
+        guard request.purpose != .safety, holdings[target]?.proof == .stopped else { return nil }
+        return "\(target) has shut down cleanly and disarmed its watchdog, so nothing can reset it"
+    }
+
+    /// Returns what the success of these devices proves. No devices stand for an administrator's confirmation.
+    func proof(of devices: [String]) -> Holding.Proof {
+        if devices.isEmpty { return .confirmed }
+        if devices.contains(where: { $0 != FencingConfiguration.watchdog && options($0)?.leavesNodeRunning == false }) {
+            return .poweredOff
+        }
+        return devices.contains(FencingConfiguration.watchdog) ? .watchdog : .storageFenced
+    }
 
     /// Whether an agent's metadata has been read or is known to be unavailable.
     func metadataIsSettled(_ agent: String) -> Bool { metadata.isSettled(agent) }

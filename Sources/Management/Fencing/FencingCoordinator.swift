@@ -15,10 +15,6 @@ struct FencingCoordinator: Sendable {
     private var controller = ""
     /// Whether the current members have quorum.
     var isQuorate = true
-    /// The last known incarnation (daemon run) of each node, by node name.
-    private var incarnations: [String: UInt64] = [:]
-    /// The nodes that were fenced or manually confirmed to be down, and have not rejoined since.
-    private(set) var ended: Set<String> = []
 
     /// The fencing state that the members exchanged in the latest partition merge. It is kept until `membersChanged`
     /// has used it.
@@ -26,11 +22,6 @@ struct FencingCoordinator: Sendable {
 
     init(nodeName: String) {
         self.nodeName = nodeName
-    }
-
-    /// Returns the current run (incarnation) of a node's daemon, or the last known run if the node is not a member.
-    func targetIncarnation(of name: String, _ context: FencerContext) -> TargetIncarnation {
-        TargetIncarnation(incarnation: incarnations[name], isLost: context.incarnation(of: name) == nil)
     }
 
     // MARK: - Events, applied by every member in agreed order
@@ -77,7 +68,8 @@ struct FencingCoordinator: Sendable {
             guard let step = operations[index].openStep, request.action != .on, context.members.count == 1,
                 request.purpose == .safety || step.device == FencingConfiguration.watchdog,
                 request.target != nodeName, context.configuration.hasWatchdog(request.target),
-                context.configuration.nodes.contains(where: { $0.name == request.target && $0.number != nil })
+                context.configuration.nodes.contains(where: { $0.name == request.target && $0.number != nil }),
+                context.objectionToWatchdog(for: request) == nil
             else { continue }
             operations[index].targetWasReset()
             effects += [.cancel(.answer(step.id))] + nextEffects(operations[index], context)
@@ -87,10 +79,6 @@ struct FencingCoordinator: Sendable {
 
     mutating func membersChanged(controller: String, _ context: FencerContext) -> [Effect] {
         self.controller = controller
-        for member in context.members {
-            incarnations[member.name] = member.incarnation
-            ended.remove(member.name)
-        }
         var effects: [Effect] = []
         for index in operations.indices {
             let step = operations[index].openStep?.id
@@ -115,25 +103,10 @@ struct FencingCoordinator: Sendable {
         return effects
     }
 
-    /// Returns, sorted by name, a record for each node that is not in `names`: the last known run (incarnation) of its
-    /// daemon, and whether it is known to be down.
-    func absent(except names: Set<String>) -> [AbsentNode] {
-        ended.union(incarnations.keys).subtracting(names).sorted().map {
-            AbsentNode($0, incarnation: incarnations[$0], hasEnded: ended.contains($0))
-        }
-    }
-
-    /// Adopts the fencing state that the members exchanged when partitions merged. It replaces this node's pending
-    /// operations and its knowledge of which non-members are down. Every member adopts the same state.
+    /// Adopts the pending operations that the members exchanged when partitions merged. Every member adopts the same
+    /// ones.
     mutating func restore(_ syncState: FencingSyncState, at now: Instant) {
         self.syncState = syncState
-        ended = []
-        for (name, known) in Dictionary(grouping: syncState.absent, by: \.name) {
-            // If members last saw different incarnations, it is impossible to know which one is the latest.
-            guard Set(known.map(\.incarnation)).count == 1 else { continue }
-            incarnations[name] = known[0].incarnation
-            if known.contains(where: \.hasEnded) { ended.insert(name) }
-        }
         operations = syncState.operations.map { operation in
             var operation = operation
             operation.began = operations.first { $0.request.id == operation.request.id }?.began ?? now
@@ -143,24 +116,27 @@ struct FencingCoordinator: Sendable {
 
     /// Removes a finished fencing operation when its outcome is delivered to the members.
     ///
-    /// - Returns: The outcome, with the IDs of all requests that were merged into the operation, and the effects to
-    ///   carry out.
+    /// - Returns: The outcome, with the IDs of all requests that were merged into the operation; what it proves about
+    ///   the target's latest run, if anything; and the effects to carry out.
     mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> (
-        outcome: FencingOutcome, effects: [Effect]
+        outcome: FencingOutcome, proof: Holding.Proof?, effects: [Effect]
     ) {
         // A member that has not tracked the operation cannot know which incarnation it applied to.
         guard let index = operations.firstIndex(where: { outcome.requests.contains($0.request.id) }) else {
-            return (outcome, [])
+            return (outcome, nil, [])
         }
         let operation = operations.remove(at: index)
-        if outcome.result == .succeeded, outcome.action != .on, operation.isForKnownIncarnation {
-            ended.insert(outcome.target)
-        }
+        let isProof =
+            outcome.result == .succeeded && outcome.action != .on && operation.isForKnownIncarnation
+            && !(outcome.wasAlreadyDown && context.holdings[outcome.target]?.isFenced == true)
+        var proof = isProof ? context.proof(of: operation.effectiveDevices(among: outcome.devices)) : nil
+        // The members that missed the earlier fencing cannot know how much it proved.
+        if outcome.wasAlreadyDown, proof != nil { proof = .storageFenced }
         var complete = outcome
         complete.requests += operation.requests.filter { !outcome.requests.contains($0) }
         complete.lackedDevice = operation.lackedDevice
         complete.isFencingTest = operation.request.purpose == .trial
-        return (complete, operation.openStep.map { [.cancel(.answer($0.id))] } ?? [])
+        return (complete, proof, operation.openStep.map { [.cancel(.answer($0.id))] } ?? [])
     }
 
     // MARK: - Coordinating
@@ -180,7 +156,9 @@ struct FencingCoordinator: Sendable {
     /// rejoined or is already known to be down. Returns `nil` if a device must be run.
     private func resultWithoutFencing(of request: FencingRequest, _ context: FencerContext) -> FencingOutcome.Result? {
         if request.targetIncarnation.isSpared(at: context.incarnation(of: request.target)) { return .spared }
-        let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
+        let isDown =
+            request.purpose == .safety && request.action != .on && !request.isForWatchdogOnly
+            && context.holdings[request.target]?.isFenced == true
         return isDown ? .succeeded : nil
     }
 

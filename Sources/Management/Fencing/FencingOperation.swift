@@ -53,8 +53,11 @@ package struct FencingOperation: Sendable, Equatable {
         coordinator = Self.coordinator(for: request.target, among: context.members, controller: controller)
         began = context.now
         let candidates = context.configuration.devices.map(\.id).filter { context.mayFence($0, request.target) }
-        plan = FencingTopologyPlan(
-            context.configuration, target: request.target, action: request.action, candidates: candidates)
+        plan =
+            request.isForWatchdogOnly
+            ? .watchdog(request.action)
+            : FencingTopologyPlan(
+                context.configuration, target: request.target, action: request.action, candidates: candidates)
         stage = .ended(knownResult ?? .noDevice)
         if knownResult == nil { beginCall(context) }
     }
@@ -67,6 +70,7 @@ package struct FencingOperation: Sendable, Equatable {
         let isStillWanted =
             !isSpared || (openStep != nil && !hasRestarted && other.targetIncarnation == request.targetIncarnation)
         guard other.target == request.target, isStillWanted else { return false }
+        if request.isForWatchdogOnly { return other.isForWatchdogOnly }
         if other.action == request.action { return true }
         return other.purpose == .safety && other.action != .on && request.action != .on
     }
@@ -160,6 +164,12 @@ package struct FencingOperation: Sendable, Equatable {
         (stage, lastExecutor, usedDevices, wasTried) = (
             .ended(.succeeded), coordinator, [FencingConfiguration.watchdog], true
         )
+    }
+
+    /// Returns which of the devices in a successful outcome fenced the target. The others belong to levels that failed.
+    func effectiveDevices(among used: [String]) -> [String] {
+        let level = way < plan.ways.count ? plan.ways[way].map(\.device).filter(used.contains) : []
+        return level.isEmpty ? used : level
     }
 
     /// Records that the coordinator's request to run `step` on the node `executor` has been delivered to all members.

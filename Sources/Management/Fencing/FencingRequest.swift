@@ -17,6 +17,9 @@ package struct FencingRequest: Sendable, Equatable {
 
     /// The client name that the controller uses for its requests.
     package static let controller = "controller"
+    /// The client name of a request that is made so that a lost node's locks can pass on. Such a request may be made in
+    /// maintenance mode, so it runs no device and only waits for the node's watchdog. Since protocol version 4.
+    package static let lockService = "the lock service"
 
     /// Parses a client's timeout or delay in seconds, capped at one day. Returns `nil` unless it is a positive number.
     package static func time(seconds: String?) -> Duration? {
@@ -54,6 +57,8 @@ package struct FencingRequest: Sendable, Equatable {
     /// `client`.
     package var origin: String
     package var client: String
+
+    var isForWatchdogOnly: Bool { client == Self.lockService }
 
     package init(
         id: ID, target: String, targetIncarnation: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety,

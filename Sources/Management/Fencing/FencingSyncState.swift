@@ -3,6 +3,8 @@ package struct FencingSyncState: Sendable, Equatable {
     /// The pending operations, in the same order on all members.
     package private(set) var operations: [FencingOperation] = []
     package private(set) var absent: [AbsentNode] = []
+    /// Empty before protocol version 4.
+    package private(set) var holdings: [Holding] = []
     /// For each fencing operation, the names of the members that reported it. A coordinator or executing node that did
     /// not report its own operation must have restarted.
     private var reporters: [FencingRequest.ID: Set<String>] = [:]
@@ -10,13 +12,16 @@ package struct FencingSyncState: Sendable, Equatable {
     package init() {}
 
     /// Adds the state reported by one member.
-    package mutating func add(_ operations: [FencingOperation], absent: [AbsentNode], reportedBy name: String) {
+    package mutating func add(
+        _ operations: [FencingOperation], absent: [AbsentNode], holdings: [Holding] = [], reportedBy name: String
+    ) {
         for operation in operations {
             let id = operation.request.id
             if reporters[id] == nil { self.operations.append(operation) }
             reporters[id, default: []].insert(name)
         }
         self.absent += absent
+        self.holdings += holdings
     }
 
     /// Whether the member `name` failed to report an operation that other members reported. For the node that was

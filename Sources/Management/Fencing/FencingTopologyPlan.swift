@@ -18,6 +18,10 @@ struct FencingTopologyPlan: Sendable, Equatable {
 
     init(ways: [[Call]]) { self.ways = ways }
 
+    static func watchdog(_ action: FencingAction) -> Self {
+        Self(ways: [[Call(device: FencingConfiguration.watchdog, action: action, mayFail: false)]])
+    }
+
     /// Builds the plan for a target node, with one alternative for each of its topology levels. If it has none, each
     /// device in `candidates` is an alternative of its own.
     init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {

@@ -1,16 +1,33 @@
 /// A cluster member, as seen by the fencer.
 package struct FencingMember: Sendable, Hashable {
+    /// What a member reports about itself from protocol version 4 on.
+    package struct Details: Sendable, Hashable {
+        package var host: HostIdentity?
+        /// Whether the daemon runs with `watchdog_fencing` or a witness.
+        package var hasWatchdog: Bool
+        /// Whether the daemon has announced its departure, and so runs no more actions.
+        package var isDeparting: Bool
+
+        package init(host: HostIdentity?, hasWatchdog: Bool, isDeparting: Bool = false) {
+            self.host = host
+            self.hasWatchdog = hasWatchdog
+            self.isDeparting = isDeparting
+        }
+    }
+
     package var name: String
     /// A number that identifies the current run (incarnation) of the node's daemon. It changes at every start.
     package var incarnation: UInt64
+    package var details: Details?
 
-    package init(_ name: String, incarnation: UInt64) {
+    package init(_ name: String, incarnation: UInt64, details: Details? = nil) {
         self.name = name
         self.incarnation = incarnation
+        self.details = details
     }
 }
 
-/// What a member knows about a node that is not a member.
+/// What a member knows about a node that is not a member. From protocol version 4 on, ``Holding`` replaces it.
 package struct AbsentNode: Sendable, Hashable {
     package var name: String
     /// The number of the last known run (incarnation) of the node's daemon, or `nil` if the node was never seen.
@@ -26,7 +43,7 @@ package struct AbsentNode: Sendable, Hashable {
 }
 
 /// The incarnation of a node (one run of its daemon, from start to exit) that a fencing request applies to. A node that
-/// has restarted since the request is not fenced.
+/// has rejoined since the request is not fenced: see ``Holdings/membersChanged(_:)`` for why that is safe.
 ///
 /// If `incarnation` is `nil` and `isLost` is false, the request applies to any incarnation. This is used for nodes that
 /// are never members (remote nodes).

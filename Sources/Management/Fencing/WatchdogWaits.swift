@@ -60,8 +60,14 @@ struct WatchdogWaits: Sendable {
     /// Whether a witness has established that the other node of this pair runs no resources.
     var isPeerDown: Bool { partition?.witness?.isPeerDown == true }
 
-    mutating func begin(_ step: FencingStep) -> [Fencer.Effect] {
+    var hasWitness: Bool { partition?.witness != nil }
+
+    /// Starts to wait for the step's target.
+    ///
+    /// - Parameter objection: Why the wait would prove nothing, if that is already known.
+    mutating func begin(_ step: FencingStep, objection: String?) -> [Fencer.Effect] {
         guard hasMajority else { return [Self.giveUp(step)] }
+        if let objection { return [.reportStep(step.id, .failed(reason: objection))] }
         steps.append(step)
         return [.arm(.reset(step.id), after: step.timeout)]
     }
@@ -92,7 +98,9 @@ struct WatchdogWaits: Sendable {
         guard present == nil, partition?.nodes.contains(step.target) == false else {
             return .failed(reason: "\(step.target) is still running; its watchdog has not reset it")
         }
-        return .succeeded
+        // A node that was asked to reset itself may have shut down instead.
+        return context.holdings.objectionToWatchdog(of: step.target, hasWitness: hasWitness).map { .failed(reason: $0) }
+            ?? .succeeded
     }
 
     private static func giveUp(_ step: FencingStep) -> Fencer.Effect {

@@ -1,5 +1,6 @@
 import CIB
 import ClusterTypes
+import Fencing
 import Replication
 import Scheduler
 import XMLTree
@@ -27,6 +28,12 @@ struct ClusterView {
     /// nodes, and this is `false` during that wait.
     let isControllerActive: Bool
     let isQuorate: Bool
+    /// The sequence number of the current Totem ring.
+    let ring: UInt64
+    /// What each node may still hold.
+    let holdings: Holdings
+    /// Whether applications use the AIS services, and so may hold locks.
+    let hasApplications: Bool
     /// What the witness allows this node to do, or `nil` if there is no witness.
     let witness: WitnessStanding?
     /// The protocol version that all members support (docs/development/protocol.md). It is 1 while they are

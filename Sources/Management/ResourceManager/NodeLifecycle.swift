@@ -1,3 +1,4 @@
+internal import APIMessages
 import CIB
 import ClusterTypes
 internal import Executor
@@ -5,7 +6,7 @@ internal import Executor
 /// Tracks this node from startup to exit, and drives a clean shutdown.
 ///
 /// In a clean shutdown the node sets its `shutdown` attribute, and the cluster moves its resources away. The DC then
-/// permits the node to leave the process group.
+/// permits the node to leave, and `ShutdownSequence` does the rest.
 struct NodeLifecycle: Sendable {
     enum Phase: Sendable, Equatable {
         case unstarted
@@ -13,7 +14,7 @@ struct NodeLifecycle: Sendable {
         case running
         /// A shutdown was requested, and the cluster is moving resources away.
         case leaving
-        /// The DC has permitted the shutdown. The node waits for confirmation that it has left the group.
+        /// The members know what the node leaves behind. It runs no more actions, and is leaving the group.
         case departing
         /// The daemon must exit. All further events are ignored.
         case ended
@@ -26,9 +27,9 @@ struct NodeLifecycle: Sendable {
     private(set) var phase = Phase.unstarted
     /// A number that identifies this run of the daemon. It differs at every start.
     private(set) var incarnation: UInt64 = 0
-    /// Whether the shutdown is waiting for a fence agent on this node to finish, although the DC has already permitted
-    /// it.
-    private(set) var awaitsFenceAgent = false
+    var shutdown = ShutdownSequence()
+    /// The newest change of a client that was pending when the DC first permitted the shutdown.
+    private(set) var lastOwedChange: CIBRequestID?
     /// Whether the CIB had this node's `shutdown` attribute after the last change.
     private var hadShutdownAttribute = false
 
@@ -41,16 +42,24 @@ struct NodeLifecycle: Sendable {
 
     /// Starts a clean shutdown by asking the cluster to move resources off this node.
     ///
-    /// - Parameter isMember: Whether this node has finished joining. If not, it first waits up to `joinTimeout` to
-    ///   join.
-    mutating func beginShutdown(isMember: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+    /// - Parameters:
+    ///   - isMember: Whether this node has finished joining. If not, it first waits up to `joinTimeout` to join.
+    ///   - spareVotes: See `QuorumTracker.spareVotes`.
+    mutating func beginShutdown(isMember: Bool, spareVotes: Int?, in cluster: ClusterView) -> [ComponentEffect] {
         if phase == .unstarted { return [.exit(.shutDown)] }
         guard phase == .running else { return [] }
         phase = .leaving
-        let effects: [ComponentEffect] = [
+        var effects: [ComponentEffect] = [
             .publish(.shutdownRequested(node: cluster.settings.nodeName)),
             .emit(.arm(.shutdownEscalation, after: cluster.options.shutdownEscalation)),
         ]
+        let staying = cluster.members.map(\.node).filter {
+            $0 != cluster.settings.node && cluster.document.transientAttribute("shutdown", of: $0) == nil
+        }
+        if spareVotes == 0, !staying.isEmpty {
+            let names = staying.map { cluster.name(of: $0) }.joined(separator: ", ")
+            effects.append(.log(.warning, "without this node, the remaining nodes may lose quorum: \(names)"))
+        }
         if isMember {
             return effects + [.log(.info, "shutting down: moving resources off this node first")]
                 + setShutdownAttribute(in: cluster)
@@ -84,19 +93,26 @@ struct NodeLifecycle: Sendable {
         return hadShutdownAttribute && !hasAttribute ? setShutdownAttribute(in: cluster) : []
     }
 
-    /// Performs the last step of a clean shutdown: leaving the resource managers' CPG group. Call this once the DC has
-    /// permitted the shutdown.
+    /// Records the DC's permission to leave.
     ///
-    /// - Parameter isFencing: Whether a fence agent is running on this node. If so, the node does not leave yet.
-    ///   Otherwise another node would take over the fencing request while the device is still acting, and the target
-    ///   would be fenced twice.
-    mutating func depart(isFencing: Bool) -> [ComponentEffect] {
-        awaitsFenceAgent = isFencing
-        if isFencing { return [] }
+    /// - Parameter lastChange: The newest CIB change that this node has submitted.
+    mutating func permitted(isRunningActions: Bool, lastChange: CIBRequestID) {
+        shutdown.permitted(isRunningActions: isRunningActions)
+        lastOwedChange = lastOwedChange ?? lastChange
+    }
+
+    /// Performs the last step of a clean shutdown: leaving the resource managers' CPG group.
+    ///
+    /// - Parameter ring: The current Totem ring.
+    mutating func depart(ring: RingID?, in cluster: ClusterView) -> [ComponentEffect] {
+        guard phase == .leaving else { return [] }
         phase = .departing
-        return [
+        var effects: [ComponentEffect] = [
             .controller(.deactivated), .executor(.stopped), .emit(.cancel(.shutdownEscalation)),
-            .emit(.messaging(.leave(.resourceManager))), .emit(.arm(.departure, after: .seconds(1))),
         ]
+        if let ring, cluster.witness == .paired, cluster.isSettled, cluster.members.count == 2 {
+            effects.append(.emit(.messaging(.witness(.readyToHandOver(ring)))))
+        }
+        return effects + [.emit(.messaging(.leave(.resourceManager))), .emit(.arm(.departure, after: .seconds(1)))]
     }
 }

@@ -16,6 +16,8 @@ struct PendingCIBChanges: Sendable {
         /// The change was submitted by this node's executor, and updates the node's operation history. The number
         /// identifies the change in `LocalHistory`.
         case ownHistory(UInt64)
+        /// The change is this node's `LeftRunningNote`, and its shutdown waits until the members have it on disk.
+        case leftRunningNote
         /// The change was submitted by the daemon itself, and nothing waits for it to complete.
         case unattended
     }
@@ -28,8 +30,19 @@ struct PendingCIBChanges: Sendable {
     /// Whether the next scheduler run must wait, because CIB changes that the controller submitted are still pending.
     var blocksController: Bool { changes.contains { $0.requester == .controller || $0.requester == .verdict } }
 
-    func isFromClient(_ id: CIBRequestID) -> Bool {
-        if case .client? = changes.first(where: { $0.id == id })?.requester { true } else { false }
+    /// The newest change that has been submitted.
+    var last: CIBRequestID { CIBRequestID(lastID) }
+
+    /// Whether the requester gets no answer before the members have the change on disk.
+    func waitsForDisks(_ id: CIBRequestID) -> Bool {
+        switch changes.first(where: { $0.id == id })?.requester {
+        case .client, .leftRunningNote: true
+        default: false
+        }
+    }
+
+    func hasClientChange(upTo last: CIBRequestID) -> Bool {
+        changes.contains { if case .client = $0.requester { $0.id.rawValue <= last.rawValue } else { false } }
     }
 
     mutating func add(for requester: Requester) -> CIBRequestID {

@@ -23,6 +23,9 @@ extension ResourceManagerNode {
                 emit(.store(id, document, lineage))
             case .applied(let summary, _):
                 attributes.nodeStatesChanged(summary.nodeStates, in: document)
+                if isSettled, summary.changedConfiguration || summary.nodeStates.contains(where: isOfAbsentNode) {
+                    fencing.completeHoldings(in: cluster)
+                }
                 perform(alerts.nodeStatesChanged(summary.nodeStates, in: cluster))
                 if summary.changedConfiguration { configurationChanged(to: summary.version) }
                 perform(lifecycle.cibChanged(in: cluster))
@@ -37,11 +40,15 @@ extension ResourceManagerNode {
                 settleMembership()
             case .awaitingDisks(let id, let summary):
                 // The scheduler waits for this node's own changes, and recovery must not wait for a disk.
-                if !pendingChanges.isFromClient(id) { acknowledged(id, .done(summary, isDurable: false)) }
+                if !pendingChanges.waitsForDisks(id) { acknowledged(id, .done(summary, isDurable: false)) }
             case .acknowledge(let id, let outcome): acknowledged(id, outcome)
             case .report(let report): self.report(.warning, report.description)
             }
         }
+    }
+
+    private func isOfAbsentNode(_ stateID: String) -> Bool {
+        UInt32(stateID).map { id in !membership.members.contains { $0.node == NodeID(id) } } ?? false
     }
 
     // MARK: - Changes
@@ -68,10 +75,11 @@ extension ResourceManagerNode {
                 if requester == .verdict, failure.code == .superseded { return }
                 report(.error, "the DC could not update the cluster state in the CIB: \(failure)")
             } else if !pendingChanges.blocksController {
-                perform(membership.recordLateDepartures(fenced: fencing.fencer.nodesKnownToBeDown, in: cluster))
+                perform(membership.recordLateDepartures(in: cluster))
             }
             control(.changesSettled)
-        case .ownHistory, .unattended:
+        case .ownHistory, .unattended, .leftRunningNote:
+            if requester == .leftRunningNote { lifecycle.shutdown.noteAcknowledged() }
             if case .ownHistory(let number) = requester { operations.historyAcknowledged(number) }
             if case .refused(let failure) = outcome {
                 report(.warning, "a CIB update from this node was rejected: \(failure)")
@@ -89,6 +97,7 @@ extension ResourceManagerNode {
                 version: version.description, user: root["update-user"] ?? "", client: root["update-client"] ?? ""))
         // A CIB imported from another cluster names the software that ran there.
         if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
+        correctLeftRunningNotes()
         control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))
     }
 

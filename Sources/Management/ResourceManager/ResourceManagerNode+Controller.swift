@@ -14,11 +14,16 @@ extension ResourceManagerNode {
             backoff: fencing.fencer.backoff, now: now, wallTime: wallTime,
             isSettled: isSettledDC && !quorum.awaitsWitness,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
-            memberCount: membership.members.count, hasPacemakerNodes: !pacemaker.nodes.isEmpty,
+            memberCount: membership.members.count, restraint: restraint,
             fencingTargets: fencing.fencer.targets)
         var effects: [Controller.Effect] = []
         controller.receive(event, in: context, into: &effects)
         for effect in effects { perform(effect) }
+    }
+
+    private var restraint: String? {
+        if !pacemaker.nodes.isEmpty { return "a node is running Pacemaker" }
+        return quorum.hasLostAtWitness ? "the witness has not chosen this node" : nil
     }
 
     private mutating func perform(_ effect: Controller.Effect) {
@@ -26,7 +31,8 @@ extension ResourceManagerNode {
         case .compute(let id):
             if configuration.hasRules { evaluateRules() }
             var snapshot = configuration.running.snapshot(of: document)
-            quorum.annotate(&snapshot)
+            quorum.annotate(&snapshot, options: configuration.options)
+            HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
@@ -34,7 +40,9 @@ extension ResourceManagerNode {
         case .fence(let request): send(fencing.message(requesting: request, in: cluster))
         case .permitShutdown(let name):
             guard let node = cluster.node(named: name) else { return }
-            change(NodeStates.expectedDown(.init(id: node, name: name)), for: .controller)
+            if cluster.protocolVersion < 4 {
+                change(NodeStates.expectedDown(.init(id: node, name: name)), for: .controller)
+            }
             send(.shutDown(node))
         case .clearFailCount(let resource, let name):
             guard let node = cluster.stateOwner(named: name) else { return }

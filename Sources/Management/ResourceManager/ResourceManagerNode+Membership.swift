@@ -11,6 +11,7 @@ extension ResourceManagerNode {
         attributes.groupChanged()
         remotes.groupChanged(in: document)
         health.groupChanged()
+        lifecycle.shutdown.groupChanged()
         if var hello = membership.viewChanged(view, settings: settings) {
             attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
             fencing.addState(to: &hello, in: cluster)
@@ -28,11 +29,13 @@ extension ResourceManagerNode {
         attributes.merge(hello, from: sender.node)
         detection.merge(hello, from: sender.node)
         if fencing.register(hello.registered) { evaluateRules() }
-        guard let change = membership.helloDelivered(hello, from: sender) else { return }
+        let (established, effects) = membership.helloDelivered(hello, from: sender, in: cluster)
+        perform(effects)
+        guard let change = established else { return }
         attributes.membershipEstablished()
-        fencing.membershipEstablished(membership.reportedFencingStates)
-        let busy = Set(transitions.inFlight.entries.map(\.node))
-        transitions.membershipEstablished(abandoning: membership.record(change, busy: busy, own: settings.node))
+        let interrupted = change.lost.filter(transitions.inFlight.hasDelivered).map { cluster.name(of: $0) }
+        fencing.membershipEstablished(membership.reportedFencingStates, interrupted: interrupted)
+        transitions.membershipEstablished(abandoning: membership.record(change, own: settings.node))
         // A node that was away may have missed a change of a secret, or may have the latest one.
         if !change.joined.isEmpty { emit(.readSecrets) }
         perform(clusterFiles.membershipEstablished(change))
@@ -43,11 +46,14 @@ extension ResourceManagerNode {
     /// were queued in the meantime. Does nothing until all members have exchanged their state and have the same CIB.
     mutating func settleMembership() {
         guard isSettled else { return }
-        beginServingIfQuorate()
         let dc = membership.chooseDC(among: replica.holders)
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
-        let (effects, messages) = fencing.membershipSettled(controller: dc, in: cluster)
+        let (effects, messages) = fencing.membershipSettled(
+            membership.fencingMembers(in: cluster), controller: dc, in: cluster)
         perform(effects)
+        beginServingIfQuorate()
+        fencing.recallNotes(in: cluster)
+        fencing.completeHoldings(in: cluster)
         for message in messages { perform(fencing.receive(message, in: cluster)) }
         perform(lifecycle.setShutdownAttribute(in: cluster))
         perform(remotes.membershipSettled(in: document))
@@ -67,7 +73,7 @@ extension ResourceManagerNode {
         guard membership.isStartWaitOver else { return }
         // The scheduler waits for the node states, so it also sees the node entries that are submitted before them.
         change(document.corrections(of: settings.nodes))
-        let (effects, renewed) = membership.recordNodeStates(fenced: fencing.fencer.nodesKnownToBeDown, in: cluster)
+        let (effects, renewed) = membership.recordNodeStates(in: cluster)
         perform(effects)
         perform(attributes.write(renewed: renewed, in: cluster))
         perform(DCOwnedFields.corrections(in: cluster))
@@ -76,6 +82,7 @@ extension ResourceManagerNode {
         } else {
             control(.activated(transitionUUID: TransitionTracker.uuid(in: cluster)))
         }
+        correctLeftRunningNotes()
     }
 
     // MARK: - Quorum
@@ -110,7 +117,9 @@ extension ResourceManagerNode {
     /// Marks this node as part of a working cluster once it is synchronized and has quorum. This decides which node
     /// must leave if protocol versions are incompatible: from now on, it is the joining node and not this one.
     private mutating func beginServingIfQuorate() {
-        if isSettled, quorum.isQuorate, quorum.view?.ring == channel.view?.ring { channel.beginServing(at: now) }
+        guard isSettled, quorum.isQuorate, let ring = channel.view?.ring, ring == quorum.view?.ring else { return }
+        channel.beginServing(at: now)
+        fencing.quorumConfirmed(in: ring)
     }
 
     // MARK: - Fencing
@@ -131,7 +140,7 @@ extension ResourceManagerNode {
             state.recorded.insert(node)
             if recorded["in_ccm"] == "true" {
                 if membership.members.contains(where: { $0.node == node }) { state.members.insert(node) }
-            } else if recorded["expected"] == "down" {
+            } else if !fencing.fencer.holdings.mayHoldLocks(settings.name(of: node) ?? recorded["uname"] ?? "") {
                 state.down.insert(node)
             }
         }
@@ -140,14 +149,20 @@ extension ResourceManagerNode {
 
     mutating func tellFencer(_ event: Fencer.Event) {
         perform(fencing.tellFencer(event, at: now, wallTime: wallTime))
-        if lifecycle.awaitsFenceAgent, !fencing.fencer.isFencingHere { perform(lifecycle.depart(isFencing: false)) }
+    }
+
+    mutating func awaitWatchdogsForLocks() {
+        guard isSettledDC, controller.announced == .idle, membership.members.count < settings.nodes.count else {
+            return
+        }
+        perform(fencing.requestsForLocks(ring: quorum.view?.members ?? [], in: cluster))
     }
 
     mutating func fencingConcluded(_ outcome: FencingOutcome) {
         perform(fencing.announce(outcome, in: cluster))
         guard lifecycle.phase != .ended else { return }
         let fenced =
-            fencing.fencer.nodesKnownToBeDown.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
+            fencing.fencer.holdings[outcome.target]?.isFenced == true ? cluster.node(named: outcome.target) : nil
         if let fenced {
             membership.nodeWasFenced(fenced)
             tellReplica(.othersAreDown(isOnlyCIB))
@@ -162,6 +177,7 @@ extension ResourceManagerNode {
         if let fenced {
             change(NodeStates.fenced(NamedNode(id: fenced, name: outcome.target)), for: .verdict)
             transitions.abandonActions(on: fenced)
+            correctLeftRunningNotes()
         }
         perform(fencing.record(outcome, in: cluster))
         control(.fencingFinished(outcome))

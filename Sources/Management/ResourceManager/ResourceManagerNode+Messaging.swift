@@ -71,7 +71,13 @@ extension ResourceManagerNode {
         switch message {
         case .hello(let hello): helloDelivered(hello, from: sender)
         case .execute(let order):
-            if isFromDC { perform(transitions.actionDelivered(order, from: sender.node, in: cluster)) }
+            guard isFromDC else { return }
+            if order.node == settings.node {
+                // The others have been told that this node runs nothing more. They abandon the action when it has left.
+                if lifecycle.phase == .departing { return }
+                lifecycle.shutdown.actionBegan()
+            }
+            perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):
             guard isFromDC || sender.node == report.node else { return }
             perform(transitions.actionReported(report, in: cluster))
@@ -86,8 +92,8 @@ extension ResourceManagerNode {
             }
             perform(fencing.resourceMayHaveRecovered(resource))
         case .shutDown(let node):
-            guard isFromDC, node == settings.node else { return }
-            perform(lifecycle.depart(isFencing: fencing.fencer.isFencingHere))
+            if isFromDC, node == settings.node { shutdownPermitted() }
+        case .departing(let notice): departureAnnounced(notice, by: sender.node)
         case .activity(let announcement):
             guard isFromDC else { return }
             perform(transitions.announced(announcement, isOwn: sender.node == settings.node))

@@ -37,6 +37,10 @@ extension ResourceManagerNode {
             .init(standing: $0, problems: detection.witnessProblems(in: cluster))
         }
         status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)
+        status.unreleasedWork = isSettled ? HoldingRules(cluster).unreleasedWork : []
+        status.duplicateNodes = membership.recentDuplicates(at: now).map { cluster.name(of: $0) }
+        status.shutdownObstacle = lifecycle.shutdown.obstacle
+        status.spareVotes = quorum.spareVotes
         return status
     }
 
@@ -55,6 +59,10 @@ extension ResourceManagerNode {
             status.witness?.problems[node] = nil
         }
         status.diskFailures.removeAll { access[$0.node] == .none }
+        status.duplicateNodes.removeAll { access[$0] == .none }
+        status.unreleasedWork.removeAll {
+            access[$0.node] == .none || !access.hiddenResources.isDisjoint(with: $0.resources)
+        }
         return status
     }
 

@@ -65,6 +65,8 @@ package struct ResourceManagerNode: Sendable {
         self.wallTime = wallTime
         handle(event)
         if quorum.view?.witness != nil { sendWitnessHints() }
+        if lifecycle.phase == .leaving { advanceShutdown() }
+        if fencing.hasApplications, settings.watchdog != nil { awaitWatchdogsForLocks() }
         if requests.hasWatches {
             // Each request is checked again, because the ACLs may have changed while it waited.
             for watch in requests.removeWatches(ifNot: document.version) {
@@ -97,7 +99,9 @@ package struct ResourceManagerNode: Sendable {
             options: configuration.options, phase: lifecycle.phase, incarnation: lifecycle.incarnation,
             groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
             isSettledDC: isSettledDC, isControllerActive: controller.isActive, isQuorate: quorum.isQuorate,
-            witness: quorum.view?.witness, protocolVersion: channel.version ?? 1, now: now, wallTime: wallTime)
+            ring: quorum.view?.ring.sequence ?? 0, holdings: fencing.fencer.holdings,
+            hasApplications: fencing.hasApplications, witness: quorum.view?.witness,
+            protocolVersion: channel.version ?? 1, now: now, wallTime: wallTime)
     }
 
     // MARK: - Events
@@ -136,7 +140,9 @@ package struct ResourceManagerNode: Sendable {
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
         case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
-        case .shutdownRequested: perform([.beginShutdown])
+        case .applicationsConnected: fencing.applicationsConnected()
+        case .shutdownRequested: beginShutdown()
+        case .lockHoldersStopped: lifecycle.shutdown.lockHoldersStopped()
         }
     }
 
@@ -166,13 +172,13 @@ package struct ResourceManagerNode: Sendable {
         case .heartbeat: perform(channel.heartbeatDue())
         case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
         case .store: tellReplica(.storeTimedOut)
-        case .departure: exit(.shutDown)
+        case .departure: exit(lifecycle.phase == .departing ? .shutDown : .shutDownBeforeJoining)
         case .shutdownEscalation:
             let limit = configuration.options.shutdownEscalation.timeText
             report(
                 .error,
                 "the clean shutdown did not finish within \(limit) (shutdown-escalation): exiting with resources "
-                    + "still active")
+                    + "or lock holders still active")
             exit(.failed("clean shutdown took longer than shutdown-escalation"))
         case .executor(let timer, let remote): tellExecutor(of: remote, .timerFired(timer))
         case .remote(let name, let timer): tellConnection(to: name, .timerFired(timer))
@@ -201,7 +207,8 @@ package struct ResourceManagerNode: Sendable {
             case .changeForClient(let change, let id, let request): submit(change, for: .client(id, request))
             case .respondWithStatus(let id, let access): emit(.respond(id, .status(status(visibleWith: access))))
             case .changeFiles(let change, let id): perform(clusterFiles.propose(change, for: id, in: cluster))
-            case .beginShutdown: perform(lifecycle.beginShutdown(isMember: membership.isEstablished, in: cluster))
+            case .beginShutdown: beginShutdown()
+            case .depart: perform(lifecycle.depart(ring: channel.view?.ring, in: cluster))
             }
         }
     }

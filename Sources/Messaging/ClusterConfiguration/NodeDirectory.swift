@@ -48,6 +48,8 @@ package struct NodeDirectory: Sendable, Equatable {
     package var run: String { place("run", system: "/run/lockstep") }
     /// The directory that holds links to the command-line tools that resource agents run.
     package var agentTools: String { run + "/tools" }
+    /// The directory with a file for each resource action that is running.
+    package var runningActions: String { run + "/actions" }
     /// The socket of the local API.
     package var socket: String { run + "/lockstep.sock" }
     /// The socket of the AIS services. The C libraries in `Libraries/` compute the same path.
@@ -76,6 +78,6 @@ package struct NodeDirectory: Sendable, Equatable {
     /// Directories that must exist before a daemon can run, parents first, with their modes.
     package var directories: [(path: String, mode: UInt32)] {
         [(state, 0o700), (cib, 0o700), (ring, 0o700), (schedulerInputs, 0o700), (operations, 0o700)]
-            + [(run, 0o755), (agentState, 0o755), (logs, 0o750)]
+            + [(run, 0o755), (runningActions, 0o700), (agentState, 0o755), (logs, 0o750)]
     }
 }

@@ -58,6 +58,8 @@ package struct WitnessArbiter: Sendable, Hashable {
     /// Whether a reply since the last renewal of the lease has shown that this node cannot win.
     private var isRefused = false
     private var hasHandedOver = false
+    /// Whether the handover must be noted at the witness, because this node cannot write to its disk.
+    private var handsOverAtWitness = false
     private var reply = Reply.none
 
     /// Creates the arbiter of a daemon that has just started.
@@ -85,7 +87,13 @@ package struct WitnessArbiter: Sendable, Hashable {
     package var distrustsWitness: Bool { if case .untrusted = reply { true } else { false } }
 
     /// Whether this node may call `handOver`. It may not if its peer has already handed over to it.
-    package var mayHandOver: Bool { memory.mayClaim && !isPeerGone }
+    package var mayHandOver: Bool { !isPeerGone }
+
+    /// Whether the witness has recorded this node's handover, so that it cannot win until the nodes have met again.
+    package var isHandoverAtWitness: Bool {
+        guard hasHandedOver, case .trusted(let record) = reply else { return false }
+        return record.owner == peer && record.stoppedAfterRing == sharedRing
+    }
 
     /// Returns what this node may do while it is alone.
     ///
@@ -116,12 +124,17 @@ package struct WitnessArbiter: Sendable, Hashable {
             return .replace(record, with: new)
         }
         let owner = record?.owner
-        if hasHandedOver { return .read }
+        if hasHandedOver {
+            let isDue = handsOverAtWitness && !isHandoverAtWitness && !distrustsWitness
+            return isDue ? write(owner: peer, stoppedAfterRing: sharedRing) : .read
+        }
         if hasWon || isPeerGone { return hasWon && !distrustsWitness && owner == node ? .read : write(owner: node) }
         if situation.isSynchronized, situation.leaseCoversPings {
             // Neither node alone can vouch for a lost record, because the other may have won. So this node gives up
             // its own claim, and only the peer can open the record.
             if distrustsWitness { return write(owner: peer) }
+            // The peer is handing over, and the record is all that keeps it from claiming later.
+            if record?.stoppedAfterRing == sharedRing { return .read }
             return owner == node || (owner == nil && situation.isRefreshDue) ? write(owner: nil) : .read
         }
         if distrustsWitness { return .read }
@@ -175,9 +188,12 @@ package struct WitnessArbiter: Sendable, Hashable {
     /// Call this when this node is alone, has lost, and has stopped everything. It then needs no reset.
     package mutating func resourcesStopped() { if standing(hasWaited: false) == .lost { isEngaged = false } }
 
-    /// Gives up the right to claim, in a clean shutdown of a synchronized node that has stopped its resources. The
-    /// caller tells the peer once `memory` is on disk. The peer then continues even if the witness is unreachable.
+    /// Gives up the right to claim, in a clean shutdown of a node whose peer has its CIB. The caller tells the peer once
+    /// `memory` is on disk, or `isHandoverAtWitness` is true. The peer then continues even if the witness is unreachable.
     package mutating func handOver() {
         (hasHandedOver, memory.mayClaim, hasWon, isPeerGone) = (true, false, false, false)
     }
+
+    /// Call this after `handOver` if `memory` does not reach the disk.
+    package mutating func diskFailed() { handsOverAtWitness = hasHandedOver }
 }

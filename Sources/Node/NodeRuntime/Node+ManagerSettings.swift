@@ -9,7 +9,7 @@ internal import ResourceManager
 
 extension Node {
     /// Builds the settings for the resource manager and its agents on this node.
-    func managerSettings() -> ManagerSettings {
+    func managerSettings(interrupted: [InterruptedAction]) -> ManagerSettings {
         let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
         let directories = AgentSearchPaths.directories(cluster.lockstep)
         let hasTools = AgentToolDirectory.make(settings.directory.agentTools)
@@ -33,6 +33,13 @@ extension Node {
                 nodeName: name, directories: directories, root: root, extraEnvironment: environment),
             lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
         managerSettings.watchdog = settings.watchdogLimits
+        managerSettings.host = host
+        for action in interrupted.map(\.action) {
+            log.warning(
+                "the previous lockstepd ended during the \(action.operation) action of \(action.resource), which must now be stopped"
+            )
+        }
+        managerSettings.executor.interruptedActions = interrupted
         if settings.watchdogLimits != nil, cluster.totem.token == nil {
             // Release 0.1.0 has a shorter default token timeout, so it would not wait long enough for this watchdog.
             managerSettings.replication.versions = 2...managerSettings.replication.versions.upperBound

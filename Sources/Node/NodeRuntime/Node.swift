@@ -1,6 +1,7 @@
 internal import AISIPC
 internal import AISNode
 internal import APIMessages
+internal import AgentRunner
 internal import Agents
 internal import CIB
 internal import ClusterConfiguration
@@ -51,6 +52,7 @@ final class Node {
         case ringFormed(String)
         case threadAnswered
         case changeFiles(ClusterFileRequest)
+        case stopLockHolders
     }
 
     /// The signals that the daemon handles as events. SIGUSR1, SIGUSR2 and SIGTRAP are included so that they do not
@@ -64,6 +66,7 @@ final class Node {
     /// The command-line options, which are needed again for a reload.
     let options: DaemonOptions
     let log: Log
+    let host: HostIdentity
     let loop: EventLoop
     /// The queue that reads and writes corosync.conf and the cluster key. The main thread must not block on the disk,
     /// because it serves the systemd watchdog and resets a fenced node.
@@ -87,6 +90,7 @@ final class Node {
         self.settings = settings
         self.options = options
         self.log = log
+        host = .local(linkAddress: settings.transport?.ownAddresses.min { $0.key < $1.key }?.value.host)
         do {
             loop = try EventLoop()
             configurationDisk = try WorkQueue(name: "config disk")
@@ -131,7 +135,7 @@ final class Node {
     /// Starts the messaging layer and, unless it is disabled, the resource manager.
     private func startClusterLayers(_ own: Mailbox<Message>, ais: Mailbox<AISDriver.Message>) throws -> MessagingHandle
     {
-        let starter = MessagingThreads(settings, log: log)
+        let starter = MessagingThreads(settings, host: host, log: log)
         defer { threads.insert(contentsOf: starter.threads, at: 0) }
         guard settings.cluster.lockstep.runsResourceManager else {
             guard let transport = settings.transport else {
@@ -202,7 +206,8 @@ final class Node {
             manager: manager)
         threads += remotes.threads
         let remoteConnections = remotes.mailbox
-        let managerSettings = managerSettings()
+        let journal = ActionJournal(directory: settings.directory.runningActions, boot: host.boot)
+        let managerSettings = managerSettings(interrupted: journal.endInterruptedActions())
         let programThread = try PacemakerThread(settings, agents: managerSettings, log: log, manager: manager)
         threads.append(programThread.thread)
         let programs = programThread.mailbox
@@ -210,6 +215,7 @@ final class Node {
             if id.isOfPacemakerClient { programs.post(.responded(id, response)) } else { server.respond(id, response) }
         }
         let (agents, stopAgents) = try startAgents(
+            journal,
             AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond))
@@ -227,6 +233,7 @@ final class Node {
                     programs.post(.published($0))
                 },
                 forwardToIPCServer: { programs.post($0) }, changeFiles: { own.post(.changeFiles($0)) },
+                stopLockHolders: { own.post(.stopLockHolders) },
                 exit: {
                     stopAgents()
                     own.post(.managerExited($0))
@@ -272,12 +279,13 @@ final class Node {
     /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
     /// and queued agents.
     private func startAgents(
-        _ callbacks: AgentDriver.Callbacks
+        _ journal: ActionJournal, _ callbacks: AgentDriver.Callbacks
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
         let loopWorker = try LoopWorker<AgentDriver.Message>()
         let mailbox = loopWorker.mailbox
         let secrets = SecretDirectory(path: settings.directory.secrets)
-        let driver = try AgentDriver(secrets: secrets, loop: loopWorker.loop, log: log, callbacks: callbacks)
+        let driver = try AgentDriver(
+            secrets: secrets, journal: journal, loop: loopWorker.loop, log: log, callbacks: callbacks)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()
             mailbox.post(.killAll)
@@ -312,7 +320,7 @@ final class Node {
             serviceManager.reportStopping("Stopping or moving resources before leaving the cluster")
             if let manager {
                 log.notice("shutdown requested: stopping or moving resources before leaving the cluster")
-                ais?.revokeLocks { manager.post(.shutDown) }
+                manager.post(.shutDown)
             } else {
                 log.notice("shutdown requested: leaving the cluster")
                 ais?.revokeLocks { [unowned self] in endCleanly() }
@@ -330,7 +338,12 @@ final class Node {
         case .messagingFailed(let reason):
             failure = DaemonFailure(.unavailable, reason)
             end()
+        case .stopLockHolders: ais?.revokeLocks { [manager] in manager?.post(.lockHoldersStopped) }
         case .managerExited(.shutDown): endCleanly()
+        case .managerExited(.shutDownBeforeJoining): end(.uninvolved)
+        case .managerExited(.duplicateHost(let reason)):
+            failure = DaemonFailure(.configuration, reason)
+            end(.uninvolved)
         case .managerExited(.fenced(let peer, let resetsMachine)):
             if resetsMachine {
                 log.error("this node was fenced by \(peer) but is still running: resetting it now")
@@ -361,14 +374,14 @@ final class Node {
         }
     }
 
-    private func endCleanly() { ais?.leave { [unowned self] in end() } }
+    private func endCleanly() { ais?.leave { [unowned self] in end(.clean) } }
 
-    private func end() {
+    private func end(_ departure: MessagingHandle.Departure = .failure) {
         if isEnding { return }
         isEnding = true
         stopAgents?()
         manager?.post(.stop)
-        messaging?.stop(failure == nil)
+        messaging?.stop(departure)
         loop.schedule(after: Self.endLimit) { [unowned self] in abandon("the shutdown is taking too long") }
     }
 

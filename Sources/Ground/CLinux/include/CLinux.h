@@ -19,6 +19,10 @@
 /// Returns a descriptor that becomes readable when the process exits, or -1 with errno. See pidfd_open(2).
 int lockstep_pidfd_open(pid_t pid);
 
+/// Returns a descriptor of a new, detached sysfs, which shows the caller's network namespace, or -1 with errno. See
+/// fsopen(2).
+int lockstep_open_sysfs(void);
+
 /// Returns a non-blocking socket that receives a message whenever a network interface or IP address changes, or -1 with
 /// errno. See rtnetlink(7).
 int lockstep_open_network_events(void);

@@ -59,7 +59,7 @@ struct ProtocolFaults {
         switch reason {
         case .incompatible: node == incompatibleNode
         case .failed: hangs[node] != nil
-        case .shutDown, .fenced: false
+        case .shutDown, .shutDownBeforeJoining, .duplicateHost, .fenced: false
         }
     }
 }

@@ -66,8 +66,8 @@ final class SimulatedHosts {
         switch (reason, sequels.removeValue(forKey: node)) {
         case (.fenced(_, resetsMachine: true), _): cluster.crashFor(generator.time(upTo: 3), node)
         case (_, let sequel?): perform(sequel, on: node)
-        case (.shutDown, nil), (.failed, nil): perform(.restart, on: node)
-        case (.fenced, nil), (.incompatible, nil): break
+        case (.shutDown, nil), (.shutDownBeforeJoining, nil), (.failed, nil): perform(.restart, on: node)
+        case (.fenced, nil), (.incompatible, nil), (.duplicateHost, nil): break
         }
     }
 

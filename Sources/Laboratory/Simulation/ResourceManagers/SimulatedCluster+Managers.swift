@@ -150,6 +150,7 @@ extension SimulatedCluster {
             scheduleForManager(
                 node, .input(.remoteConnectionChanged(.closed(connection, reason: "no simulated host at \(address)"))))
         case .remoteConnection, .remoteClientMessage, .remoteClientsDisconnected: break
+        case .stopLockHolders: scheduleForManager(node, .input(.lockHoldersStopped))
         case .respond(let id, let response):
             if randomOperator?.client.received(response, to: id, from: node) != true {
                 answered(id, response, by: node)
@@ -180,13 +181,13 @@ extension SimulatedCluster {
     private func exitDaemon(_ node: Int, _ reason: ExitReason) {
         let isExpected =
             switch reason {
-            case .shutDown: nodes[node].isAskedToStop
+            case .shutDown, .shutDownBeforeJoining: nodes[node].isAskedToStop
             // The operator may fence a node that keeps running, or is powered on again before it receives the result.
             case .fenced where options.hasOperator: true
             case .fenced(_, let resetsMachine): resetsMachine && watchdogChecker.mustReset(nodes[node].id)
             // The operator may shorten `shutdown-escalation`.
             case .failed where options.hasOperator && nodes[node].isAskedToStop: true
-            case .failed, .incompatible: protocolFaults.explains(reason, of: node)
+            case .failed, .incompatible, .duplicateHost: protocolFaults.explains(reason, of: node)
             }
         if !isExpected {
             violations.append(.init(.noEndByItself, at: now, "the daemon on \(nodes[node].id) exited: \(reason)"))
@@ -217,7 +218,7 @@ extension SimulatedCluster {
             trace(node, "manager's quorum is \(view.isQuorate) in \(view.members)")
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
-            .filesChanged,
+            .filesChanged, .lockHoldersStopped, .applicationsConnected,
             .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let resource, let reason): trace(node, "\(resource): \(reason)")

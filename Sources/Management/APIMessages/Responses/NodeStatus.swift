@@ -76,6 +76,12 @@ package struct NodeStatus: Sendable, Equatable {
     package var tokenTimeout: Duration?
     package var pauses: [Pause] = []
     package var delayedRestarts: [DelayedRestart] = []
+    package var unreleasedWork: [UnreleasedWork] = []
+    /// The nodes as which a second host has tried to join within the last hour.
+    package var duplicateNodes: [String] = []
+    package var shutdownObstacle: ShutdownObstacle?
+    /// How many votes can leave before the others lose quorum. It is `nil` without quorum, or with a witness.
+    package var spareVotes: Int?
     /// `nil` if the cluster has no witness.
     package var witness: Witness?
     /// The members that cannot write the CIB at present.

@@ -38,6 +38,10 @@ extension NodeStatus {
                 clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "token_ms": tokenTimeout.map { .integer($0.milliseconds) }, "pauses": .array(pauses.map(\.json)),
             "delayed_restarts": .array(delayedRestarts.map(\.json)), "witness": witness?.json,
+            "unreleased": .array(unreleasedWork.map(\.json)),
+            "duplicate_nodes": .array(duplicateNodes.map(JSON.string)),
+            "shutdown_waits_for": shutdownObstacle.map { .string($0.rawValue) },
+            "spare_votes": spareVotes.map { .integer(Int64($0)) },
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
             "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
             "cib": .string(cibVersion.description),
@@ -79,6 +83,10 @@ extension NodeStatus {
         pauses = (json["pauses"]?.array ?? []).compactMap(Pause.init)
         delayedRestarts = (json["delayed_restarts"]?.array ?? []).compactMap(DelayedRestart.init)
         witness = json["witness"].flatMap(Witness.init)
+        unreleasedWork = (json["unreleased"]?.array ?? []).compactMap(UnreleasedWork.init)
+        duplicateNodes = json.strings("duplicate_nodes")
+        shutdownObstacle = json["shutdown_waits_for"]?.string.flatMap(ShutdownObstacle.init)
+        spareVotes = json["spare_votes"]?.integer.flatMap { Int(exactly: $0) }
         diskFailures = DiskFailure.all(in: json)
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }

@@ -56,9 +56,10 @@ struct ClientRequests: Sendable {
             return []
         case .changeCIB(let operations, let version):
             try cluster.requireRunning()
-            let change = access.change(operations, expecting: version, isFromClient: true)
+            var change = access.change(operations, expecting: version, isFromClient: true)
             if let changed = try access.dryRunBeforeSending(change) {
                 try WatchdogFencingTimeout.check(changed, in: cluster)
+                change.operations += try HoldingRules(cluster).check(changed)
             }
             return [.changeForClient(change, id, request)]
         case .cleanup(let resource, let node):
@@ -189,7 +190,17 @@ struct ClientRequests: Sendable {
         let cleanup = ResourceCleanup(
             document: access.cluster.document, onlyFailed: onlyFailed,
             willReprobe: access.cluster.options.probesAtStartup)
-        let places = try cleanup.places(resource: resource, node: node)
+        let rules = HoldingRules(access.cluster)
+        var refusal: NodeStatus.UnreleasedWork?
+        let places = try cleanup.places(resource: resource, node: node).filter { place in
+            guard rules.isLeftRunning(place.resource, on: place.node) else { return true }
+            if let node { refusal = rules.unreleasedWork(of: node) }
+            return false
+        }
+        if let refusal {
+            throw ClientFailure(
+                .unavailable, "cannot clear the history: \(refusal.problem). \(refusal.remedy(programName: "crm"))")
+        }
         guard !places.isEmpty else { return [.respond(id, .done)] }
         let change = access.change(places.flatMap { cleanup.changes(for: $0) })
         // The executors must not drop their state if the ACLs then keep the history in the CIB.

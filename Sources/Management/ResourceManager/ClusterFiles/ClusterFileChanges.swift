@@ -40,6 +40,10 @@ struct ClusterFileChanges: Sendable {
                 "cannot remove \(node.name), because it may still be running resources. If you have confirmed that it "
                     + "is powered off, run: crm node clearstate \(node.name)")
         }
+        if case .remove(let node) = change.step {
+            // The name comes from the client, but the ID decides which node is removed.
+            do { try HoldingRules(cluster).checkRemoval(of: cluster.named(node.id)) } catch { return error }
+        }
         guard cluster.isQuorate else {
             return ClientFailure(.unavailable, "cannot change corosync.conf or the key while the cluster has no quorum")
         }

@@ -70,7 +70,7 @@ struct ActionDispatcher: Sendable {
 
     /// Returns whether an action must not be started now. There are two possible reasons:
     ///
-    /// - Some node is still running Pacemaker, and the action would start, promote, migrate or fence.
+    /// - The action would start, promote, migrate or fence while that is forbidden (`Context.restraint`).
     /// - The node on which the action would run is being fenced.
     ///
     /// A new transition is computed when the reason no longer applies.
@@ -78,8 +78,8 @@ struct ActionDispatcher: Sendable {
         _ action: TransitionGraph.Action, in context: Context, into effects: inout [Effect]
     ) -> Bool {
         if action.kind == .pseudo { return false }
-        if context.hasPacemakerNodes, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
-            effects.append(.report(.warning, "not running \(action.operationKey) while a node is running Pacemaker"))
+        if let restraint = context.restraint, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
+            effects.append(.report(.warning, "not running \(action.operationKey) while \(restraint)"))
             return true
         }
         // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.

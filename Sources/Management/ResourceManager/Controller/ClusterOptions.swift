@@ -18,8 +18,10 @@ struct ClusterOptions: Equatable, Sendable {
     var fencingTimeout: Duration
     /// `fencing-evidence`: whether fence devices are asked about suspected nodes.
     var seeksEvidence: Bool
-    /// Whether a node without quorum knows all its active resources, and will start no others.
-    var staysStoppedWithoutQuorum: Bool
+    /// Whether `no-quorum-policy` is `ignore`.
+    var ignoresQuorum: Bool
+    /// Whether a node knows all its active resources, and will find no others.
+    var knowsActiveResources: Bool
     /// `fencing-watchdog-timeout`: how long to wait before assuming that a lost node has been reset by its watchdog.
     ///
     /// - `nil`: the option is 0 or not set, so watchdog fencing is off.
@@ -65,8 +67,9 @@ struct ClusterOptions: Equatable, Sendable {
         shutdownEscalation = time("shutdown-escalation")
         transitionDelay = time("transition-delay")
         isFencingEnabled = Bool(flagText: text("fencing-enabled")) ?? true
-        staysStoppedWithoutQuorum =
-            text("no-quorum-policy").lowercased() != "ignore" && Bool(flagText: text("maintenance-mode")) != true
+        ignoresQuorum = text("no-quorum-policy").lowercased() == "ignore"
+        knowsActiveResources =
+            Bool(flagText: text("maintenance-mode")) != true
             && Bool(flagText: text("enable-startup-probes")) != false
         seeksEvidence = Bool(flagText: text("fencing-evidence")) ?? true
         fencingTimeout = time("fencing-timeout")

@@ -75,8 +75,8 @@ struct Controller: Sendable {
         var awaitsChanges: Bool
         var loads = NodeLoads()
         var memberCount = 1
-        /// Whether a node of the ring is running Pacemaker (see `PacemakerPresence`).
-        var hasPacemakerNodes = false
+        /// Why nothing may be started, promoted, migrated or fenced, as a clause that can follow "while"; normally `nil`.
+        var restraint: String?
         /// The nodes that are being fenced.
         var fencingTargets: [String] = []
     }

@@ -62,6 +62,11 @@ struct InFlightActions: Sendable {
         counts[Graph(controller: controller, transition: Int64(transition))] != nil
     }
 
+    /// Whether a node has received an action whose result is outstanding.
+    func hasDelivered(on node: NodeID) -> Bool {
+        table.values.contains { $0.entry.node == node && $0.entry.isDelivered }
+    }
+
     func first(transitionKey: String) -> Entry? { entries.first { $0.transitionKey == transitionKey } }
 
     mutating func add(_ order: ActionRequest, from controller: NodeID, isDelivered: Bool = true) {

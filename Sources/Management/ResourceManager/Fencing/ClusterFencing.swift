@@ -16,6 +16,9 @@ struct ClusterFencing: Sendable {
     /// The fence devices and fencing levels that clients have registered at run time, without adding them to the CIB.
     private(set) var registered = RegisteredFencing()
     private var unsettled = DeferredFencing()
+    private var lockFencing = LockFencing()
+    /// Whether applications use the AIS services.
+    private(set) var hasApplications = false
 
     init(settings: ManagerSettings) {
         fencer = Fencer(
@@ -90,11 +93,24 @@ struct ClusterFencing: Sendable {
     mutating func addState(to hello: inout Hello, in cluster: ClusterView) {
         let present = Set(cluster.groupMembers.map { cluster.name(of: $0.node) })
         hello.registered = registered.elements
-        hello.fencing = unsettled.makeReport(fencer.operations, absent: fencer.absent(except: present))
+        var records = fencer.holdings.all
+        // Without fencing, nothing would ever release a host, so no host is refused in its place.
+        if !cluster.options.isFencingEnabled { for index in records.indices { records[index].host = nil } }
+        hello.fencing = unsettled.makeReport(
+            fencer.operations, absent: fencer.holdings.absent(except: present), holdings: records)
+        hello.details = .init(
+            host: cluster.settings.host, hasWatchdog: cluster.settings.watchdog != nil,
+            isDeparting: cluster.phase == .departing)
     }
 
-    mutating func membershipEstablished(_ accounts: [(name: String, state: DeferredFencing.Report)]) {
+    /// Merges what the members have reported.
+    ///
+    /// - Parameter interrupted: The nodes that have left with actions in flight.
+    mutating func membershipEstablished(
+        _ accounts: [(name: String, state: DeferredFencing.Report)], interrupted: [String]
+    ) {
         unsettled.merge(accounts)
+        for name in interrupted { fencer.holdings.leftUncleanly(name) }
     }
 
     /// Resumes fencing after a membership change, once all members have the same state.
@@ -102,14 +118,59 @@ struct ClusterFencing: Sendable {
     /// - Returns: The `effects` that give the fencer the new member list, and the fencing messages that were `deferred`
     ///   during the change. The caller must perform the effects first and then handle the messages.
     mutating func membershipSettled(
-        controller: NodeID, in cluster: ClusterView
+        _ members: [FencingMember], controller: NodeID, in cluster: ClusterView
     ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
         let (known, messages) = unsettled.finish()
-        let members = cluster.members.map { FencingMember(cluster.name(of: $0.node), incarnation: $0.incarnation) }
         var effects: [ComponentEffect] = known.map { [.fencer(.operationsSynced($0))] } ?? []
         effects.append(
             .fencer(.membersChanged(members, controller: cluster.name(of: controller), isQuorate: cluster.isQuorate)))
         return (effects, messages)
+    }
+
+    // MARK: - What nodes may hold
+
+    mutating func applicationsConnected() { hasApplications = true }
+
+    mutating func quorumConfirmed(in ring: RingID) { fencer.holdings.quorumConfirmed(inRing: ring.sequence) }
+
+    /// Records a member's final `DepartureNotice`.
+    mutating func departed(_ name: String, leftRunning: [String]) {
+        fencer.holdings.stopped(name, leftRunning: leftRunning)
+    }
+
+    /// Takes over the notes of the daemons that have left resources running. Call it once the members have the same CIB.
+    mutating func recallNotes(in cluster: ClusterView) {
+        for node in cluster.settings.nodes {
+            guard let note = LeftRunningNote(of: node.id, in: cluster.document) else { continue }
+            fencer.holdings.recall(
+                node.name, leftRunning: note.resources, incarnation: note.incarnation, ring: note.ring)
+        }
+    }
+
+    /// Lets the CIB decide about the absent nodes of which the record knows nothing: those that have just been added,
+    /// and those that left while a member ran release 1.0.0. Clients cannot write what it looks at.
+    mutating func completeHoldings(in cluster: ClusterView) {
+        fencer.holdings.forgetNodes { cluster.stateOwner(named: $0) != nil }
+        for state in cluster.document.status.children where state.name == "node_state" && state["remote_node"] != "true"
+        {
+            guard let node = state.id.flatMap({ UInt32($0) }).map({ NodeID($0) }), !cluster.isMember(node),
+                case let name = cluster.name(of: node), fencer.holdings[name]?.state ?? .unknown == .unknown
+            else { continue }
+            if state["expected"] == "down" {
+                let noted = fencer.holdings[name]?.leftRunning ?? []
+                let active = resourcesThatMayBeActive(in: state)
+                fencer.holdings.stopped(name, leftRunning: active.isEmpty ? noted : active)
+            } else if state["expected"] == "member" {
+                fencer.holdings.leftUncleanly(name)
+            }
+        }
+    }
+
+    /// Returns the requests of `LockFencing`. Call it on an idle DC.
+    mutating func requestsForLocks(ring: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
+        lockFencing.requests(ring: ring, fencer: fencer, in: cluster).map {
+            .send(message(requesting: $0, in: cluster))
+        }
     }
 
     // MARK: - Requests
@@ -150,9 +211,9 @@ struct ClusterFencing: Sendable {
             let started = ComponentEffect.publish(
                 .fencingStarted(target: step.target, action: step.action.rawValue, device: step.device, by: executor))
             if step.device == FencingConfiguration.watchdog, step.target == cluster.settings.nodeName,
-                step.targetIncarnation.incarnation == cluster.incarnation
+                step.targetIncarnation.incarnation == cluster.incarnation, !step.targetIncarnation.isLost
             {
-                // The other nodes rely on this node resetting itself.
+                // The other nodes rely on this node resetting itself, unless it was lost and has returned since.
                 return [started, .exit(.fenced(by: executor, resetsMachine: true))]
             }
             return [started, .fencer(.stepRequested(step, executor: executor))]

@@ -12,6 +12,8 @@ struct DeferredFencing: Sendable {
         var operations: [FencingOperation] = []
         /// The nodes that were once in the cluster with the sending member and are not members now.
         var absent: [AbsentNode] = []
+        /// What the sending member knows each node to hold. Since protocol version 4.
+        var holdings: [Holding] = []
         /// Fencing messages that the sending member queued during an earlier membership change and has not handled yet.
         /// They are passed on because a joining node has never received them.
         var messages: [ManagerMessage] = []
@@ -24,10 +26,10 @@ struct DeferredFencing: Sendable {
     mutating func hold(_ message: ManagerMessage) { messages.append(message) }
 
     /// Returns this node's fencing state, for the `Hello` message that it sends after a membership change.
-    mutating func makeReport(_ operations: [FencingOperation], absent: [AbsentNode]) -> Report {
+    mutating func makeReport(_ operations: [FencingOperation], absent: [AbsentNode], holdings: [Holding]) -> Report {
         reportedCount = messages.count
         known = nil
-        return Report(operations: operations, absent: absent, messages: messages)
+        return Report(operations: operations, absent: absent, holdings: holdings, messages: messages)
     }
 
     /// Merges the fencing state that all members have reported.
@@ -37,7 +39,7 @@ struct DeferredFencing: Sendable {
         var knowledge = FencingSyncState()
         var waiting: [ManagerMessage] = []
         for (name, account) in accounts {
-            knowledge.add(account.operations, absent: account.absent, reportedBy: name)
+            knowledge.add(account.operations, absent: account.absent, holdings: account.holdings, reportedBy: name)
             waiting += account.messages.filter { !waiting.contains($0) }
         }
         known = knowledge

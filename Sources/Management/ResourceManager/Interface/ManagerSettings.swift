@@ -35,6 +35,8 @@ package struct ManagerSettings: Sendable, Equatable {
     /// The watchdog timeout and the minimum waits derived from it; `nil` if `watchdog_fencing` is not enabled in
     /// corosync.conf.
     package var watchdog: WatchdogLimits?
+    /// Identifies this host and its boot, so that the members can tell a reboot from a second host with this node's ID.
+    package var host: HostIdentity?
     /// The number of CPUs, at least 1 (the default). It scales the load measurement and the number of concurrent
     /// actions.
     package var processors = 1

@@ -51,6 +51,10 @@ extension ResourceManagerNode {
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then
         /// `.exit(.shutDown)` follows.
         case shutdownRequested
+        /// No command runs under a lock on this node any more, as `.stopLockHolders` requested.
+        case lockHoldersStopped
+        /// Applications have begun to use the AIS services, on any node.
+        case applicationsConnected
     }
 
     /// An action that the resource manager asks its caller (the daemon or the simulator) to perform, such as sending a
@@ -95,6 +99,9 @@ extension ResourceManagerNode {
         /// Changes corosync.conf or the authentication key on this node and reloads it. If the request is a dry run,
         /// only checks that the change is possible. The result arrives as a `.filesChanged` event.
         case changeFiles(ClusterFileRequest)
+        /// Stops the commands that run under a lock on this node, and admits no new ones. `.lockHoldersStopped` follows
+        /// once all of them have exited, however long that takes.
+        case stopLockHolders
         case respond(RequestID, ClientResponse)
         case publish(ClusterEvent)
         case report(LogLevel, String)
@@ -185,6 +192,11 @@ extension RequestID {
 package enum ExitReason: Sendable, Equatable, CustomStringConvertible {
     /// A clean shutdown is complete. The exit status is 0, and the service manager must not restart the daemon.
     case shutDown
+    /// As `shutDown`, but the node never joined, so no member has accounted for its resources. If an earlier daemon left
+    /// the watchdog armed, it must stay armed.
+    case shutDownBeforeJoining
+    /// Another host may still be running as this node. This daemon has done nothing, and must not restart.
+    case duplicateHost(String)
     /// This node was fenced by a peer but is still running. The daemon must stop at once and must not restart
     /// automatically. If `resetsMachine` is set, the node must be reset immediately.
     case fenced(by: String, resetsMachine: Bool)
@@ -197,8 +209,9 @@ package enum ExitReason: Sendable, Equatable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .shutDown: "clean shutdown"
+        case .shutDownBeforeJoining: "shutdown before joining the cluster"
         case .fenced(let peer, _): "this node was fenced by \(peer)"
-        case .failed(let reason), .incompatible(let reason): reason
+        case .failed(let reason), .incompatible(let reason), .duplicateHost(let reason): reason
         }
     }
 }

@@ -1,6 +1,7 @@
 internal import APIMessages
 import CIB
 import ClusterTypes
+import Fencing
 import Replication
 import XMLTree
 
@@ -22,6 +23,8 @@ struct ClusterMembership: Sendable {
     /// The nodes that asked to join in a particular mode (`startsInStandby`). The value is `true` for standby and
     /// `false` for online.
     private var startStates: [NodeID: Bool] = [:]
+    /// When a second host last tried to join as each node.
+    private var duplicates: [NodeID: Instant] = [:]
     /// The membership changes that have not been logged and published as cluster events yet.
     private var unpublished = MembershipChanges()
     /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
@@ -36,9 +39,21 @@ struct ClusterMembership: Sendable {
     var reportedFencingStates: [(name: String, state: DeferredFencing.Report)] { election.reportedFencingStates }
 
     /// Returns whether every configured node that is not a member is known to be down. If so, no other partition can be
-    /// running resources or changing the CIB.
+    /// changing the CIB.
     func othersAreDown(in cluster: ClusterView) -> Bool {
         nodesKnownDown.areAll(of: cluster.settings.nodes, except: cluster.groupMembers)
+    }
+
+    func fencingMembers(in cluster: ClusterView) -> [FencingMember] {
+        members.map {
+            FencingMember(
+                cluster.name(of: $0.node), incarnation: $0.incarnation, details: election.hello(of: $0.node)?.details)
+        }
+    }
+
+    /// Returns the nodes as which a second host has tried to join within the last hour.
+    func recentDuplicates(at now: Instant) -> [NodeID] {
+        duplicates.filter { now - $0.value < .seconds(3600) }.keys.sorted()
     }
 
     mutating func start(as own: GroupMember, incarnation: UInt64) {
@@ -75,25 +90,40 @@ struct ClusterMembership: Sendable {
 
     /// Records the `Hello` message (state report) that a member sends after a membership change.
     ///
-    /// - Returns: The new membership if all members have now reported, or `nil` if some reports are still missing. The
-    ///   caller must pass the new membership to `record`.
-    mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> DCElection.Establishment? {
+    /// - Returns: The new membership if all members have now reported, or `nil` if some reports are still missing or a
+    ///   member was refused. The caller must pass the new membership to `record`.
+    mutating func helloDelivered(
+        _ hello: Hello, from sender: GroupMember, in cluster: ClusterView
+    ) -> (change: DCElection.Establishment?, effects: [ComponentEffect]) {
         startStates[sender.node] = hello.startsInStandby
-        guard case .established(let change)? = election.receive(.helloDelivered(sender, hello)).first else {
-            return nil
+        switch election.receive(.helloDelivered(sender, hello)).first {
+        case .established(let change): return (change, [])
+        case .refused(let refused): return (nil, refused.map { refuse($0, in: cluster) })
+        case .say, nil: return (nil, [])
         }
-        return change
+    }
+
+    private mutating func refuse(_ member: GroupMember, in cluster: ClusterView) -> ComponentEffect {
+        let name = cluster.name(of: member.node)
+        duplicates[member.node] = cluster.now
+        guard member == cluster.settings.member else {
+            return .log(.error, "two hosts claim to be node \(name) (id \(member.node)): the new one was refused")
+        }
+        return .exit(
+            .duplicateHost(
+                "another host has been running as node \(name) (id \(member.node)), and may still have its resources. "
+                    + "If this host is a copy of it, run: crm cluster remove --force. If this host replaces it, power "
+                    + "the other one off, run \"crm node clearstate \(name)\" on another node, and start lockstepd again."
+            ))
     }
 
     /// Queues a membership change, to be published as cluster events and written to the CIB later.
     ///
-    /// - Parameter busy: The nodes on which actions are still running.
     /// - Returns: The nodes that left, including those that have rejoined. The results of their running actions will
     ///   never arrive.
-    mutating func record(_ change: DCElection.Establishment, busy: Set<NodeID>, own: NodeID) -> [NodeID] {
+    mutating func record(_ change: DCElection.Establishment, own: NodeID) -> [NodeID] {
         unpublished.add(change)
         unwritten.add(change)
-        unwritten.interrupted += change.lost.filter { busy.contains($0) && !change.joined.contains($0) }
         // A member that left and came back before a membership was established was never lost. It may have missed
         // action requests, though, so its resources are probed again.
         let changed = change.lost + change.joined + [own]
@@ -121,7 +151,9 @@ struct ClusterMembership: Sendable {
         unpublished = MembershipChanges(previousDC: controller, formerMembers: names)
         var effects: [ComponentEffect] = []
         for node in changes.lost.map(cluster.named) {
-            let isClean = cluster.document.nodeState(of: node.id)?["expected"] == "down"
+            let isClean =
+                cluster.holdings[node.name]?.proof != nil
+                || cluster.document.nodeState(of: node.id)?["expected"] == "down"
             effects += [
                 .publish(isClean ? .nodeLeft(node: node.name) : .nodeLost(node: node.name, evidence: causes[node.id])),
                 .log(isClean ? .info : .warning, "node \(node.name) \(isClean ? "left the cluster" : "was lost")"),
@@ -147,8 +179,7 @@ struct ClusterMembership: Sendable {
     mutating func follow(controller: NodeID) -> [ComponentEffect] {
         // The joined nodes are kept because the DC may fail before it has recorded them. A restarted node would then
         // keep the operation history of its previous incarnation.
-        unwritten = MembershipChanges(
-            joined: unwritten.joined, interrupted: unwritten.interrupted, previousDC: controller)
+        unwritten = MembershipChanges(joined: unwritten.joined, previousDC: controller)
         guard startWait == .armed else { return [.controller(.deactivated)] }
         startWait = .pending
         return [.controller(.deactivated), .emit(.cancel(.startWait))]
@@ -178,14 +209,10 @@ struct ClusterMembership: Sendable {
 
     /// Brings the `node_state` of members and absent nodes up to date.
     ///
-    /// - Parameter fenced: The names of the nodes that have been fenced and have not rejoined.
     /// - Returns: The CIB changes, and the members whose transient attributes those changes erase.
-    mutating func recordNodeStates(
-        fenced: Set<String>, in cluster: ClusterView
-    ) -> (effects: [ComponentEffect], renewed: [NodeID]) {
+    mutating func recordNodeStates(in cluster: ClusterView) -> (effects: [ComponentEffect], renewed: [NodeID]) {
         let (changes, document) = (unwritten, cluster.document)
-        // The interrupted nodes are kept because their state may have to be written again.
-        unwritten = MembershipChanges(interrupted: changes.interrupted, previousDC: cluster.settings.node)
+        unwritten = MembershipChanges(previousDC: cluster.settings.node)
         let isNewDC = changes.previousDC != cluster.settings.node
         var operations: [CIBOperation] = []
         for node in members.map({ cluster.named($0.node) }) {
@@ -193,7 +220,8 @@ struct ClusterMembership: Sendable {
             let isUnknown = isNewDC && document.nodeState(of: node.id)?["crmd"] != "online"
             guard changes.joined.contains(node.id) || changes.documentWasReplaced || isUnknown else { continue }
             operations += NodeStates.member(
-                node, reported: election.history(of: node.id), reserved: cluster.lockedResources(of: node.id),
+                node, reported: election.hello(of: node.id)?.history ?? [],
+                reserved: cluster.lockedResources(of: node.id),
                 origin: "member_joined")
             if let isStandby = startStates.removeValue(forKey: node.id) {
                 let change = NodeAttributeChange(
@@ -202,43 +230,42 @@ struct ClusterMembership: Sendable {
             }
         }
         return (
-            [.change(operations, for: .controller), recordAbsentNodes(fenced: fenced, in: cluster)],
+            [.change(operations, for: .controller), recordAbsentNodes(in: cluster)],
             changes.documentWasReplaced ? members.map(\.node) : changes.joined
         )
     }
 
     /// On the DC, corrects the `node_state` of any node that has left but that the CIB still shows as a member. This
     /// can happen if a node joins and leaves again before the CIB update for its join has been applied.
-    func recordLateDepartures(fenced: Set<String>, in cluster: ClusterView) -> [ComponentEffect] {
+    func recordLateDepartures(in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isControllerActive, cluster.isSettledDC, !Self.staleMembers(in: cluster).isEmpty else {
             return []
         }
-        return [recordAbsentNodes(fenced: fenced, in: cluster), .abortTransition("the membership changed")]
+        return [recordAbsentNodes(in: cluster), .abortTransition("the membership changed")]
     }
 
-    private func recordAbsentNodes(fenced: Set<String>, in cluster: ClusterView) -> ComponentEffect {
+    private func recordAbsentNodes(in cluster: ClusterView) -> ComponentEffect {
         // A fencing result is missing from the CIB if the previous DC was lost, or was itself the target.
-        let unrecorded = fenced.compactMap { cluster.node(named: $0) }.sorted().filter { node in
+        let unrecorded = cluster.holdings.fenced.compactMap { cluster.node(named: $0) }.sorted().filter { node in
             let state = cluster.document.nodeState(of: node)
             return state?["expected"] != "down" || state?["in_ccm"] == "true" || state?.child("lrm") != nil
         }
         var operations = Self.shutdownRetractions(in: cluster)
         operations += unrecorded.flatMap { NodeStates.fenced(cluster.named($0)) }
-        for (id, state) in Self.staleMembers(in: cluster) where !unrecorded.contains(id) {
-            // A node that was permitted to leave but still had actions in flight may have left them half done.
-            let isClean = state["expected"] == "down" && !unwritten.interrupted.contains(id)
+        for id in Self.staleMembers(in: cluster) where !unrecorded.contains(id) {
+            let isClean = cluster.holdings[cluster.name(of: id)]?.proof == .stopped
             operations += isClean ? NodeStates.departed(cluster.named(id)) : NodeStates.lost(cluster.named(id))
         }
         return .change(operations, for: .verdict)
     }
 
-    /// Returns the nodes that the CIB still shows as members although they are not, with their `node_state`.
-    private static func staleMembers(in cluster: ClusterView) -> [(id: NodeID, state: XMLElement)] {
+    /// Returns the nodes that the CIB still shows as members although they are not.
+    private static func staleMembers(in cluster: ClusterView) -> [NodeID] {
         cluster.document.status.children("node_state").compactMap { state in
             guard state["in_ccm"] == "true", state["remote_node"] != "true", let id = state.id.flatMap({ UInt32($0) }),
                 !cluster.isMember(NodeID(id))
             else { return nil }
-            return (NodeID(id), state)
+            return NodeID(id)
         }
     }
 

@@ -1,4 +1,5 @@
 import ClusterTypes
+import Fencing
 import Replication
 import XMLTree
 
@@ -24,6 +25,8 @@ struct DCElection: Sendable {
     enum Effect: Equatable {
         case say(Hello)
         case established(Establishment)
+        /// The membership cannot be established until these daemons have left: see `Holdings.isDuplicate`.
+        case refused([GroupMember])
     }
 
     /// The outcome of a membership change: the new members, and the nodes that joined or left. It is known once every
@@ -82,7 +85,12 @@ struct DCElection: Sendable {
     }
 
     private mutating func helloDelivered(_ member: GroupMember, _ hello: Hello) -> [Effect] {
-        reports.add(hello, from: member) ? [.established(establish())] : []
+        guard reports.add(hello, from: member) else { return [] }
+        let records = hellos.flatMap(\.hello.fencing.holdings)
+        let duplicates = hellos.filter { _, hello in
+            hello.details?.host.map { Holdings.isDuplicate(hello.name, on: $0, reported: records) } ?? false
+        }
+        return [duplicates.isEmpty ? .established(establish()) : .refused(duplicates.map(\.member))]
     }
 
     private mutating func establish() -> Establishment {
@@ -106,12 +114,11 @@ struct DCElection: Sendable {
         return establishment
     }
 
-    /// Returns the operation history that a member reported for its node (see `LocalHistory`).
-    func history(of node: NodeID) -> [XMLElement] {
-        let hello = hellos.last { member, hello in
+    /// Returns the `Hello` message of a member.
+    func hello(of node: NodeID) -> Hello? {
+        hellos.last { member, hello in
             member.node == node && members.contains(Member(node: node, incarnation: hello.incarnation))
-        }
-        return hello?.hello.history ?? []
+        }?.hello
     }
 
     /// The fencing state that each member reported, in the same order on all members.

@@ -5,8 +5,6 @@ import ClusterTypes
 struct MembershipChanges: Sendable {
     var joined: [NodeID] = []
     var lost: [NodeID] = []
-    /// The nodes that were lost with actions in flight and have not rejoined.
-    var interrupted: [NodeID] = []
     /// Whether this node has replaced its CIB with another node's copy. That copy may have outdated operation history
     /// for the members, so the DC must write their history again.
     var documentWasReplaced = false
@@ -18,7 +16,6 @@ struct MembershipChanges: Sendable {
     mutating func add(_ establishment: DCElection.Establishment) {
         for node in establishment.joined where !joined.contains(node) { joined.append(node) }
         for node in establishment.lost where !lost.contains(node) { lost.append(node) }
-        for node in establishment.joined { interrupted.removeAll { $0 == node } }
         joined.sort()
         lost.sort()
     }

@@ -33,13 +33,14 @@ enum NodeStates {
     /// The node keeps `expected="member"`. Its transient attributes are deleted, because a leftover `shutdown`
     /// attribute would make the loss look like a clean shutdown.
     static func lost(_ node: NamedNode) -> [CIBOperation] {
-        let state = element(
-            node, inMembership: false, isOnline: false, join: "down", expected: "member", origin: "node_lost")
-        let id = String(node.id.rawValue)
-        return [
-            .modify(state, in: .section(.status), allowsCreation: true),
-            .delete(XMLElement("transient_attributes", ["id": id]), in: .section(.status)),
+        [
+            .modify(lostElement(node), in: .section(.status), allowsCreation: true),
+            .delete(XMLElement("transient_attributes", ["id": node.id.description]), in: .section(.status)),
         ]
+    }
+
+    static func lostElement(_ node: NamedNode) -> XMLElement {
+        element(node, inMembership: false, isOnline: false, join: "down", expected: "member", origin: "node_lost")
     }
 
     /// Records a node that shut down cleanly after stopping its resources.
@@ -60,7 +61,7 @@ enum NodeStates {
         return [.replace(state, in: .section(.status), allowsCreation: true)]
     }
 
-    /// Records that a node is about to shut down, so that its departure is not treated as a failure.
+    /// Records that a node is about to shut down. From protocol version 4 on, its `DepartureNotice` does that instead.
     static func expectedDown(_ node: NamedNode) -> [CIBOperation] {
         let state = XMLElement(
             "node_state", ["id": String(node.id.rawValue), "crm-debug-origin": "do_shutdown", "expected": "down"])

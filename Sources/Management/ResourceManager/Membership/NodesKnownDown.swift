@@ -1,8 +1,8 @@
 import ClusterTypes
 import Replication
 
-/// The nodes that are known to be down: they were fenced or shut down cleanly, and have not rejoined since. Unlike a
-/// node that is merely unreachable, they cannot be running resources or changing the CIB.
+/// The nodes whose daemons were fenced or shut down cleanly, and have not rejoined since. Unlike a node that is merely
+/// unreachable, they cannot be changing the CIB. Whether their work has stopped is another question: see `Holdings`.
 struct NodesKnownDown: Sendable {
     private var nodes: Set<NodeID> = []
 

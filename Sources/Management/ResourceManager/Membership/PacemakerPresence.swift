@@ -52,15 +52,6 @@ struct PacemakerPresence: Sendable {
         guard !nodes.isEmpty else { return }
         snapshot["have-quorum"] = "0"
         snapshot["no-quorum-panic"] = nil
-        let policy = XMLElement("nvpair", ["id": "beside-pacemaker", "name": "no-quorum-policy", "value": "freeze"])
-        snapshot.withChild("configuration") { configuration in
-            configuration.withChild("crm_config") { options in
-                for set in options.children.indices {
-                    options.children[set].children.removeAll { $0["name"] == "no-quorum-policy" }
-                }
-                options.children.append(
-                    XMLElement("cluster_property_set", ["id": "beside-pacemaker-options"], children: [policy]))
-            }
-        }
+        snapshot.overrideQuorumPolicy(with: "freeze")
     }
 }

@@ -12,9 +12,16 @@ struct QuorumTracker: Sendable {
     private(set) var isGroupCurrent = false
     private var hints = WitnessHints()
     /// Whether this node has had quorum at any time since it started.
-    private var hasHadQuorum = false
+    private(set) var hasHadQuorum = false
 
     var isQuorate: Bool { view?.isQuorate ?? false }
+
+    /// How many votes this partition can lose and still have quorum. It is `nil` without quorum, and with a witness,
+    /// where a node that shuts down hands over.
+    var spareVotes: Int? { view.flatMap { $0.isQuorate && $0.witness == nil ? max($0.votes - $0.quorum, 0) : nil } }
+
+    /// Whether the witness has not chosen this node. No cluster option lets it start resources or fence its peer then.
+    var hasLostAtWitness: Bool { view?.witness == .lost }
 
     /// Whether this node is alone and must leave its resources as they are until the witness has answered.
     var awaitsWitness: Bool { view?.witness == .undecided }
@@ -86,9 +93,26 @@ struct QuorumTracker: Sendable {
 
     /// Sets `have-quorum` and `no-quorum-panic` in the scheduler's input from the current quorum state. The values in
     /// the CIB may be outdated, because a change delayed by a network partition can overwrite them.
-    func annotate(_ snapshot: inout XMLElement) {
+    func annotate(_ snapshot: inout XMLElement, options: ClusterOptions) {
+        if hasLostAtWitness, options.ignoresQuorum { snapshot.overrideQuorumPolicy(with: "stop") }
         snapshot["have-quorum"] = isQuorate ? "1" : "0"
         // A node fences itself only if it has lost quorum, not if it has just started and never had it.
         if hasHadQuorum, view?.isQuorate == false { snapshot["no-quorum-panic"] = "1" }
+    }
+}
+
+extension XMLElement {
+    /// Replaces `no-quorum-policy` in the scheduler's copy of the CIB.
+    mutating func overrideQuorumPolicy(with value: String) {
+        let policy = XMLElement("nvpair", ["id": "lockstep-quorum-policy", "name": "no-quorum-policy", "value": value])
+        withChild("configuration") { configuration in
+            configuration.withChild("crm_config") { options in
+                for set in options.children.indices {
+                    options.children[set].children.removeAll { $0["name"] == "no-quorum-policy" }
+                }
+                options.children.append(
+                    XMLElement("cluster_property_set", ["id": "lockstep-overrides"], children: [policy]))
+            }
+        }
     }
 }

@@ -41,7 +41,7 @@ struct WitnessHints: Sendable {
         nextExamination = cluster.now + Self.pausePerResource * max(resources.count - Self.cheapResourceCount, 0)
         if standing == .lost {
             let isStopped = Self.weight(of: cluster.settings.nodeName, resources) == (0, 0)
-            return isStopped && cluster.options.staysStoppedWithoutQuorum ? [.resourcesStopped(view.ring)] : []
+            return isStopped && cluster.options.knowsActiveResources ? [.resourcesStopped(view.ring)] : []
         }
         guard let peer = view.members.first(where: { $0 != cluster.settings.node }) else { return hints }
         let (own, other) = (

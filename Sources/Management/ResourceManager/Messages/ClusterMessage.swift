@@ -12,7 +12,7 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
     case manager(ManagerMessage)
 
     /// The protocol versions that this build can speak.
-    static let versions: ClosedRange<ProtocolVersion> = 1...3
+    static let versions: ClosedRange<ProtocolVersion> = 1...4
 
     var lifetime: MessageLifetime {
         switch self {
@@ -50,7 +50,7 @@ extension ManagerMessage {
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
-        case .activity, .execute, .shutDown, .load, .clock, .paused, .witnessProblem, .enabledAtBoot: .view
+        case .activity, .execute, .shutDown, .departing, .load, .clock, .paused, .witnessProblem, .enabledAtBoot: .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
             .changedFiles, .deviceCheckRequested, .deviceChecked:

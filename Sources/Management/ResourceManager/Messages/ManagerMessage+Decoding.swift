@@ -38,6 +38,10 @@ extension ManagerMessage {
             let resource = try reader.readText()
             return .forget(resource: resource, node: NodeStateID(try reader.readText()))
         case .shutDown: return .shutDown(try NodeID(from: &reader))
+        case .departing:
+            let stage: DepartureNotice.Stage = try reader.readFlag() ? .final : .ready
+            let left = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
+            return .departing(DepartureNotice(stage: stage, leftRunning: left))
         case .activity: return .activity(try ActivityAnnouncement(from: &reader))
         case .reconsider: return .reconsider(reason: try reader.readText())
         case .load:
@@ -137,6 +141,9 @@ extension Hello {
             try AttributeStore.RemoteEntry(from: &reader)
         }
         witnessProblem = try reader.readOptionalText()
+        guard version >= 4 else { return }
+        details = try reader.readFlag() ? try FencingMember.Details(from: &reader) : nil
+        fencing.holdings = try reader.readList { (reader) throws(DecodingFailure) in try Holding(from: &reader) }
     }
 }
 

@@ -26,6 +26,10 @@ extension ManagerMessage {
         case .shutDown(let node):
             writer.write(Kind.shutDown.rawValue)
             writer.write(node.rawValue)
+        case .departing(let notice):
+            writer.write(Kind.departing.rawValue)
+            writer.write(notice.stage == .final)
+            writer.writeList(notice.leftRunning) { $0.write($1) }
         case .activity(let announcement):
             writer.write(Kind.activity.rawValue)
             announcement.write(to: &writer)
@@ -110,7 +114,7 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
-        case paused, witnessProblem, enabledAtBoot
+        case paused, witnessProblem, enabledAtBoot, departing
     }
 }
 
@@ -138,6 +142,10 @@ extension Hello {
         }
         writer.writeList(remoteAttributes) { writer, entry in entry.write(to: &writer) }
         writer.write(witnessProblem)
+        guard version >= 4 else { return }
+        writer.write(details != nil)
+        details?.write(to: &writer)
+        writer.writeList(fencing.holdings) { writer, holding in holding.write(to: &writer) }
     }
 }
 

@@ -19,6 +19,8 @@ enum ManagerMessage: Sendable, Equatable {
     case forget(resource: String, node: NodeStateID)
     /// The DC permits a node to shut down.
     case shutDown(NodeID)
+    /// The sender is about to leave in a clean shutdown. Since protocol version 4.
+    case departing(DepartureNotice)
     case activity(ActivityAnnouncement)
     /// Asks the DC for a new transition, because the sender has made a change that affects scheduling.
     case reconsider(reason: String)
@@ -93,6 +95,21 @@ struct Hello: Equatable {
     var remoteAttributes: [AttributeStore.RemoteEntry] = []
     /// As in `ManagerMessage.witnessProblem`.
     var witnessProblem: String?
+    /// Since protocol version 4.
+    var details: FencingMember.Details?
+}
+
+/// What a node says at the end of its shutdown. See `ShutdownSequence`.
+struct DepartureNotice: Equatable {
+    enum Stage {
+        /// The node stays only so that others keep quorum until they are ready too.
+        case ready
+        /// The node has stopped everything except `leftRunning`, and will run no more actions.
+        case final
+    }
+
+    var stage: Stage
+    var leftRunning: [String] = []
 }
 
 /// A change of a private or dampened attribute.

@@ -40,6 +40,8 @@ package struct WitnessStart: Sendable {
     package var memory = WitnessMemory()
     /// A random number that identifies this run of the daemon.
     package var author: UInt64 = 0
+    /// A digest of the host's hardware. A copy of a node's disk on another host does not inherit its right to claim.
+    package var machine: UInt32 = 0
     /// Whether an earlier daemon exited without disarming the watchdog, and the node has not been reset since.
     package var wasLeftArmed = false
 
@@ -54,7 +56,7 @@ package enum WitnessEvent: Sendable, Equatable {
     case failed(UInt64, reason: String)
     /// The `store` with this number is on disk.
     case memoryStored(UInt64)
-    /// The daemon has stopped its resources and is about to leave the ring. `WitnessTask.leave` follows, unless the
+    /// The daemon has finished its shutdown sequence and is about to leave the ring. `WitnessTask.leave` follows, unless the
     /// disk or the ring is stuck.
     case shutdownRequested
 }

@@ -11,15 +11,19 @@ internal import WitnessProtocol
 /// reports its problems. Without a witness it does nothing.
 struct WitnessService: Sendable {
     /// The progress of a clean shutdown.
-    private enum Departure: Equatable { case storing(ring: UInt64), announcing, done }
+    private enum Departure: Equatable { case storing(ring: UInt64, since: Instant), announcing, done }
 
     /// Shorter problems, such as one lost packet or a reload that reaches one node first, are not reported.
     private static let problemDelay: Duration = .seconds(1)
+
+    /// How long a handover waits for this node's disk before it also turns to the witness.
+    private static let diskPatience: Duration = .milliseconds(500)
 
     private let localNode: NodeID
     /// The configuration that should be in effect, and the memory that was last sent to the disk.
     private var wanted: WitnessStart
     private var lastStore: UInt64 = 0
+    private var lastStored: UInt64 = 0
     private var session: WitnessSession?
     private var exchange = WitnessExchange()
     private var hasApplications = false
@@ -54,6 +58,14 @@ struct WitnessService: Sendable {
         }
         session?.advance(node, &exchange, at: now, into: &effects)
         if let session { remember(session.memory, into: &effects) }
+        if case .storing(let ring, let since) = departure {
+            if lastStored == lastStore || session?.isHandoverAtWitness == true {
+                departure = .announcing
+                effects.append(.messaging(.witnessUpdated(.handOver(ring: ring))))
+            } else if now - since >= Self.diskPatience {
+                session?.diskFailed()
+            }
+        }
         if departure == .announcing, node.witnessVote.hasHandedOver { leave(into: &effects) }
         reportProblem(at: now, into: &effects)
     }
@@ -118,11 +130,8 @@ struct WitnessService: Sendable {
         case .failed(let number, let reason): _ = exchange.finish(number, failure: reason, at: now)
         case .shutdownRequested:
             guard let ring = session?.handOver(node.pairing) else { return leave(into: &effects) }
-            departure = .storing(ring: ring)
-        case .memoryStored(let number):
-            guard case .storing(let ring) = departure, number == lastStore else { return }
-            departure = .announcing
-            effects.append(.messaging(.witnessUpdated(.handOver(ring: ring))))
+            departure = .storing(ring: ring, since: now)
+        case .memoryStored(let number): lastStored = max(lastStored, number)
         }
     }
 

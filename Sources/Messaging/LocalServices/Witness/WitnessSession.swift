@@ -23,6 +23,7 @@ struct WitnessSession: Sendable {
     private var leaseStart: Instant?
     private var refreshAt: Instant
     private var synchronizedRing: UInt64?
+    private var handoverRing: UInt64?
     private var isPreferred = false
     /// Whether both nodes are in one ring and have announced the same settings; `nil` if this node is alone.
     private var agrees: Bool?
@@ -37,9 +38,12 @@ struct WitnessSession: Sendable {
         isRefresher = node < configuration.peer
         startedAt = now
         refreshAt = now + Self.refreshInterval
+        var memory = start.memory
+        // Release 1.0.0 did not tie its memory to the host.
+        if memory.settings == digest { memory.settings ^= start.machine }
         arbiter = WitnessArbiter(
             node: node, peer: configuration.peer, author: start.author,
-            memory: start.memory.forSettings(configuration.digest),
+            memory: memory.forSettings(configuration.digest ^ start.machine),
             mayRunResources: start.wasLeftArmed)
         watchdog = LeasedWatchdog(configuration, wasLeftArmed: start.wasLeftArmed, at: now)
     }
@@ -47,6 +51,7 @@ struct WitnessSession: Sendable {
     var memory: WitnessMemory { arbiter.memory }
     var tickInterval: Duration { watchdog.interval }
     var hasWithdrawn: Bool { watchdog.isDisarmed }
+    var isHandoverAtWitness: Bool { arbiter.isHandoverAtWitness }
 
     /// Whether the peer is down and no longer part of the cluster, so that nothing relies on this node's watchdog.
     func isPeerRemoved(_ node: borrowing MessagingNode) -> Bool {
@@ -163,6 +168,7 @@ struct WitnessSession: Sendable {
     mutating func received(_ hint: WitnessHint, _ pairing: RingPairing) {
         switch hint {
         case .synchronized(let ring): synchronizedRing = ring.sequence
+        case .readyToHandOver(let ring): handoverRing = ring.sequence
         case .preferred(let isPreferred): self.isPreferred = isPreferred
         case .resourcesStopped(let ring): if ring == pairing.aloneIn { arbiter.resourcesStopped() }
         case .peerConfirmedDown(let ring):
@@ -176,9 +182,15 @@ struct WitnessSession: Sendable {
     mutating func withdraw() { isWithdrawing = true }
 
     /// Gives up this node's claim if the peer can take over. Returns the ring to announce, or `nil` if it cannot.
+    ///
+    /// The peer needs nothing but the CIB. A broken watchdog, disk or witness, or different settings, are the very
+    /// reasons for which a node is taken down.
     mutating func handOver(_ pairing: RingPairing) -> UInt64? {
-        guard isSynchronized(pairing), arbiter.mayHandOver else { return nil }
+        let isReady = pairing.confirmedAt != nil && handoverRing == arbiter.sharedRing
+        guard isReady || isSynchronized(pairing), arbiter.mayHandOver else { return nil }
         arbiter.handOver()
         return arbiter.sharedRing
     }
+
+    mutating func diskFailed() { arbiter.diskFailed() }
 }

@@ -17,8 +17,8 @@ internal import Replication
 
 /// The main thread's handle on the thread that runs the AIS services.
 final class AISThread {
-    /// How long a shutdown waits for the commands that run under a lock to stop.
-    private static let revocationTimeout = Duration.seconds(30)
+    /// How long the commands that run under a lock may take to stop before the log says that a shutdown waits for them.
+    private static let revocationPatience = Duration.seconds(10)
     /// How long a shutdown waits for the other nodes to release what this node's clients held.
     private static let leaveTimeout = Duration.seconds(1)
 
@@ -80,32 +80,27 @@ final class AISThread {
 
     func reloaded(_ settings: NodeSettings) { mailbox.post(Self.configuration(settings)) }
 
-    /// Stops the commands that run under a lock, and then calls `completion` on the main thread.
+    /// Stops the commands that run under a lock, and calls `completion` on the main thread once they have exited. There
+    /// is no time limit: their locks would pass on to other nodes.
     func revokeLocks(completion: @escaping () -> Void) {
-        ask(AISDriver.Message.shutDown, timeout: Self.revocationTimeout) { [log] hasAnswered in
-            if !hasAnswered {
-                log.warning(
-                    "AIS: a command under \"lockstep lock\" has not stopped within \(Self.revocationTimeout.timeText); "
-                        + "continuing the shutdown")
-            }
+        let reminder = loop.schedule(after: Self.revocationPatience) { [log] in
+            log.warning(
+                "the shutdown is waiting for a command under \"lockstep lock\" to exit. To find it, run: lockstep ais locks"
+            )
+        }
+        let answer = loop.makeMailbox { [loop] (_: Void) in
+            loop.cancel(reminder)
             completion()
         }
+        mailbox.post(.shutDown { answer.post(()) })
     }
 
     /// Disconnects all clients and tells the other nodes, and then calls `completion` on the main thread.
     func leave(completion: @escaping () -> Void) {
-        ask(AISDriver.Message.leave, timeout: Self.leaveTimeout) { _ in completion() }
-    }
-
-    /// Sends a message, and calls `completion` once: with `true` on the answer, or with `false` after the timeout.
-    private func ask(
-        _ message: (@escaping @Sendable () -> Void) -> AISDriver.Message, timeout: Duration,
-        completion: @escaping (Bool) -> Void
-    ) {
-        var pending: ((Bool) -> Void)? = completion
-        let answers = loop.makeMailbox { (hasAnswered: Bool) in pending.take()?(hasAnswered) }
-        loop.schedule(after: timeout) { answers.post(false) }
-        mailbox.post(message { answers.post(true) })
+        var pending: (() -> Void)? = completion
+        let answer = loop.makeMailbox { (_: Void) in pending.take()?() }
+        loop.schedule(after: Self.leaveTimeout) { answer.post(()) }
+        mailbox.post(.leave { answer.post(()) })
     }
 
     private static func nodeSettings(_ settings: NodeSettings, storedReservation: UInt64) -> AISNode.Settings {

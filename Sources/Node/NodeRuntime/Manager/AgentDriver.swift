@@ -61,10 +61,12 @@ final class AgentDriver {
     let ending = ShutdownFlag()
     private let secrets: SecretCache
     private let secretsDisk: WorkQueue
+    private let journal: ActionJournal?
     private let loop: EventLoop
     private let log: Log
     private let callbacks: Callbacks
-    private lazy var runner = AgentRunner<AgentRun>(loop: loop, startsInBackground: true) { [unowned self] in
+    private lazy var runner = AgentRunner<AgentRun>(loop: loop, startsInBackground: true, journal: journal) {
+        [unowned self] in
         finish($0, $1)
     }
     private var revealed: [AgentRun: RevealedValues] = [:]
@@ -72,8 +74,11 @@ final class AgentDriver {
     /// the secret's `description`.
     private var unwritten: [String: Secret] = [:]
 
-    init(secrets: SecretDirectory, loop: EventLoop, log: Log, callbacks: Callbacks) throws(SystemCallFailure) {
+    init(secrets: SecretDirectory, journal: ActionJournal? = nil, loop: EventLoop, log: Log, callbacks: Callbacks)
+        throws(SystemCallFailure)
+    {
         self.secrets = SecretCache(secrets)
+        self.journal = journal
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.loop = loop
         self.log = log

@@ -48,6 +48,7 @@ final class ManagerDriver {
         /// From now on, calls the closure whenever the fencing state has changed.
         case followFencing(@Sendable (FencingState) -> Void)
         case shutDown
+        case lockHoldersStopped
         /// Stops immediately, without stopping resources.
         case stop
     }
@@ -74,6 +75,8 @@ final class ManagerDriver {
         var forwardToIPCServer: @Sendable (PacemakerIPCServer.Message) -> Void
         /// Changes corosync.conf or the cluster key on this node. The result arrives as `.filesChanged`.
         var changeFiles: @Sendable (ClusterFileRequest) -> Void
+        /// Stops the commands that run under a lock. `.lockHoldersStopped` follows.
+        var stopLockHolders: @Sendable () -> Void
         /// Asks the daemon to exit.
         var exit: @Sendable (ExitReason) -> Void
     }
@@ -145,8 +148,9 @@ final class ManagerDriver {
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
         case .followFencing(let report):
             fencingFollower = (report, nil, false)
-            reportFencingSoon()
+            process(.applicationsConnected)
         case .shutDown: process(.shutdownRequested)
+        case .lockHoldersStopped: process(.lockHoldersStopped)
         case .stop: stop()
         }
     }
@@ -243,6 +247,7 @@ final class ManagerDriver {
             publishPendingEvents()
             callbacks.respond(id, response)
         case .changeFiles(let order): callbacks.changeFiles(order)
+        case .stopLockHolders: callbacks.stopLockHolders()
         case .publish(let event):
             log.info("event \(event.rendered)")
             publish(event)

@@ -29,9 +29,8 @@ extension MessagingDriver {
         case witness(WitnessEvent)
         /// A liveness check: the driver calls this closure to show that its thread is responsive.
         case livenessCheck(@Sendable () -> Void)
-        /// Stops messaging. Unless the shutdown `isClean`, resources may still be running, so a watchdog that other
-        /// nodes rely on stays armed.
-        case stop(isClean: Bool)
+        /// Leaves the cluster and closes the links.
+        case stop(MessagingHandle.Departure)
     }
 
     /// A configuration that was loaded at run time.

@@ -37,6 +37,7 @@ final class MessagingDriver {
     private var deferredEvents: [MessagingDaemon.Event] = []
     private var isPerforming = false
     let watchdogTimeout: Duration
+    private let wasWatchdogLeftArmed: Bool
     private var shutdown = Shutdown.none
     /// Started when a witness is first used.
     var witnessThreads: WitnessThreads?
@@ -76,6 +77,7 @@ final class MessagingDriver {
         addressWatch = LinkAddressMonitor(loop: loop, log: log)
         self.settings = settings
         self.localNode = localNode
+        wasWatchdogLeftArmed = stored.isWatchdogArmed
         watchdogTimeout = map.watchdogTimeout ?? SelfMonitoringSettings.watchdogTimeout
         let node = MessagingNode(
             ring: RingSettings(
@@ -108,12 +110,12 @@ final class MessagingDriver {
             if outcome == .disarmed, shutdown == .disarming { closeLinks() }
         case .livenessCheck(let answer): answer()
         case .witness(let event): process(.witness(event))
-        case .stop(isClean: true):
+        case .stop(.clean):
             shutdown = .handingOver
             loop.schedule(after: Self.handoverLimit) { [unowned self] in finishHandover() }
             process(.witness(.shutdownRequested))
-        case .stop(isClean: false):
-            stop(keepsWatchdog: settings.resources.fencesByWatchdog || witnessThreads != nil)
+        case .stop(.uninvolved): stop(keepsWatchdog: wasWatchdogLeftArmed)
+        case .stop(.failure): stop(keepsWatchdog: settings.resources.fencesByWatchdog || witnessThreads != nil)
         }
     }
 

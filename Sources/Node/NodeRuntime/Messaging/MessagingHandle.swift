@@ -17,7 +17,16 @@ struct MessagingHandle: Sendable {
     var tuned: @Sendable (MessagingDriver.Reloaded?) -> Void
     /// A liveness check: makes the messaging thread call the given closure.
     var call: @Sendable (@escaping @Sendable () -> Void) -> Void
-    /// Leaves the cluster; the main thread then receives `.messagingStopped`. Unless the shutdown `isClean`, a
-    /// watchdog that other nodes rely on stays armed.
-    var stop: @Sendable (_ isClean: Bool) -> Void
+    /// Leaves the cluster; the main thread then receives `.messagingStopped`.
+    var stop: @Sendable (Departure) -> Void
+
+    /// How the daemon leaves, which decides what happens to a watchdog that other nodes rely on.
+    enum Departure {
+        /// The shutdown sequence is complete. The node hands over at the witness, and then disarms the watchdog.
+        case clean
+        /// This daemon has done nothing. It disarms the watchdog, unless an earlier daemon had left it armed.
+        case uninvolved
+        /// Resources may be running that no member has accounted for, so the watchdog stays armed.
+        case failure
+    }
 }

@@ -4,6 +4,7 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CorosyncIPC
 internal import EventLoop
+internal import Fencing
 internal import Glibc
 internal import KronosnetTransport
 internal import LocalServices
@@ -14,10 +15,12 @@ internal import Messaging
 final class MessagingThreads {
     private let settings: NodeSettings
     private let log: Log
+    private let host: HostIdentity
     /// The threads started so far. The node stops and joins them.
     private(set) var threads: [EventLoopThread] = []
 
-    init(_ settings: NodeSettings, log: Log) {
+    init(_ settings: NodeSettings, host: HostIdentity, log: Log) {
+        self.host = host
         self.settings = settings
         self.log = log
     }
@@ -54,7 +57,8 @@ final class MessagingThreads {
         ringFormed: @escaping @Sendable (String, Duration) -> Void
     ) throws -> MessagingHandle {
         let ringDiskFiles = RingStateStore(directory: settings.directory.ring)
-        let stored = try ringDiskFiles.load(watchdogMarker: settings.armedWatchdogMarker) { log.warning($0) }
+        var stored = try ringDiskFiles.load(watchdogMarker: settings.armedWatchdogMarker) { log.warning($0) }
+        stored.machine = UInt32(truncatingIfNeeded: host.machine)
         let loopWorker = try LoopWorker<MessagingDriver.Message>()
         let messaging = loopWorker.mailbox
         let ringDisk = try startRingDisk(ringDiskFiles, messaging)
@@ -73,7 +77,7 @@ final class MessagingThreads {
             sendAIS: { messaging.post(.requests($0)) },
             checkAccess: { messaging.post(.checkAccess(user: $0, group: $1, $2)) },
             reloaded: { messaging.post(.reloaded($0, requester: $1)) }, tuned: { messaging.post(.tuned($0)) },
-            call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop(isClean: $0)) })
+            call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop($0)) })
     }
 
     /// Starts a thread that uses the local Corosync daemon for messaging.

@@ -16,6 +16,8 @@ struct RingStateStore {
         /// Whether the previous daemon left the watchdog armed and the node has not rebooted since.
         var isWatchdogArmed = false
         var witness = WitnessMemory()
+        /// A digest of the hardware on which this state was read.
+        var machine: UInt32 = 0
     }
 
     enum Request: Sendable {

@@ -54,6 +54,7 @@ extension WitnessStart {
         self.init()
         configuration = WitnessConfiguration(settings, localNode: localNode)
         memory = stored.witness
+        machine = stored.machine
         author = .random(in: .min ... .max)
         wasLeftArmed = stored.isWatchdogArmed
     }

@@ -86,7 +86,8 @@ private struct DaemonCommand: ParsableCommand {
             configuration and reopens the log file.
 
             Exit status: 0 after a clean shutdown, 64 for a usage error, 66 or 78 for a missing or invalid \
-            configuration, 69 if an address is in use or another lockstepd is running for this node, 71 for an \
+            configuration (78 also if another host is running as this node), \
+            69 if an address is in use or another lockstepd is running for this node, 71 for an \
             operating system error, 100 if this node was fenced (a service manager should not restart it), 1 for \
             any other failure.
             """)

@@ -29,6 +29,9 @@ package enum StopObstacle {
 /// Returns a warning for each node that cannot finish its shutdown, because the cluster has nothing left to do and
 /// resources are still active there.
 package func shutdownWarnings(_ status: ClusterStatus, _ activity: NodeStatus, programName: String) -> [String] {
+    if let obstacle = activity.shutdownObstacle {
+        return ["\(activity.node) is shutting down, but is waiting \(obstacle.explanation(programName: programName))"]
+    }
     guard activity.activity == .idle, activity.pendingActions.isEmpty else { return [] }
     return status.nodes.filter { $0.isOnline && $0.isShuttingDown }.compactMap { node in
         let waiting = node.running.filter { $0.isManaged || $0.isBlocked }.map(\.name).uniqued
@@ -43,5 +46,20 @@ package func shutdownWarnings(_ status: ClusterStatus, _ activity: NodeStatus, p
         let obstacle: StopObstacle = cause.hasFailed ? .failure : cause.isInMaintenance ? .maintenance : .unmanaged
         return "\(start). The cluster cannot stop \(id), which \(obstacle.state), or anything that it depends on. "
             + "To continue, run: \(programName) \(obstacle.remedy(for: id))"
+    }
+}
+
+extension NodeStatus.ShutdownObstacle {
+    fileprivate func explanation(programName: String) -> String {
+        switch self {
+        case .lockHolders:
+            "for commands under \"lockstep lock\" to exit, because their locks would pass to other nodes. If one does not "
+                + "stop by itself, kill it. To find it, run: lockstep ais locks"
+        case .leftRunningNote:
+            "until the other nodes have on disk that it leaves resources running. That needs quorum and working disks. "
+                + "Otherwise, let the cluster stop the resources: \(programName) maintenance off"
+        case .otherNodes:
+            "for the other nodes that are shutting down. Without quorum, their watchdogs would reset them."
+        }
     }
 }

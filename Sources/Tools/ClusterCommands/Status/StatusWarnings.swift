@@ -36,6 +36,7 @@ package struct StatusWarnings {
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
+        lines += duplicateHostWarnings(activity, programName: programName)
         lines += backoffWarnings(present.status, activity)
         lines += LinkCondition.warnings(activity, session)
         if let pause = pauseWarning(activity) { lines.append(pause) }
@@ -77,7 +78,7 @@ package struct StatusWarnings {
             let separations = obstacles(among: status.nodes, activity)
             if isJoining { return separations }
             return (separations.isEmpty ? lostQuorum(status, activity) : separations)
-                + failedFencingWarnings(status.nodes)
+                + failedFencingWarnings(status.nodes, activity)
         }
         return [
             "Resources cannot be started or stopped because no fence device is configured. To set up fencing, "
@@ -110,6 +111,7 @@ package struct StatusWarnings {
                     + "\(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") powered off, run: \(commands)"
             )
         }
+        if activity.isQuorate { obstacles += unreleasedWorkWarnings(activity, programName: programName) }
         if activity.lacksDeviceVotes {
             obstacles.append(
                 "The quorum device is not voting for \(list(activity.members, last: "and")), so "
@@ -187,8 +189,9 @@ package struct StatusWarnings {
     }
 
     /// Returns a warning for each unclean node whose fencing failed, which blocks the recovery of its resources.
-    private func failedFencingWarnings(_ nodes: [NodeCondition]) -> [String] {
-        let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline }
+    private func failedFencingWarnings(_ nodes: [NodeCondition], _ activity: NodeStatus) -> [String] {
+        let explained = activity.unreleasedWork.filter { $0.kind == .leftRunning }.map(\.node)
+        let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline && !explained.contains($0.name) }
         guard !lost.isEmpty, let events = try? session.connection().fencing(),
             let fencing = try? session.clusterSnapshot(of: session.connection().document()).fencing()
         else { return [] }

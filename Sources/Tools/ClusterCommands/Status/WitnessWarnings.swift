@@ -58,6 +58,12 @@ package struct WitnessWarnings {
             )
         }
         let options = status.summary.options
+        if options.quorumPolicy == "ignore" {
+            lines.append(
+                "no-quorum-policy=ignore has no effect with a witness: a node that the witness has not chosen always "
+                    + "stops its resources. To remove this warning, run: \(programName) configure property no-quorum-policy=stop"
+            )
+        }
         return options.countsOnWatchdogs && options.isFencingEnabled ? lines : lines + [unusedWitnessWarning]
     }
 

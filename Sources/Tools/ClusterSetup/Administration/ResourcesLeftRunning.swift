@@ -2,6 +2,7 @@ internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
+internal import Fencing
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -34,8 +35,7 @@ struct ResourcesLeftRunning {
             } else {
                 ("\(id) \(obstacle.state)", obstacle.remedy(for: id))
             }
-        let names = resources.map(\.name).uniqued
-        let shown = names.count > 4 ? names.prefix(3) + ["\(names.count - 3) other resources"] : names
-        description = "the cluster cannot stop \(list(shown, last: "and")) on \(name), because \(reason)"
+        description =
+            "the cluster cannot stop \(resourceSummary(resources.map(\.name).uniqued)) on \(name), because \(reason)"
     }
 }

@@ -95,6 +95,13 @@ private func stop(local: Bool, _ others: [String], _ session: Session) throws(Co
             if let left = ResourcesLeftRunning(on: node, in: status) { session.console.warning(left.description) }
         }
     }
+    let leaving = activity.members.filter { others.contains($0) || local && $0 == activity.node }
+    let staying = activity.members.filter { !leaving.contains($0) }
+    if let spare = activity.spareVotes, leaving.count > spare, !staying.isEmpty {
+        session.console.warning(
+            "without \(list(leaving, last: "and")), \(list(staying, last: "and")) may lose quorum, and then stop all "
+                + "resources or be reset by a watchdog")
+    }
     // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
     for node in others {
         if activity.members.contains(node) {

@@ -13,9 +13,10 @@ let removeCommand = Command(
     "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE", "--force", "--qdevice"],
     details: """
         If the node is running, its resources are moved away and it is stopped. Then it is removed from the
-        configuration of all nodes. This also works for a node that is down or unreachable. To discard the cluster
-        configuration on the removed host, run the command there with --force and without NODE. The host can then join
-        again or create a new cluster. In a pair with a witness, the witness is removed too.
+        configuration of all nodes. A node that is down or unreachable must have been fenced, or confirmed with
+        "node clearstate", because its resources then start elsewhere; --force counts as that confirmation. To discard
+        the cluster configuration on the removed host, run the command there with --force and without NODE. The host can
+        then join again or create a new cluster. In a pair with a witness, the witness is removed too.
         """,
     options: quietAndYesOptions + [
         CommandOption("cluster-node", "c", value: "NODE", "Node to remove (same as the NODE argument)"),
@@ -61,6 +62,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     if activity.members.contains(node.name) { try checkResources(on: node.name, session, arguments) }
     let witness = WitnessPairRemoval(of: node.name, from: settings, session)
     try witness?.prepare(isConfirmed: arguments.has("yes"))
+    try confirmIfForced(node.name, session)
     do throws(CommandFailure) { try session.connection().perform(.changeFiles(change)) } catch {
         // Stop the node only if the change was rejected because it is still running, never for a change that would fail
         // anyway.
@@ -68,6 +70,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
         try session.requestNodeShutdown(node.name)
         try session.waitForDeparture(of: node.name)
         try witness?.waitUntilSafe()
+        try confirmIfForced(node.name, session)
         try session.connection().perform(.changeFiles(change))
     }
     // corosync.conf no longer has the witness's ID, so this must happen even if a later step fails.
@@ -85,6 +88,16 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     session.console.note(
         "\(node.name) still has its cluster configuration. To discard it, run on that host: \(program) cluster stop; \(program) cluster remove --force"
     )
+}
+
+/// With `--force`, confirms that a node holds nothing. The daemon would otherwise refuse to remove it.
+private func confirmIfForced(_ name: String, _ session: Session) throws(CommandFailure) {
+    // Right after a node has left, the daemon does not know yet what it has left behind.
+    let activity = session.activity(within: 5) { $0.phase != .joining }
+    guard session.options.forces, let work = activity?.unreleasedWork.first(where: { $0.node == name }) else { return }
+    session.console.warning(
+        "\(work.problem). Because of --force, it counts as powered off. If it is not, its work runs twice.")
+    try session.connection().perform(.confirmFenced(node: name))
 }
 
 /// Refuses to shrink a pair whose expected votes are tracked, because that number never decreases.

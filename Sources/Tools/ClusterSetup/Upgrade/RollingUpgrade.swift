@@ -234,8 +234,9 @@ struct RollingUpgrade {
         guard let node = health.nodeWithHiddenResources(current: hold.node, original: original) else { return }
         throw CommandFailure(
             .unsafe, "resources may still be running on \(node), so maintenance mode cannot end yet",
-            advice: "Start lockstepd there, or run: lockstep node fence \(node). If you have confirmed "
-                + "that it is powered off, run: lockstep node clearstate \(node)")
+            advice:
+                "Start lockstepd there, if necessary from the previous release. Or power \(node) off, by hand or with "
+                + "a fence device, and run: lockstep node clearstate \(node)")
     }
 
     private func waitUntilIdle() throws {

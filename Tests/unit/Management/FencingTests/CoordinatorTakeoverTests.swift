@@ -20,7 +20,7 @@ import XMLTree
         for name in ["b", "c"] {
             #expect(site.learned[name]?.map(\.result) == [.succeeded])
             #expect(site.learned[name]?.first?.requests == [.init("r"), .init("successor")])
-            #expect(site.fencers[name]?.nodesKnownToBeDown == ["a"])
+            #expect(site.fencers[name]?.holdings.fenced == ["a"])
         }
         #expect(site.steps.count == 1)
     }
@@ -54,7 +54,7 @@ import XMLTree
         try site.endRun(.exited(0))
         #expect(site.steps.count == 1)
         #expect(site.learned["c"]?.map(\.result) == [.succeeded])
-        #expect(site.fencers["c"]?.nodesKnownToBeDown == ["d"])
+        #expect(site.fencers["c"]?.holdings.fenced == ["d"])
     }
 
     @Test func newCoordinatorResendsAnUndeliveredFencingRequest() throws {
@@ -83,7 +83,7 @@ import XMLTree
         site.isHolding = false
         #expect(site.steps.count == 1 && site.runs.isEmpty)
         #expect(site.learned["b"]?.map(\.result) == [.succeeded])
-        #expect(site.fencers["c"]?.nodesKnownToBeDown == ["d"])
+        #expect(site.fencers["c"]?.holdings.fenced == ["d"])
     }
 
     @Test(arguments: [FencingRequest.Purpose.safety, .order])
@@ -127,8 +127,8 @@ import XMLTree
             site.change(to: ["b"])
         }
         site.change(to: ["b", "a"])
-        #expect(site.fencers["b"]?.nodesKnownToBeDown == (wasBackAtOthers ? [] : ["c"]))
-        #expect(site.fencers["a"]?.nodesKnownToBeDown == site.fencers["b"]?.nodesKnownToBeDown)
+        #expect(site.fencers["b"]?.holdings.fenced == (wasBackAtOthers ? [] : ["c"]))
+        #expect(site.fencers["a"]?.holdings.fenced == site.fencers["b"]?.holdings.fenced)
     }
 
     /// The first member coordinates, and calls the device.
@@ -186,7 +186,7 @@ import XMLTree
         #expect(site.runs.count == 1)
         try site.endRun(.exited(0))
         #expect(site.outcomes.map(\.result) == [.succeeded])
-        #expect(site.fencers["a"]?.nodesKnownToBeDown == [])
+        #expect(site.fencers["a"]?.holdings.fenced == [])
         // Lost once more, it is fenced once more.
         site.change(to: ["a"])
         site.fence("b", id: "again")
@@ -218,7 +218,7 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
         #expect(site.outcomes.first?.requests.count == 2)
         #expect(site.runs.isEmpty)
-        #expect(site.fencers["a"]?.nodesKnownToBeDown == ["b"])
+        #expect(site.fencers["a"]?.holdings.fenced == ["b"])
     }
 
     @Test func fencingRequestMadeBeforeTheTargetRejoinedIsCancelled() throws {
@@ -282,7 +282,7 @@ import XMLTree
                         id: .init("r\(number)"), target: "b", action: .reboot, origin: "a",
                         client: FencingRequest.controller)))
             try site.endRun(.exited(0))
-            #expect(site.fencers["a"]?.nodesKnownToBeDown == [])
+            #expect(site.fencers["a"]?.holdings.fenced == [])
             #expect(try wait(site) == .seconds(number))
         }
         #expect(site.fencers["a"]?.backoff.failures.isEmpty == true)

@@ -53,7 +53,8 @@ struct Site {
         for name in new {
             // Who was no member has not followed what the others began.
             let operations = members.contains(name) ? fencers[name]?.operations : nil
-            knowledge.add(operations ?? [], absent: fencers[name]?.absent(except: Set(new)) ?? [], reportedBy: name)
+            knowledge.add(
+                operations ?? [], absent: fencers[name]?.holdings.absent(except: Set(new)) ?? [], reportedBy: name)
         }
         for name in new where !members.contains(name) && !wereCutOff { incarnations[name, default: 0] += 1 }
         for name in members where !new.contains(name) {

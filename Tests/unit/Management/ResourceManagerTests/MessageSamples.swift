@@ -15,7 +15,18 @@ enum MessageSamples {
     static func samples(for version: UInt16) -> [ClusterMessage] {
         replicaMessages.map { .replica($0) }
             + (managerMessages + [.hello(fullHello)] + (version >= 2 ? addedInVersion2 : [])).map { .manager($0) }
-            + (version >= 3 ? addedInVersion3 : [])
+            + (version >= 3 ? addedInVersion3 : []) + (version >= 4 ? addedInVersion4.map { .manager($0) } : [])
+    }
+
+    private static var addedInVersion4: [ManagerMessage] {
+        var (hello, holding) = (fullHello, Holding("n2", incarnation: 5))
+        (holding.ring, holding.state, holding.leftRunning) = (12, .down(.stopped), ["web"])
+        (holding.host, holding.announcesDeparture) = (HostIdentity(machine: 1, boot: 2), true)
+        hello.details = .init(host: HostIdentity(machine: 3, boot: 4), hasWatchdog: true)
+        hello.fencing.holdings = [holding, Holding("n3")]
+        return [
+            .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"])),
+        ]
     }
 
     private static var addedInVersion3: [ClusterMessage] { [.manager(.enabledAtBoot(false))] }

@@ -63,6 +63,12 @@ final class TestCluster {
     private var isRingFormed = false
     /// Of the watchdog that each node has, if it resets the machine when quorum is lost.
     var watchdog: WatchdogLimits?
+    /// The hosts on which daemons start, by node number.
+    var hosts: [Int: HostIdentity] = [:]
+    /// What the next daemon finds in its journal.
+    var interruptedActions: [InterruptedAction] = []
+    /// How long a node's lock holders take to exit.
+    var lockHolderDelay: [Int: Duration] = [:]
     /// Whether fence devices only take storage or network from a node, which then runs on.
     var fencingCutsOff = false
     /// By member, what programs on remote nodes take for Pacemaker's daemons.
@@ -139,6 +145,8 @@ final class TestCluster {
             }, clusterName: "test", seed: 1)
         settings.startWait = .seconds(1)
         settings.watchdog = watchdog
+        settings.host = hosts[number]
+        settings.executor.interruptedActions = interruptedActions
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         replication(number, &settings.replication)
@@ -373,6 +381,7 @@ final class TestCluster {
             queue.removeAll { $0.node == nodes[index].id && $0.event.ends(run) }
             schedule(.zero, number, .agentFinished(run, AgentOutcome(.terminated)))
         case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
+        case .stopLockHolders: schedule(lockHolderDelay[number] ?? .zero, number, .lockHoldersStopped)
         case .unwatchResource(let resource): nodes[index].watched.remove(resource)
         case .messaging(.reportFailure), .messaging(.witness): break
         case .computeSchedule(let id, let snapshot, let time):

@@ -1,0 +1,117 @@
+package import Agents
+internal import Glibc
+internal import SystemAccess
+
+/// A directory with one file for each resource action that is running. It outlives the daemon, but not the host's boot.
+///
+/// An agent dies with the daemon, but the commands that it has started continue. The next daemon uses the journal to kill
+/// them before it joins the cluster, and to learn which resources are in doubt.
+package struct ActionJournal: Sendable {
+    /// The variable that marks every process of an action, including those that have left its session.
+    package static let variable = "LOCKSTEP_ACTION"
+
+    private struct Entry {
+        var action: AgentInvocation.ResourceAction
+        var mark: String
+        /// The agent's process ID and start time, unless the daemon died before it had noted them.
+        var agent: (process: pid_t, startTime: UInt64)?
+    }
+
+    private let directory: String
+    private let boot: String
+
+    /// Creates a journal in an existing directory, which must be in memory: agents wait for it.
+    ///
+    /// - Parameter boot: Identifies the host's boot. Files from other boots are ignored.
+    package init(directory: String, boot: UInt64) {
+        self.directory = directory
+        self.boot = String(boot)
+    }
+
+    private func path(of action: AgentInvocation.ResourceAction) -> String {
+        directory + "/" + action.resource.map { $0 == "/" ? "_" : $0 } + ".action"
+    }
+
+    // MARK: - Running actions
+
+    /// Notes an action, and has `spawn` start it. A journal that cannot be written must not keep a resource from
+    /// stopping, so errors are ignored; the file's name alone tells that the resource is in doubt.
+    func record(
+        _ invocation: AgentInvocation, spawn: (AgentInvocation) -> Result<SpawnedProcess, SpawnFailure>
+    ) -> Result<SpawnedProcess, SpawnFailure> {
+        guard let action = invocation.resourceAction else { return spawn(invocation) }
+        var marked = invocation
+        let mark = String(UInt64.random(in: .min ... .max), radix: 16)
+        marked.environment.append(.init(Self.variable, mark))
+        let file = try? File(path(of: action), flags: O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
+        try? file?.write(Array("\(boot)\n\(action.operation)\n\(mark)\n".utf8))
+        let result = spawn(marked)
+        if case .success(let child) = result, let status = ProcessStatus(child.process) {
+            try? file?.write(Array("\(status.id)\n\(status.startTime)\n".utf8))
+        }
+        return result
+    }
+
+    func finished(_ invocation: AgentInvocation) {
+        if let action = invocation.resourceAction { unlink(path(of: action)) }
+    }
+
+    // MARK: - After a restart
+
+    /// Kills what is left of the actions that an earlier daemon did not finish, and returns those actions. It blocks for
+    /// up to a second if a process does not die. Only such an action stays in the journal.
+    package func endInterruptedActions() -> [InterruptedAction] {
+        let entries = Directory.names(in: directory).compactMap(read)
+        var survivors = entries.map { _ in [pid_t]() }
+        for round in 0..<(entries.isEmpty ? 0 : 50) {
+            if round > 0 { usleep(20_000) }
+            // A process can fork between the listing and the signal, so this is repeated until nothing is found.
+            let running = ProcessStatus.all().filter { !$0.hasExited && !$0.isKernelThread && $0.id != getpid() }
+            let marks = Dictionary(grouping: running.map(\.id), by: Self.mark)
+            survivors = entries.map { Self.processes(of: $0, marked: marks[$0.mark] ?? [], among: running) }
+            if survivors.allSatisfy(\.isEmpty) { break }
+            for process in survivors.joined() where process != getpid() { kill(process, SIGKILL) }
+        }
+        return zip(entries, survivors).map { entry, left in
+            if left.isEmpty { unlink(path(of: entry.action)) }
+            return InterruptedAction(entry.action, hasSurvivors: !left.isEmpty)
+        }
+    }
+
+    private func read(_ name: String) -> Entry? {
+        let path = directory + "/" + name
+        let lines = ((try? File.readText(path, limit: 4096)) ?? "").split(separator: "\n").map(String.init)
+        guard name.hasSuffix(".action"), lines.first ?? boot == boot else {
+            unlink(path)
+            return nil
+        }
+        let resource = String(name.dropLast(".action".count))
+        guard lines.count >= 3 else { return Entry(action: .init(resource: resource, operation: "last"), mark: "") }
+        var entry = Entry(action: .init(resource: resource, operation: lines[1]), mark: lines[2])
+        if lines.count >= 5, let process = pid_t(lines[3]), let time = UInt64(lines[4]) {
+            entry.agent = (process, time)
+        }
+        return entry
+    }
+
+    private static func mark(of process: pid_t) -> String? {
+        let prefix = Array("\(variable)=".utf8)
+        let variables = ((try? File.read("/proc/\(process)/environ", limit: 4 << 20)) ?? []).split(separator: 0)
+        return variables.first { $0.starts(with: prefix) }.map {
+            String(decoding: $0.dropFirst(prefix.count), as: UTF8.self)
+        }
+    }
+
+    /// Returns the marked processes, those in the agent's session, and all their descendants. Either way of finding
+    /// them can be escaped, by `env -i` or by `setsid`.
+    private static func processes(of entry: Entry, marked: [pid_t], among running: [ProcessStatus]) -> [pid_t] {
+        var found = marked
+        // A process ID is reused only once its session is empty.
+        if let agent = entry.agent,
+            !running.contains(where: { $0.id == agent.process && $0.startTime != agent.startTime })
+        {
+            found += running.filter { getsid($0.id) == agent.process }.map(\.id)
+        }
+        return found + ProcessTree(running).descendants(of: found)
+    }
+}

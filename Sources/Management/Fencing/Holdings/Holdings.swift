@@ -1,0 +1,166 @@
+internal import Invariants
+
+/// The record of what each node may still hold. Recovery, watchdog fencing, the locks, rejoining and the removal of a
+/// node all ask this type, and it releases a node's work only on a ``Holding/Proof``. That a daemon is gone is no proof.
+///
+/// Every member keeps a copy and changes it in the agreed order. The copies are merged after each membership change.
+///
+/// - Source: docs/development/holdings.md.
+package struct Holdings: Sendable, Equatable {
+    private var records: [String: Holding] = [:]
+    private var members: [FencingMember] = []
+
+    package init() {}
+
+    // MARK: - Questions
+
+    /// Returns `nil` for a node that no member has ever heard of. Such a node may hold anything.
+    package subscript(node: String) -> Holding? { records[node] }
+
+    /// All records, sorted by node name.
+    package var all: [Holding] { records.values.sorted { $0.node < $1.node } }
+
+    /// The nodes that were fenced or confirmed to be down, and have not rejoined since.
+    package var fenced: Set<String> { Set(records.values.lazy.filter(\.isFenced).map(\.node)) }
+
+    package func mayHoldResources(_ node: String) -> Bool { records[node]?.mayHoldResources ?? true }
+
+    package func mayHoldLocks(_ node: String) -> Bool { records[node]?.mayHoldLocks ?? true }
+
+    /// Returns why the expiry of an absent node's watchdog would prove nothing, or `nil` if it would be proof.
+    ///
+    /// - Parameter hasWitness: With a witness, the nodes have verified each other's watchdogs themselves.
+    package func objectionToWatchdog(of node: String, hasWitness: Bool) -> String? {
+        guard let record = records[node] else { return nil }
+        if !record.leftRunning.isEmpty {
+            return "\(node) left \(resourceSummary(record.leftRunning)) running when its daemon stopped, "
+                + "and its watchdog is disarmed"
+        }
+        if record.mayHaveWatchdog || hasWitness || !record.mayHoldResources { return nil }
+        return "\(node) was running without watchdog_fencing, so no watchdog resets it"
+    }
+
+    /// Returns whether a daemon must not join, because another host may still be doing its node's work.
+    ///
+    /// - Parameter reported: The records of all members, so that all of them reach the same result.
+    package static func isDuplicate(_ node: String, on host: HostIdentity, reported: [Holding]) -> Bool {
+        guard let newest = reported.filter({ $0.node == node }).max(by: { $1.supersedes($0) }), let known = newest.host
+        else { return false }
+        return newest.mayHoldResources && !known.isSameHost(as: host)
+    }
+
+    // MARK: - Membership
+
+    /// Takes over what other members know, where it is newer.
+    package mutating func merge(_ reported: [Holding]) {
+        for record in reported where records[record.node].map(record.supersedes) ?? true {
+            records[record.node] = record
+        }
+    }
+
+    /// Records the members of a new membership. Every other node that was a member is now lost.
+    ///
+    /// A member takes over the work of its predecessor. That is safe because a duplicate host never becomes a member,
+    /// a reboot ends all work, and a restarted daemon ends the interrupted actions and probes the resources.
+    package mutating func membersChanged(_ new: [FencingMember]) {
+        members = new
+        for record in records.values where record.state == .member && !new.contains(where: { $0.name == record.node }) {
+            records[record.node]?.state = record.announcesDeparture ? .lost : .unknown
+        }
+        for member in new {
+            var record = records[member.name] ?? Holding(member.name)
+            if member.details?.isDeparting == true, record.incarnation == member.incarnation, record.proof == .stopped {
+                continue
+            }
+            let host = member.details?.host
+            if let known = record.host, let host, known.boot != host.boot { record.leftRunning = [] }
+            if record.proof != nil, !record.mayHoldResources { record.host = host }
+            (record.incarnation, record.state, record.mayHoldLocks) = (member.incarnation, .member, true)
+            record.announcesDeparture = member.details != nil
+            record.mayHaveWatchdog = member.details?.hasWatchdog ?? true
+            records[member.name] = record
+        }
+    }
+
+    /// Records that the members have quorum in the ring with this sequence number. Only from now on does a member's
+    /// watchdog guard what its predecessor left running, and only from now on is its host the node's host.
+    package mutating func quorumConfirmed(inRing ring: UInt64) {
+        for member in members {
+            guard var record = records[member.name], record.state == .member else { continue }
+            (record.ring, record.host, record.leftRunning) = (max(record.ring, ring), member.details?.host, [])
+            records[member.name] = record
+        }
+    }
+
+    /// Discards the records of the nodes that have been removed from the cluster.
+    package mutating func forgetNodes(unless isKnown: (String) -> Bool) {
+        records = records.filter { $0.value.state == .member || isKnown($0.key) }
+    }
+
+    // MARK: - Proofs
+
+    /// Records that a daemon has stopped its actions, its lock holders and all resources except `leftRunning`.
+    package mutating func stopped(_ node: String, leftRunning: [String]) {
+        var record = records[node] ?? Holding(node)
+        guard !record.isFenced else { return }
+        (record.state, record.mayHoldLocks, record.leftRunning) = (.down(.stopped), false, leftRunning)
+        records[node] = record
+    }
+
+    /// Records that a node was fenced, or confirmed to be down.
+    package mutating func release(_ node: String, by proof: Holding.Proof) {
+        var record = records[node] ?? Holding(node)
+        invariant(proof != .stopped, "a stop of \(node) was recorded without the resources that it left running")
+        if proof == .watchdog, !record.leftRunning.isEmpty { return }
+        record.state = max(record.state, .down(proof))
+        record.mayHoldLocks = record.mayHoldLocks && proof == .storageFenced
+        record.leftRunning = []
+        records[node] = record
+    }
+
+    // MARK: - Knowledge from the CIB
+
+    /// Takes over the stored note that a run of a daemon has left resources running, unless it is outdated.
+    package mutating func recall(_ node: String, leftRunning: [String], incarnation: UInt64, ring: UInt64) {
+        var record = records[node] ?? Holding(node)
+        guard record.state != .member else { return }
+        if record.incarnation == incarnation {
+            if record.proof != nil || !record.leftRunning.isEmpty { return }
+        } else {
+            if record.ring >= ring { return }
+            record = Holding(node, incarnation: incarnation)
+        }
+        (record.ring, record.leftRunning) = (max(record.ring, ring), leftRunning)
+        records[node] = record
+    }
+
+    // MARK: - Protocol versions before 4
+
+    /// Records that a node which does not announce its departure has left without the DC's permission, or with actions
+    /// in flight.
+    package mutating func leftUncleanly(_ node: String) {
+        guard let record = records[node], record.proof == nil, !record.announcesDeparture else { return }
+        records[node]?.state = .lost
+    }
+
+    /// Returns the records of the nodes that are not in `names`, in the form that older releases understand.
+    package func absent(except names: Set<String>) -> [AbsentNode] {
+        all.filter { !names.contains($0.node) && ($0.incarnation != nil || $0.isFenced) }.map {
+            AbsentNode($0.node, incarnation: $0.incarnation, hasEnded: $0.isFenced)
+        }
+    }
+
+    /// Takes over what the members know about absent nodes, this one included, when some run an older release.
+    package mutating func merge(absent: [AbsentNode]) {
+        for (name, known) in Dictionary(grouping: absent, by: \.name) {
+            // If members last saw different incarnations, it is impossible to know which one is the latest.
+            guard Set(known.map(\.incarnation)).count == 1 else {
+                if records[name]?.proof != nil { records[name]?.state = .unknown }
+                records[name]?.mayHoldLocks = true
+                continue
+            }
+            if records[name] == nil { records[name] = Holding(name, incarnation: known[0].incarnation) }
+            if known.contains(where: \.hasEnded), records[name]?.isFenced == false { release(name, by: .poweredOff) }
+        }
+    }
+}

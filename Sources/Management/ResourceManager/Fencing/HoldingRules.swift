@@ -1,0 +1,128 @@
+internal import APIMessages
+import CIB
+import ClusterTypes
+import Fencing
+import XMLTree
+
+/// Applies the record of what nodes may still hold to the CIB, the scheduler and the requests of clients, so that none
+/// of them can release a node's work without proof. See docs/development/holdings.md.
+struct HoldingRules {
+    private let cluster: ClusterView
+    private var holdings: Holdings { cluster.holdings }
+
+    init(_ cluster: ClusterView) { self.cluster = cluster }
+
+    /// The cluster nodes in corosync.conf or the CIB that are not members.
+    private var absentNodes: [NamedNode] {
+        let listed = cluster.document.section(.nodes)?.children.compactMap { $0.id.flatMap { UInt32($0) } } ?? []
+        return Set(cluster.settings.nodes.map(\.id) + listed.map { NodeID($0) }).filter { !cluster.isMember($0) }
+            .sorted()
+            .map(cluster.named)
+    }
+
+    // MARK: - What is missing
+
+    /// Returns what an absent node may still hold, or `nil` if it holds nothing that matters. With fencing disabled,
+    /// the administrator has chosen to take a lost node for a dead one.
+    func unreleasedWork(of name: String) -> NodeStatus.UnreleasedWork? {
+        let record = holdings[name]
+        if let left = record?.leftRunning, !left.isEmpty {
+            return .init(node: name, kind: .leftRunning, resources: left)
+        }
+        guard cluster.options.isFencingEnabled else { return nil }
+        if holdings.mayHoldResources(name) { return .init(node: name, kind: .notFenced) }
+        return cluster.hasApplications && holdings.mayHoldLocks(name) ? .init(node: name, kind: .lockHolders) : nil
+    }
+
+    var unreleasedWork: [NodeStatus.UnreleasedWork] { absentNodes.compactMap { unreleasedWork(of: $0.name) } }
+
+    // MARK: - Clients
+
+    /// Throws if the cluster would forget a node that may still hold something.
+    func checkRemoval(of node: NamedNode) throws(ClientFailure) {
+        guard !cluster.isMember(node.id), let work = unreleasedWork(of: node.name) else { return }
+        throw ClientFailure(
+            .unavailable, "cannot remove \(node.name): \(work.problem). \(work.remedy(programName: "crm"))")
+    }
+
+    /// Checks a client's change of the CIB, given the CIB that results from it.
+    ///
+    /// - Returns: The operations to add to the change, so that it keeps every `LeftRunningNote`.
+    /// - Throws: if it deletes a node that may still hold something.
+    func check(_ changed: CIBDocument) throws(ClientFailure) -> [CIBOperation] {
+        guard changed.section(.nodes) != cluster.document.section(.nodes) else { return [] }
+        var operations: [CIBOperation] = []
+        for node in absentNodes where cluster.document.nodeEntry(of: node.id) != nil {
+            if changed.nodeEntry(of: node.id) == nil {
+                try checkRemoval(of: node)
+            } else if let note = LeftRunningNote(of: node.id, in: cluster.document),
+                LeftRunningNote(of: node.id, in: changed) != note
+            {
+                operations.append(note.operation(for: node, in: changed))
+            }
+        }
+        return operations
+    }
+
+    /// Whether a cleanup must leave a resource's history on a node alone, because no probe could restore it.
+    func isLeftRunning(_ resource: String, on node: NodeStateID) -> Bool {
+        let name = cluster.name(of: node)
+        return holdings[name]?.leftRunning.contains(resource) == true && !cluster.isMember(named: name)
+    }
+
+    // MARK: - The DC
+
+    /// Returns the CIB operations that make each node's `LeftRunningNote` agree with the record.
+    var noteCorrections: [CIBOperation] {
+        guard cluster.isQuorate, cluster.witness != .undecided else { return [] }
+        return cluster.settings.nodes.compactMap { node in
+            guard let record = holdings[node.name], cluster.document.nodeEntry(of: node.id) != nil else { return nil }
+            let note = LeftRunningNote(of: node.id, in: cluster.document)
+            if record.leftRunning.isEmpty {
+                // A member writes its note before it leaves. It counts for as long as it is not known how the node left.
+                let isPending = record.proof == nil && note?.incarnation == record.incarnation
+                return note == nil || isPending ? nil : LeftRunningNote.removal(for: node, in: cluster.document)
+            }
+            guard note == nil, cluster.settings.watchdog != nil, let incarnation = record.incarnation else {
+                return nil
+            }
+            return LeftRunningNote(incarnation: incarnation, ring: record.ring, resources: record.leftRunning)
+                .operation(for: node, in: cluster.document)
+        }
+    }
+
+    /// Marks a node as unclean in the scheduler's copy of the CIB if it may hold resources that the CIB does not show.
+    /// That happens when a client has deleted its state or its history, or has set its `shutdown` attribute.
+    func annotate(_ snapshot: inout XMLElement) {
+        guard cluster.options.isFencingEnabled else { return }
+        for node in absentNodes where isHidden(node) {
+            let id = node.id.description
+            snapshot.withChild("status") { status in
+                let history = status.children.first { $0.name == "node_state" && $0.id == id }?.children("lrm") ?? []
+                status.children.removeAll { $0.name == "node_state" && $0.id == id }
+                var state = NodeStates.lostElement(node)
+                state.children = history
+                status.children.append(state)
+            }
+            snapshot.withChild("configuration") { configuration in
+                configuration.withChild("nodes") { nodes in
+                    guard nodes.childIndex("node", id: id) == nil else { return }
+                    nodes.children.append(XMLElement("node", ["id": id, "uname": node.name]))
+                }
+            }
+        }
+    }
+
+    private func isHidden(_ node: NamedNode) -> Bool {
+        guard let record = holdings[node.name] else { return false }
+        let document = cluster.document
+        if record.state == .lost {
+            return document.nodeState(of: node.id)?["expected"] != "member" || document.nodeEntry(of: node.id) == nil
+                || document.transientAttribute("shutdown", of: node.id) != nil
+        }
+        guard !record.leftRunning.isEmpty else { return false }
+        let shown = Set(
+            document.histories(of: node.id)?.children.filter { !$0.children.isEmpty }.compactMap(\.id) ?? [])
+        return !shown.isSuperset(of: record.leftRunning)
+    }
+}

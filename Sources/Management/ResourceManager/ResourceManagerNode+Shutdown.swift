@@ -1,0 +1,40 @@
+internal import CIB
+import ClusterTypes
+import Fencing
+internal import Replication
+
+// Routes the steps of a clean shutdown, of this node and of others. See `ShutdownSequence`.
+extension ResourceManagerNode {
+    mutating func beginShutdown() {
+        perform(lifecycle.beginShutdown(isMember: membership.isEstablished, spareVotes: quorum.spareVotes, in: cluster))
+    }
+
+    mutating func shutdownPermitted() {
+        // A client may have set this node's `shutdown` attribute on another node.
+        beginShutdown()
+        lifecycle.permitted(
+            isRunningActions: transitions.inFlight.hasDelivered(on: settings.node), lastChange: pendingChanges.last)
+    }
+
+    mutating func advanceShutdown() {
+        let facts = ShutdownSequence.Facts(
+            isBusy: transitions.inFlight.hasDelivered(on: settings.node) || fencing.fencer.isFencingHere,
+            owesResponse: lifecycle.lastOwedChange.map(pendingChanges.hasClientChange(upTo:)) ?? false,
+            hasHadQuorum: quorum.hasHadQuorum, failingDisks: replica.diskFailures.map(\.node))
+        let view = cluster
+        perform(lifecycle.shutdown.advance(facts, in: view))
+    }
+
+    mutating func departureAnnounced(_ notice: DepartureNotice, by node: NodeID) {
+        lifecycle.shutdown.memberIsReady(node)
+        // An action that has overtaken the notice makes it void. The node sends another when the action is done.
+        guard notice.stage == .final, !transitions.inFlight.hasDelivered(on: node) else { return }
+        fencing.departed(cluster.name(of: node), leftRunning: notice.leftRunning)
+        if node == settings.node { perform([.depart]) }
+    }
+
+    /// Publishes the record of what nodes may hold to the CIB, if this node is the DC.
+    mutating func correctLeftRunningNotes() {
+        if controller.isActive, isSettledDC { change(HoldingRules(cluster).noteCorrections) }
+    }
+}

@@ -1,0 +1,129 @@
+internal import APIMessages
+import CIB
+import ClusterTypes
+import Fencing
+import Scheduler
+import XMLTree
+
+/// The steps of a clean shutdown that follow once the DC has stopped this node's resources. They are the same whatever
+/// triggered the shutdown:
+///
+/// 1. Stop the lock holders. They come after the resources, whose stop actions may need locks.
+/// 2. If resources stay active and the watchdog will be disarmed, note that in the CIB on the members' disks.
+/// 3. Wait for other nodes that are shutting down, if they would otherwise lose quorum and be reset.
+/// 4. Tell the members what is left. This is the proof on which they release everything else.
+///
+/// The daemon then leaves the group, hands over at the witness, and finally disarms its watchdog.
+///
+/// - Source: docs/development/holdings.md.
+struct ShutdownSequence: Sendable {
+    /// What the other components know.
+    struct Facts {
+        /// Whether an action or a fence agent is running on this node. Another node would repeat the fencing.
+        var isBusy: Bool
+        /// Whether a client still waits for the change that has let the shutdown continue.
+        var owesResponse: Bool
+        /// A node that has never had quorum has taken over nothing, so what the others know about it is still true.
+        var hasHadQuorum: Bool
+        /// The members that cannot write the CIB.
+        var failingDisks: [NodeID]
+    }
+
+    private enum LockHolders { case running, stopping, stopped }
+    private enum Note { case missing, writing, written, durable }
+    private enum Permission {
+        case missing, granted
+        /// An action has run since the DC gave it. Its result may call for more, so the DC must decide again.
+        case outdated
+    }
+
+    private var lockHolders = LockHolders.running
+    private var note = Note.missing
+    // The remaining state is valid for one membership.
+    private var permission = Permission.missing
+    private var sent: DepartureNotice.Stage?
+    private var readyMembers: Set<NodeID> = []
+
+    /// What the shutdown is waiting for, if that can take long and is not a resource.
+    private(set) var obstacle: NodeStatus.ShutdownObstacle?
+
+    /// Whether the DC has let this node go, and nothing has happened since to make it reconsider.
+    var isPermitted: Bool { permission == .granted }
+
+    // MARK: - Events. The caller must call `advance` after each of them.
+
+    mutating func groupChanged() { (permission, sent, readyMembers) = (.missing, nil, []) }
+
+    mutating func permitted(isRunningActions: Bool) { permission = isRunningActions ? .outdated : .granted }
+
+    mutating func actionBegan() {
+        if permission == .granted { permission = .outdated }
+        if sent == .final { sent = .ready }
+    }
+
+    mutating func lockHoldersStopped() { lockHolders = .stopped }
+
+    mutating func noteAcknowledged() { if note == .writing { note = .written } }
+
+    mutating func memberIsReady(_ node: NodeID) { readyMembers.insert(node) }
+
+    // MARK: - Steps
+
+    /// Takes the next step, if one is possible.
+    mutating func advance(_ facts: Facts, in cluster: ClusterView) -> [ComponentEffect] {
+        obstacle = lockHolders == .stopping ? .lockHolders : nil
+        guard cluster.isSettled, !facts.isBusy else { return [] }
+        if permission == .outdated {
+            permission = .missing
+            return [.send(.reconsider(reason: "\(cluster.settings.nodeName) is shutting down"))]
+        }
+        guard permission == .granted, sent != .final, lockHolders != .stopping else { return [] }
+        if lockHolders == .running {
+            lockHolders = .stopping
+            return [.emit(.stopLockHolders)]
+        }
+        let left = cluster.document.nodeState(of: cluster.settings.node).map(resourcesThatMayBeActive) ?? []
+        if !left.isEmpty, cluster.settings.watchdog != nil, facts.hasHadQuorum,
+            let effects = writeNote(of: left, facts, in: cluster)
+        {
+            return effects
+        }
+        if cluster.protocolVersion >= 4, isNeededForQuorum(in: cluster) {
+            obstacle = .otherNodes
+            defer { sent = .ready }
+            return sent == nil ? [.send(.departing(DepartureNotice(stage: .ready)))] : []
+        }
+        guard !facts.owesResponse else { return [] }
+        sent = .final
+        let names = resourceSummary(left)
+        return (left.isEmpty ? [] : [.log(.warning, "leaving \(names) running. The other nodes will not take over.")])
+            + [
+                cluster.protocolVersion >= 4
+                    ? .send(.departing(DepartureNotice(stage: .final, leftRunning: left))) : .depart
+            ]
+    }
+
+    /// Returns `nil` once the note is durable.
+    private mutating func writeNote(of left: [String], _ facts: Facts, in cluster: ClusterView) -> [ComponentEffect]? {
+        let own = cluster.named(cluster.settings.node)
+        let isPresent = LeftRunningNote(of: own.id, in: cluster.document)?.incarnation == cluster.incarnation
+        if note != .writing, !isPresent { note = .missing }
+        let mayChangeCIB = cluster.isQuorate && cluster.witness != .undecided
+        // This node's own disk does not matter: it may be the reason for the shutdown.
+        if note == .written, mayChangeCIB, facts.failingDisks.allSatisfy({ $0 == own.id }) { note = .durable }
+        if note == .durable { return nil }
+        obstacle = .leftRunningNote
+        guard note == .missing, mayChangeCIB else { return [] }
+        note = .writing
+        let content = LeftRunningNote(incarnation: cluster.incarnation, ring: cluster.ring, resources: left)
+        return [.change([content.operation(for: own, in: cluster.document)], for: .leftRunningNote)]
+    }
+
+    /// Whether another member is still shutting down, and would be reset by its watchdog if the ready ones left.
+    private func isNeededForQuorum(in cluster: ClusterView) -> Bool {
+        guard cluster.settings.watchdog?.hasWitness == false, cluster.isQuorate else { return false }
+        let busy = cluster.members.map(\.node).filter { $0 != cluster.settings.node && !readyMembers.contains($0) }
+        let leaving = busy.count { cluster.document.transientAttribute("shutdown", of: $0) != nil }
+        return leaving > 0 && (busy.count - leaving) * 2 <= cluster.settings.nodes.count
+    }
+}

@@ -1,0 +1,75 @@
+import APIMessages
+import CIB
+import ClusterTypes
+import Fencing
+import ResourceManager
+import Testing
+
+@Suite struct ShutdownSequenceTests {
+    @Test(arguments: ["signal", "request", "attribute"])
+    func everyTriggerStopsResourcesAndThenWaitsForLockHolders(trigger: String) throws {
+        let cluster = try fencedCluster(3)
+        cluster.lockHolderDelay[1] = .seconds(100)
+        cluster.observer = { [unowned cluster] in if $0 == .stopLockHolders { #expect(cluster.nodes[0].active.isEmpty) }
+        }
+        switch trigger {
+        case "signal": cluster.shutDown(1)
+        case "request": cluster.request(1, .shutDown)
+        default: cluster.request(2, .setAttribute(.init(node: "n1", name: "shutdown", value: "1", lifetime: .reboot)))
+        }
+        cluster.run(.seconds(90))
+        #expect(cluster[1].status.shutdownObstacle == .lockHolders)
+        cluster.run(.seconds(20))
+        #expect(cluster.nodes[0].exit == .shutDown)
+        #expect(cluster[2].fencingState?.down == [NodeID(1)])
+        #expect(!cluster.operations.contains { $0.contains("fences") })
+    }
+
+    @Test func daemonThatCrashesWhileLockHoldersAreStoppingIsFenced() throws {
+        let cluster = try fencedCluster(3)
+        cluster.lockHolderDelay[1] = .seconds(100)
+        cluster.shutDown(1)
+        cluster.run()
+        cluster.killDaemon(1)
+        cluster.run()
+        #expect(cluster.operations.contains { $0.hasSuffix("fences n1") })
+    }
+
+    @Test func nodeDoesNotLeaveResourcesRunningUntilTheOthersHaveThatOnDisk() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.setOption("maintenance-mode", "true")
+        cluster.nodes[1].isDiskFrozen = true
+        cluster.shutDown(1)
+        cluster.run(.seconds(30))
+        #expect(cluster[1].status.shutdownObstacle == .leftRunningNote)
+    }
+
+    @Test func nodeWithFrozenDiskCanLeaveResourcesRunning() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.setOption("maintenance-mode", "true")
+        cluster.nodes[0].isDiskFrozen = true
+        cluster.shutDown(1)
+        cluster.run(.seconds(30))
+        #expect(cluster.nodes[0].exit == .shutDown)
+    }
+
+    @Test func nodesWithWatchdogsKeepQuorumUntilTheSlowestHasStopped() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.behavior = { _, _, operation in operation == "stop" ? (0, .seconds(15)) : nil }
+        for node in 1...3 { cluster.shutDown(node) }
+        cluster.run(.seconds(10))
+        #expect(cluster[1].status.isQuorate)
+        cluster.run(.seconds(10))
+        #expect(cluster.nodes.allSatisfy { $0.exit == .shutDown })
+    }
+
+    @Test func changeThatUnblocksAShutdownIsAnsweredBeforeTheDaemonExits() throws {
+        let cluster = try fencedCluster(2)
+        cluster.nodes[1].isDiskFrozen = true
+        let id = cluster.request(1, .changeCIB([.bump], expectedVersion: nil))
+        cluster.shutDown(1)
+        cluster.run(.seconds(10))
+        #expect(cluster.response(1, id) != nil)
+        #expect(cluster.nodes[0].exit == .shutDown)
+    }
+}
