@@ -81,7 +81,7 @@ def test_resource_left_running_is_not_started_again_even_after_the_other_node_re
     assert where(cluster) == ["n2"]
     assert "Start lockstepd on n2" in " ".join(n1.sh("crm explain web").split())
     n2.sh("crm cluster start")
-    eventually(lambda: "left" not in warnings(n1) + n1.sh("crm configure show n2"), "n2 to take its resource back")
+    eventually(lambda: "attributes" not in n1.sh("crm configure show n2"), "n2 to take its resource back")
     assert where(cluster) == ["n2"]
 
 

@@ -40,7 +40,12 @@ struct LeftRunningNote: Equatable {
     }
 
     static func removal(for node: NamedNode, in document: CIBDocument) -> CIBOperation {
-        operation(nil, node, document)
+        // An empty set would show in `crm configure show`. The path leaves the set alone if it has gained an attribute.
+        guard document.nodeEntry(of: node.id)?.child("instance_attributes")?.children.count == 1 else {
+            return operation(nil, node, document)
+        }
+        let set = "/cib/configuration/nodes/node[@id='\(node.id)']/instance_attributes"
+        return .deleteMatching(xpath: "\(set)[count(*)=1][nvpair/@name='\(attribute)']")
     }
 
     private static func operation(_ value: String?, _ node: NamedNode, _ document: CIBDocument) -> CIBOperation {

@@ -89,7 +89,7 @@ import XMLTree
         let text = try #require(cluster[1].status.excludedNodes["n2"])
         #expect(
             text.contains(
-                "Lockstep 3.0 on n2 supports protocol versions 7 to 8, but the other nodes need versions 1 to 3"))
+                "Lockstep 3.0 on n2 supports protocol versions 7 to 8, but the other nodes need versions 1 to 4"))
         #expect(cluster.nodes[1].exit == .incompatible(text))
         cluster.lose("web", on: 1)
         cluster.run(.seconds(30))

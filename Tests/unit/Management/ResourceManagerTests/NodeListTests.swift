@@ -93,7 +93,7 @@ import XMLTree
 
     @Test func offlineNodeBlocksNodeAdditionsButNotItsOwnRemoval() {
         let cluster = pair()
-        cluster.crash(2)
+        cluster.shutDown(2)
         cluster.run(.seconds(5))
         guard case .refused(let failure) = ask(Self.addition, cluster) else {
             Issue.record("it was not refused")
@@ -124,8 +124,10 @@ import XMLTree
     }
 
     @Test(arguments: [WitnessStanding.undecided, .won, .lost, .peerDown, .peerAssumedDown])
-    func offlineNodeCannotBeRemovedUnlessTheWitnessConsidersItDown(standing: WitnessStanding) {
+    func offlineNodeCannotBeRemovedUnlessTheWitnessConsidersItDown(standing: WitnessStanding) throws {
         let cluster = pair()
+        try cluster.disableFencing()
+        cluster.run()
         cluster.loneWitnessStanding = standing
         cluster.crash(2)
         cluster.run(.seconds(5))

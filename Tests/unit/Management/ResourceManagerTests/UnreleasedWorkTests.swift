@@ -100,7 +100,7 @@ extension TestCluster {
         cluster.start(1)
         cluster.run()
         cluster.setOption("maintenance-mode", "false")
-        #expect(!cluster[2].document.root.formatted().contains("lockstep-left-running"))
+        #expect(cluster[2].document.section(.nodes)?.children.allSatisfy(\.children.isEmpty) == true)
         #expect(cluster.operations.count { $0.hasSuffix("web start") } == 1)
         cluster.crash(1)
         cluster.run(.seconds(10))

@@ -230,6 +230,7 @@ final class TestCluster {
             isQuorate: votes >= quorum, ring: RingID(representative: members.first?.node ?? NodeID(1), sequence: ring),
             members: members.map(\.node), votes: votes, expectedVotes: nodes.count, quorum: quorum)
         if votes == 1 { view.witness = loneWitnessStanding }
+        if view.witness == .lost { view.isQuorate = false }
         return view
     }
 
