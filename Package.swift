@@ -228,7 +228,8 @@ let package = Package(
                     resources: ["SchemaCoverage/CIBs", "Samples"]),
                 library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests(
-                    "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
+                    "AgentRunner",
+                    ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "SystemAccess", "XMLTree"]),
                 library(
                     "ResourceWatching",
                     ["Agents", "CLinux", "ClusterTypes", "CSystemd", "EventLoop", "NetworkAddresses", "SystemAccess"]),

@@ -111,7 +111,7 @@ package struct StatusWarnings {
                     + "\(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") powered off, run: \(commands)"
             )
         }
-        if activity.isQuorate { obstacles += unreleasedWorkWarnings(activity, programName: programName) }
+        if activity.isQuorate { obstacles += unreleasedWorkWarnings(nodes, activity, programName: programName) }
         if activity.lacksDeviceVotes {
             obstacles.append(
                 "The quorum device is not voting for \(list(activity.members, last: "and")), so "

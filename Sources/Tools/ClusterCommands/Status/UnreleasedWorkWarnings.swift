@@ -1,16 +1,19 @@
 internal import APIMessages
 internal import ClusterTypes
 internal import Fencing
+internal import Scheduler
 
 /// Returns a warning for each absent node whose work cannot be taken over, with the proof that is missing. Nodes whose
 /// fencing is under way or has failed are left to the lines about fencing.
-func unreleasedWorkWarnings(_ activity: NodeStatus, programName: String) -> [String] {
+func unreleasedWorkWarnings(_ nodes: [NodeCondition], _ activity: NodeStatus, programName: String) -> [String] {
     activity.unreleasedWork.compactMap { work in
         let consequence: String
         switch work.kind {
         case .notFenced:
-            // The cluster is about to fence the node, unless it is idle.
-            guard activity.activity == .idle, !activity.fencing.contains(where: { $0.target == work.node }) else {
+            // The cluster is about to fence the node, unless it is idle. With startup-fencing=false, it does not wait.
+            guard activity.activity == .idle, nodes.contains(where: { $0.name == work.node && $0.isUnclean }),
+                !activity.fencing.contains(where: { $0.target == work.node })
+            else {
                 return nil
             }
             consequence = "No other node takes over its resources or locks until it has been fenced"

@@ -5,6 +5,7 @@ import ClusterTypes
 import EventLoop
 import Glibc
 import Synchronization
+import SystemAccess
 import Testing
 
 /// Runs one agent invocation on a private event loop and returns its outcome.
@@ -219,5 +220,61 @@ private func ends(_ process: Int32) -> Bool {
         runner.killAll()
         #expect(runner.runningCount == 0)
         loop.runOnce(waitingAtMost: .zero)
+    }
+}
+
+@Suite struct ActionJournalTests {
+    /// Starts an action, and returns the process that it has left in the background. The journal is in `directory`.
+    private func run(_ launcher: String, in directory: String, isInterrupted: Bool) throws -> Int32 {
+        let (loop, file) = (try EventLoop(), directory + "/process")
+        try Directory.create(directory + "/journal", mode: 0o700)
+        let runner = AgentRunner<Int>(loop: loop, journal: ActionJournal(directory: directory + "/journal", boot: 1)) {
+            _, _ in
+        }
+        var invocation = shell(
+            "\(launcher) /bin/sh -c 'echo $$ >\(file); exec /bin/sleep 60' & \(isInterrupted ? "wait" : "")")
+        invocation.resourceAction = .init(resource: "db:0", operation: "start")
+        runner.run(1, invocation)
+        var process: Int32?
+        for _ in 0..<3000 where process == nil || !isInterrupted && runner.runningCount > 0 {
+            loop.runOnce(waitingAtMost: .milliseconds(10))
+            process = (try? File.readText(file)).flatMap { Int32($0.dropLast()) }
+        }
+        // This is all that the death of the daemon does.
+        for agent in runner.processIDs { kill(agent, SIGKILL) }
+        return try #require(process)
+    }
+
+    private func withDirectory(_ body: (String) throws -> Void) throws {
+        var template = Array("/tmp/lockstep-journal.XXXXXX".utf8CString)
+        let directory = String(cString: try #require(mkdtemp(&template)))
+        defer {
+            unlink(directory + "/process")
+            rmdir(directory + "/journal")
+            rmdir(directory)
+        }
+        try body(directory)
+    }
+
+    @Test(arguments: ["", "setsid", "env -i"]) func nextDaemonKillsWhatAnInterruptedActionHasStarted(launcher: String)
+        throws
+    {
+        try withDirectory { directory in
+            let process = try run(launcher, in: directory, isInterrupted: true)
+            let journal = ActionJournal(directory: directory + "/journal", boot: 1)
+            #expect(journal.endInterruptedActions() == [InterruptedAction(.init(resource: "db:0", operation: "start"))])
+            #expect(!lives(process))
+            #expect(journal.endInterruptedActions().isEmpty)
+        }
+    }
+
+    @Test(arguments: [(false, 1), (true, 2)] as [(Bool, UInt64)])
+    func finishedActionsAndThoseOfAnotherBootAreLeftAlone(isInterrupted: Bool, boot: UInt64) throws {
+        try withDirectory { directory in
+            let process = try run("", in: directory, isInterrupted: isInterrupted)
+            #expect(ActionJournal(directory: directory + "/journal", boot: boot).endInterruptedActions().isEmpty)
+            #expect(lives(process))
+            kill(process, SIGKILL)
+        }
     }
 }

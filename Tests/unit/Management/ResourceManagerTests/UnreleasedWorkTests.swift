@@ -168,6 +168,22 @@ extension TestCluster {
         #expect(cluster[2].fencingState?.down == [NodeID(1)])
     }
 
+    @Test func storageFencingReleasesResourcesButNotLocks() throws {
+        let cluster = try fencedCluster(3)
+        let provides = XMLElement("nvpair", ["id": "p", "name": "provides", "value": "unfencing"])
+        let device = XMLElement(
+            "primitive", ["id": "fence"], children: [XMLElement("meta_attributes", ["id": "m"], children: [provides])])
+        cluster.change([.modify(device, in: .section(.resources), allowsCreation: true)])
+        cluster.give(2, .applicationsConnected)
+        cluster.crash(1)
+        cluster.run()
+        #expect(cluster.nodes.dropFirst().contains { $0.active == ["web"] })
+        #expect(cluster[2].fencingState?.down == [])
+        #expect(cluster[2].status.unreleasedWork == [.init(node: "n1", kind: .lockHolders)])
+        cluster.refusal(of: .confirmFenced(node: "n1"))
+        #expect(cluster[2].fencingState?.down == [NodeID(1)])
+    }
+
     @Test func witnessLoserNeitherFencesNorKeepsResourcesWhenQuorumIsIgnored() throws {
         let cluster = try fencedCluster(2)
         cluster.setOption("no-quorum-policy", "ignore")
