@@ -79,6 +79,7 @@ let package = Package(
                 library("ClusterTypes"),
                 tests("ClusterTypes"),
                 library("Invariants"),
+                tests("Invariants"),
                 library("Replication", ["ClusterTypes", "Invariants", deque]),
                 tests("Replication", ["ClusterTypes"]),
                 library("JSONText", ["CJansson", "ClusterTypes"]),
@@ -233,6 +234,10 @@ let package = Package(
                     "ResourceWatching",
                     ["Agents", "CLinux", "ClusterTypes", "CSystemd", "EventLoop", "NetworkAddresses", "SystemAccess"]),
                 tests("ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
+                library(
+                    "AddressOwnership",
+                    ["Agents", "CLinux", "EventLoop", "Invariants", "NetworkAddresses", "SystemAccess"]),
+                tests("AddressOwnership", ["Agents"]),
                 library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 library("ClientRights", ["Accounts", "APIMessages", "CIB", "ResourceManager"]),
@@ -310,7 +315,8 @@ let package = Package(
                 library(
                     "NodeRuntime",
                     [
-                        "Accounts", "AgentRunner", "Agents", "AISCheckpoints", "AISComponents", "AISEvents", "AISIPC",
+                        "Accounts", "AddressOwnership", "AgentRunner", "Agents", "AISCheckpoints", "AISComponents",
+                        "AISEvents", "AISIPC",
                         "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISRoutes", "AISTypes", "APIMessages",
                         "BZip2", "CIB", "ClientRights", "CLinux", "ClusterConfiguration", "ClusterStore",
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
@@ -324,7 +330,8 @@ let package = Package(
                 tests(
                     "NodeRuntime",
                     [
-                        "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes", "EventLoop",
+                        "AddressOwnership", "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes",
+                        "EventLoop",
                         "LocalIPC", "Messaging", "ResourceManager", "SystemAccess", "Totem", "TransitionGraph",
                         "XMLTree",
                     ]),

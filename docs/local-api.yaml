@@ -577,6 +577,15 @@ components:
         disk_failures: { $ref: "#/components/schemas/DiskFailures" }
         unreadable: { type: array, items: { type: string }, description: The nodes that are using a different cluster key }
         disabled_at_boot: { type: array, items: { type: string }, description: The members on which systemd does not start the daemon at boot }
+        defects:
+          type: object
+          description: The members that have crashed or violated an invariant, by node name
+          additionalProperties:
+            type: object
+            properties:
+              invariant_violations: { type: integer, description: The number of violations since the daemon started }
+              daemon_crash_time: { type: integer, description: "When the daemon last crashed, in seconds since 1970" }
+              scheduler_crash_time: { type: integer, description: "When the scheduler last crashed, in seconds since 1970" }
         pacemaker_nodes:
           type: array
           items: { type: string }

@@ -183,3 +183,8 @@ class TapNetwork(Network):
 def both_ways(some, others):
     """Returns all (sender, receiver) pairs between two groups of nodes."""
     return [pair for one, other in itertools.product(some, others) for pair in ((one, other), (other, one))]
+
+
+def add_inner_namespace(host, name):
+    """Creates a named network namespace inside a lab's host. It disappears when the host is powered off."""
+    host.sh(f"ip netns add {name}")

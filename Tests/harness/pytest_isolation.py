@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import signal
+import subprocess
 import tempfile
 import time
 from pathlib import Path
@@ -57,6 +58,7 @@ def pytest_runtest_protocol(item):
     shutil.rmtree(item.log_directory, ignore_errors=True)
     item.log_directory.mkdir()
     reports = _run_isolated(item) if os.geteuid() == 0 else runtestprotocol(item, log=False)
+    _fail_if_invariant_was_violated(item, reports)
     for report in reports:
         if report.failed:
             if lines := read_file(item.log_directory / "output.log").splitlines():
@@ -72,6 +74,17 @@ def pytest_runtest_protocol(item):
 def pytest_runtest_setup(item):
     if os.geteuid() != 0 and not item.get_closest_marker("offline"):
         pytest.skip("network namespaces require root")
+
+
+def _fail_if_invariant_was_violated(item, reports):
+    """A daemon only logs a violation, so this searches every log and journal that the test has left."""
+    words = ["grep", "--recursive", "--text", "--only-matching", "--include=*.log", "--include=*.journal", "invariant violated at [[:print:]]*"]
+    found = subprocess.run([*words, item.log_directory], capture_output=True, text=True, errors="replace", env=os.environ | {"LC_ALL": "C"}).stdout
+    if found:
+        report = next((report for report in reports if report.when == "call"), reports[0])
+        if not report.failed:
+            report.outcome, report.longrepr = "failed", "A daemon has violated an invariant."
+        report.sections.append(("invariant violations", "\n".join(found.splitlines()[:20])))
 
 
 def _run_isolated(item):

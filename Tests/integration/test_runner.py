@@ -15,6 +15,7 @@ FAILURES = {
     "test_skipped_module.py": ("import pytest\npytest.importorskip('nothing')", "CI must not skip a test"),
     "test_empty.py": ("def check(): pass", "contains no test"),
     "test_crashing.py": ("import os\ndef test():\n    print('last words', flush=True)\n    os._exit(0)", "last words"),
+    "violating.sh": ("echo 'error: invariant' 'violated at A.swift:1: two owners' >/tmp/daemon.log", "A.swift:1: two owners"),
     "unknown.sh": (None, "there is no test"),
 }
 

@@ -1,5 +1,6 @@
 internal import AISTypes
 internal import ClusterTypes
+internal import Invariants
 internal import JSONText
 
 /// The locks, handles and watchers of one name. Only `grantWaiters` adds a holder, so it alone ensures mutual exclusion.
@@ -63,6 +64,9 @@ struct LockResource: Sendable {
                 remaining.append(request)
                 continue
             }
+            invariant(
+                holders.isEmpty || request.mode == .shared && holders.last?.mode == .shared,
+                "a lock is granted despite a conflicting one")
             request.token = context.token
             holders.append(request)
             context.reply(to: request.caller, LockResult(status: .granted, token: request.token).write)

@@ -56,6 +56,7 @@ private final class ThreadStart {
 
     func run() {
         lockstep_name_thread(name)
+        lockstep_report_crashes_of_thread()
         let owner = setUp(loop)
         loop.run()
         withExtendedLifetime(owner) {}

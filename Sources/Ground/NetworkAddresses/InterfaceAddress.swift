@@ -14,13 +14,22 @@ package struct InterfaceAddress: Sendable, Equatable {
         self.prefixLength = prefixLength
     }
 
+    /// The name of the interface itself. `interface` may be a label of the address, such as `eth0:1`.
+    package var link: String { String(interface.prefix { $0 != ":" }) }
+
     /// Returns the addresses of this host.
     ///
     /// - Parameter reachableOnly: whether to return only addresses that other hosts can reach. That excludes loopback
     ///   and link-local addresses, and interfaces that are down.
     package static func ofLocalHost(reachableOnly: Bool = false) -> [InterfaceAddress] {
+        (try? read(reachableOnly: reachableOnly)) ?? []
+    }
+
+    /// Like `ofLocalHost`, but throws if the kernel cannot be asked. The addresses of one interface are in the kernel's
+    /// order.
+    package static func read(reachableOnly: Bool = false) throws(AddressFailure) -> [InterfaceAddress] {
         var result: [InterfaceAddress] = []
-        forEachEntry { entry in
+        try forEachEntry { entry in
             guard let address = entry.ifa_addr, let text = text(of: address) else { return }
             let flags = UInt32(entry.ifa_flags)
             let (isUp, isLoopback) = (flags & 1 != 0, flags & 8 != 0)
@@ -36,14 +45,14 @@ package struct InterfaceAddress: Sendable, Equatable {
     /// Returns, for each network interface of this host, whether it is up and has a carrier.
     package static func carrierStates() -> [String: Bool] {
         var states: [String: Bool] = [:]
-        forEachEntry { states[String(cString: $0.ifa_name)] = $0.ifa_flags & 0x40 != 0 }  // IFF_RUNNING
+        try? forEachEntry { states[String(cString: $0.ifa_name)] = $0.ifa_flags & 0x40 != 0 }  // IFF_RUNNING
         return states
     }
 
     /// Returns the MAC address of a network interface, as in `52:54:00:12:34:56`, or `nil` if it has none.
     package static func hardwareAddress(of interface: String) -> String? {
         var result: String?
-        forEachEntry { entry in
+        try? forEachEntry { entry in
             guard let address = entry.ifa_addr, Int32(address.pointee.sa_family) == AF_PACKET,
                 String(cString: entry.ifa_name) == interface
             else { return }
@@ -56,9 +65,11 @@ package struct InterfaceAddress: Sendable, Equatable {
         return result
     }
 
-    private static func forEachEntry(_ body: (ifaddrs) -> Void) {
+    private static func forEachEntry(_ body: (ifaddrs) -> Void) throws(AddressFailure) {
         var list: UnsafeMutablePointer<ifaddrs>?
-        guard getifaddrs(&list) == 0 else { return }
+        guard getifaddrs(&list) == 0 else {
+            throw AddressFailure(description: "getifaddrs: \(String(cString: strerror(errno)))")
+        }
         defer { freeifaddrs(list) }
         var next = list
         while let entry = next?.pointee {

@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import Invariants
 
 /// Carries the messages of one replicated service over a process group. The members that currently replicate with each
 /// other form a view (``GroupView``); each membership change starts a new view.
@@ -81,6 +82,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
 
     private mutating func flush() -> [Effect] {
         guard let version else { return [] }
+        invariant(view != nil, "messages are sent outside a view")
         let (fragments, failures) = outbox.flush(version: version, settings: settings)
         // Failures come last: the caller may react by sending, and that must not overtake these fragments.
         return fragments.flatMap { multicast(.fragment($0)) } + failures.map { .undelivered($0, $1) }
@@ -109,6 +111,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     }
 
     private mutating func install(_ next: GroupView?, at now: Instant) -> [Effect] {
+        invariant(next?.members.contains(member) != false, "this member installs a view that it is not in")
+        invariant(next == nil || next?.id != view?.id, "two consecutive views have the same ID")
         view = next
         version = nil
         hasRejected = false

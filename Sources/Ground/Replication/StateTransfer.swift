@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import Invariants
 
 /// Brings the replicas of a service to the same state after each membership change.
 ///
@@ -48,16 +49,26 @@ package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
     /// example, if the summaries were not detailed enough to decide which replica to keep.
     package mutating func discardSummaries() { summaries = MemberReports(from: view?.members ?? []) }
 
-    package mutating func awaitState(from member: GroupMember) { phase = .receiving(from: member) }
+    package mutating func awaitState(from member: GroupMember) {
+        invariant(phase == .comparing, "a state transfer begins in the phase \(phase)")
+        invariant(summaries[member] != nil, "\(member) must send its state, but has sent no summary")
+        phase = .receiving(from: member)
+    }
 
     /// Buffers an update that was delivered before the replicas are equal. `finish()` returns it.
-    package mutating func hold(_ update: Update, from sender: GroupMember) { held.append((sender, update)) }
+    package mutating func hold(_ update: Update, from sender: GroupMember) {
+        invariant(phase != .outside && phase != .synchronized, "an update is held back in the phase \(phase)")
+        held.append((sender, update))
+    }
 
     /// Ends the transfer once the replicas are equal.
     ///
     /// - Returns: the buffered updates, which the caller must now apply in this order.
     package mutating func finish() -> [Held] {
         defer { held = [] }
+        invariant(phase != .outside && phase != .synchronized, "a state transfer ends in the phase \(phase)")
+        invariant(
+            summaries.all.count == view?.members.count, "the replicas count as equal before all members have reported")
         phase = .synchronized
         return held
     }

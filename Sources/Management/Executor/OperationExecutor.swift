@@ -322,7 +322,7 @@ extension OperationExecutor {
         return watch
     }
 
-    /// Traps if the internal state is inconsistent.
+    /// Checks that the internal state is consistent. This visits every resource, so only tests call it.
     package func checkInvariants() {
         for (resource, queue) in resources {
             let running = queue.operations.filter { $0.running != nil }

@@ -1,4 +1,5 @@
 internal import Agents
+internal import Invariants
 internal import XMLTree
 
 /// Builds the agent invocation for an operation, for each resource standard.
@@ -17,7 +18,8 @@ struct OperationInvocation {
         case .lsb: return lsb(request)
         case .systemd: return systemd(request)
         case .service, .stonith:
-            preconditionFailure("service and stonith resources must not reach this point: \(request.agent)")
+            invariant(false, "\(request.agent) is run as a program")
+            return .failure(unknown(request))
         }
     }
 

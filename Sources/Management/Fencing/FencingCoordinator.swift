@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import Invariants
 
 /// Tracks all pending fencing operations. Every member has an identical copy, and one member coordinates each
 /// operation.
@@ -96,6 +97,10 @@ struct FencingCoordinator: Sendable {
             }
             operations[index].failIfQuorumLost(isQuorate)
             let hasMoved = operations[index].openStep?.id != step
+            invariant(
+                !hasSuccessor || context.members.isEmpty
+                    || context.incarnation(of: operations[index].coordinator) != nil,
+                "no member coordinates the fencing of \(operation.request.target)")
             if hasMoved, let step { effects.append(.cancel(.answer(step))) }
             if hasSuccessor || hasMoved { effects += nextEffects(operations[index], context) }
         }

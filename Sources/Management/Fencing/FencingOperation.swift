@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import Invariants
 
 /// The fencing of one node while it is in progress: which topology level and device are being tried, and by which node.
 /// Equivalent requests share one operation.
@@ -59,6 +60,9 @@ package struct FencingOperation: Sendable, Equatable {
             : FencingTopologyPlan(
                 context.configuration, target: request.target, action: request.action, candidates: candidates)
         stage = .ended(knownResult ?? .noDevice)
+        invariant(
+            coordinator != request.target || context.members.allSatisfy { $0.name == coordinator },
+            "\(coordinator) coordinates its own fencing")
         if knownResult == nil { beginCall(context) }
     }
 
@@ -161,6 +165,7 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Ends the operation successfully, because the target's watchdog has reset it.
     mutating func targetWasReset() {
+        invariant(request.action != .on, "a reset counts as unfencing \(request.target)")
         (stage, lastExecutor, usedDevices, wasTried) = (
             .ended(.succeeded), coordinator, [FencingConfiguration.watchdog], true
         )
@@ -237,6 +242,7 @@ package struct FencingOperation: Sendable, Equatable {
         if call < plan.ways[way].count {
             beginCall(context)
         } else {
+            invariant(hasDeviceSucceeded, "fencing of \(request.target) succeeded although no device did")
             stage = .ended(.succeeded)
         }
     }
@@ -256,6 +262,9 @@ package struct FencingOperation: Sendable, Equatable {
                 ? context.configuration.watchdogResetWait ?? request.timeout
                 : context.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,
             delay: isFirst ? request.delay : nil)
+        invariant(
+            step.device != FencingConfiguration.watchdog || executors.first != request.target,
+            "\(request.target) waits for its own watchdog")
         if !usedDevices.contains(planned.device) { usedDevices.append(planned.device) }
         stage = .calling(step, executor: executors.removeFirst(), isDelivered: false)
     }

@@ -31,6 +31,7 @@ extension ResourceManagerNode {
         status.lacksDeviceVotes = quorum.view.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
         status.diskFailures = diskFailures
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
+        status.defects = health.defects(in: cluster)
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
         status.witness = quorum.view?.witness.map {
@@ -53,6 +54,7 @@ extension ResourceManagerNode {
         status.pendingActions.removeAll { access[$0.node] == .none || hidden.contains($0.operation) }
         status.fencing.removeAll { access[$0.target] == .none }
         status.disabledAtBoot.removeAll { access[$0] == .none }
+        status.defects = status.defects.filter { access[$0.key] != .none }
         status.pauses.removeAll { access[$0.node] == .none }
         status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
         for (node, _) in status.witness?.problems ?? [:] where access[node] == .none {

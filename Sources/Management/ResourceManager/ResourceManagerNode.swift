@@ -139,6 +139,7 @@ package struct ResourceManagerNode: Sendable {
             if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
+        case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
         case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
         case .applicationsConnected: fencing.applicationsConnected()
         case .shutdownRequested: beginShutdown()

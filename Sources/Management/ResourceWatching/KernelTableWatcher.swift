@@ -37,9 +37,7 @@ enum KernelTable {
             let links = InterfaceAddress.carrierStates()
             for (name, hasCarrier) in links { states[name] = hasCarrier ? "up" : "down" }
             for entry in InterfaceAddress.ofLocalHost() {
-                // An address can have a label such as eth0:1 instead of the interface's name.
-                let link = String(entry.interface.prefix { $0 != ":" })
-                states[entry.address, default: ""] += "\(link) \(states[link] ?? "") "
+                states[entry.address, default: ""] += "\(entry.link) \(states[entry.link] ?? "") "
             }
         case .mounts:
             for line in ((try? File.readText(Self.mountInfo)) ?? "").split(separator: "\n") {

@@ -42,6 +42,12 @@ package struct NodeDirectory: Sendable, Equatable {
     package var schedulerInputs: String { state + "/pengine" }
     /// The directory for the results of agent operations, which the daemon reads back after a restart.
     package var operations: String { state + "/operations" }
+    /// The report of the daemon's latest crash.
+    package var daemonCrashReport: String { state + "/crash-daemon.txt" }
+    /// The report of the latest crash of the scheduler's process.
+    package var schedulerCrashReport: String { state + "/crash-scheduler.txt" }
+    /// The list of the IP addresses that resources have added. Like the addresses, it does not survive a reboot.
+    package var addressRecord: String { run + "/addresses" }
     /// State files of resource agents: `HA_RSCTMP`.
     package var agentState: String { place("run/resource-agents", system: "/run/resource-agents") }
     /// The directory for sockets and other files that do not survive a reboot.

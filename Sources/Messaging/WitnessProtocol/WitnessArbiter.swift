@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import Invariants
 
 /// Decides, for one node of a pair, whether it may continue without its peer.
 ///
@@ -100,6 +101,10 @@ package struct WitnessArbiter: Sendable, Hashable {
     /// - Parameter hasWaited: Whether `WitnessTimeouts.takeover` has passed since this node last saw the token of a
     ///   two-node ring, or since its daemon started if it has seen none.
     package func standing(hasWaited: Bool) -> WitnessStanding {
+        invariant(!hasWon || memory.mayClaim && isEngaged, "this node has won without the right to claim")
+        invariant(
+            !hasHandedOver || !hasWon && !isPeerGone && !memory.mayClaim,
+            "this node may continue alone after handing over")
         if isPeerGone { return .peerDown }
         if hasWon { return hasWaited || hasPeerStopped ? .peerDown : .won }
         return isEngaged && memory.mayClaim && !isRefused ? .undecided : .lost
@@ -112,6 +117,7 @@ package struct WitnessArbiter: Sendable, Hashable {
 
     /// Returns the request to send to the witness now. A `read` is not urgent; any other request is.
     package func nextRequest(_ situation: Situation) -> WitnessRequest {
+        invariant(!isPeerGone || isEngaged, "the peer is gone, but this node does not count as running resources")
         let record: WitnessRecord?
         switch reply {
         case .none: return .read
@@ -121,6 +127,10 @@ package struct WitnessArbiter: Sendable, Hashable {
         func write(owner: NodeID?, stoppedAfterRing: UInt64? = nil) -> WitnessRequest {
             let version = max(memory.version, record?.version ?? 0) &+ 1
             let new = WitnessRecord(version: version, author: author, owner: owner, stoppedAfterRing: stoppedAfterRing)
+            invariant(
+                stoppedAfterRing == nil || (!isEngaged || hasHandedOver) && owner == peer,
+                "this node reports a stop while it may run resources")
+            invariant(owner != nil || situation.isSynchronized && !hasWon, "the record is opened without the peer")
             return .replace(record, with: new)
         }
         let owner = record?.owner

@@ -1,7 +1,9 @@
 internal import ArgumentParser
+internal import CLinux
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
+internal import Invariants
 internal import SystemAccess
 internal import WitnessAccess
 
@@ -117,7 +119,9 @@ struct WitnessCommand: ParsableCommand {
         try state.becomeOwner()
         // There is nothing to save. The first process of a container would ignore these signals without a handler.
         for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
+        lockstep_report_crashes("lockstep-witness \(lockstepVersion)", nil)
         let server = try WitnessServer(state: state, socket: listener.socket)
+        InvariantViolations.continueRunning { server.log($0) }
         server.log("lockstep-witness \(lockstepVersion) is serving \(state.path) on UDP port \(listener.port)")
         defer { extendLifetime(lock) }
         try server.run()

@@ -1,7 +1,9 @@
+internal import CLinux
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
+internal import Invariants
 internal import KronosnetTransport
 internal import SystemAccess
 internal import XMLTree
@@ -22,7 +24,9 @@ package enum Daemon {
                 // The worker is the same executable, so `kill $(pidof lockstepd)` signals it too. It must survive,
                 // because a clean shutdown needs the scheduler.
                 try? EventLoop.blockSignals(Node.signals)
-                return WorkerProgram.run(inputDirectory: options.inputDirectory)
+                lockstep_report_crashes("The scheduler of lockstepd \(lockstepVersion)", options.worker.crashReport)
+                lockstep_log_crashes_to(options.worker.log)
+                return WorkerProgram.run(inputDirectory: options.worker.inputDirectory)
             case .check: try check(options)
             case .run: return try run(options)
             }
@@ -55,6 +59,7 @@ package enum Daemon {
     private static func run(_ options: DaemonOptions) throws(DaemonFailure) -> Int32 {
         // Writing to a client or worker that has exited must fail with EPIPE instead of killing the daemon.
         signal(SIGPIPE, SIG_IGN)
+        lockstep_report_crashes("lockstepd \(lockstepVersion)", NodeDirectory(root: options.root).daemonCrashReport)
         do { try EventLoop.blockSignals(Node.signals) } catch { throw DaemonFailure(.system, error.description) }
         loadLibXML2()
         let settings = try NodeSettings(options)
@@ -67,6 +72,10 @@ package enum Daemon {
         defer { withExtendedLifetime(lock) {} }
         let log = try startLog(settings)
         defer { log.close() }
+        lockstep_log_crashes_to(logSettings(settings).file)
+        InvariantViolations.continueRunning {
+            log.error("\($0). This is a bug in Lockstep. To report it, run: crm report")
+        }
         do {
             try Node(settings, options: options, log: log).run()
             log.notice("lockstepd \(lockstepVersion) has stopped")

@@ -1,3 +1,5 @@
+internal import AddressOwnership
+internal import CLinux
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CorosyncIPC
@@ -116,7 +118,10 @@ extension Node {
         for warning in changed.warnings where !settings.warnings.contains(warning) { log.warning(warning) }
         for refusal in changed.changesNeedingRestart { log.warning(refusal.description) }
         settings = changed
-        log.change(Daemon.logSettings(changed))
+        let logSettings = Daemon.logSettings(changed)
+        log.change(logSettings)
+        lockstep_log_crashes_to(logSettings.file)
+        addresses.protect(changed.linkAddresses)
     }
 
     /// Returns the new settings for the built-in messaging layer, or `nil` if the node runs on Corosync.

@@ -1,6 +1,7 @@
 internal import AISIPC
 internal import AISNode
 internal import APIMessages
+internal import AddressOwnership
 internal import AgentRunner
 internal import Agents
 internal import CIB
@@ -71,6 +72,7 @@ final class Node {
     /// The queue that reads and writes corosync.conf and the cluster key. The main thread must not block on the disk,
     /// because it serves the systemd watchdog and resets a fenced node.
     let configurationDisk: WorkQueue
+    let addresses: AddressGuard
     var messaging: MessagingHandle?
     var manager: Mailbox<ManagerDriver.Message>?
     private(set) var ais: AISThread?
@@ -94,7 +96,9 @@ final class Node {
         do {
             loop = try EventLoop()
             configurationDisk = try WorkQueue(name: "config disk")
+            addresses = try AddressGuard(path: settings.directory.addressRecord) { log.warning($0) }
         } catch { throw DaemonFailure(.system, error.description) }
+        addresses.protect(settings.linkAddresses)
     }
 
     /// Runs the node until it has left the cluster or failed.
@@ -172,22 +176,6 @@ final class Node {
         return messaging
     }
 
-    /// Passes an event of the built-in messaging layer to the threads that it concerns.
-    private static func deliver(
-        _ event: MessagingEvent, ais: Mailbox<AISDriver.Message>, manager: Mailbox<ManagerDriver.Message>?
-    ) {
-        switch event {
-        case .messageDelivered(let message) where message.group == .ais: ais.post(.event(.messaging(event)))
-        case .groupChanged(let change) where change.group == .ais: ais.post(.event(.messaging(event)))
-        case .quorumChanged:
-            manager?.post(.messaging(event))
-            ais.post(.event(.messaging(event)))
-        case .messageDelivered, .groupChanged, .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged,
-            .failureDetection:
-            manager?.post(.messaging(event))
-        }
-    }
-
     /// Starts the resource manager, the CIB store and the local API.
     private func startManagement(
         _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>,
@@ -219,7 +207,7 @@ final class Node {
             AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond))
-        let watcher = try WatcherThread(isSystemNode: settings.directory.root == nil, log: log, manager: manager)
+        let watcher = try WatcherThread(directory: settings.directory, log: log, manager: manager)
         threads.append(watcher.thread)
         try startManager(
             loopWorker, managerSettings,
@@ -269,9 +257,11 @@ final class Node {
         _ loopWorker: sending LoopWorker<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
         _ callbacks: ManagerDriver.Callbacks
     ) throws {
-        let worker = SchedulerWorker.Settings(inputDirectory: settings.directory.schedulerInputs)
+        let files = WorkerFiles(
+            inputDirectory: settings.directory.schedulerInputs, crashReport: settings.directory.schedulerCrashReport,
+            log: Daemon.logSettings(settings).file)
         let driver = ManagerDriver(
-            managerSettings, worker: worker, loop: loopWorker.loop, log: log, callbacks: callbacks)
+            managerSettings, worker: .init(files: files), loop: loopWorker.loop, log: log, callbacks: callbacks)
         loopWorker.setReceiver { driver.receive($0) }
         threads.append(try LoopWorker.start(loopWorker, name: "manager"))
     }
@@ -285,7 +275,8 @@ final class Node {
         let mailbox = loopWorker.mailbox
         let secrets = SecretDirectory(path: settings.directory.secrets)
         let driver = try AgentDriver(
-            secrets: secrets, journal: journal, loop: loopWorker.loop, log: log, callbacks: callbacks)
+            secrets: secrets, journal: journal, addresses: addresses, loop: loopWorker.loop, log: log,
+            callbacks: callbacks)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()
             mailbox.post(.killAll)

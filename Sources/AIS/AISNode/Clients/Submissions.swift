@@ -1,6 +1,7 @@
 import AISTypes
 import ClusterTypes
 import DequeModule
+internal import Invariants
 
 /// This node's log entries, from the arrival of a request until its entry has been applied.
 struct Submissions: Sendable {
@@ -55,6 +56,9 @@ struct Submissions: Sendable {
         sentBytes -= entry.content.size
         bytes -= entry.content.size
         if case .tick = entry.content { hasTick = false }
+        invariant(
+            sentBytes >= 0 && sentBytes <= bytes && (sentBytes == 0 || !sent.isEmpty),
+            "\(sent.count) sent entries count as \(sentBytes) of \(bytes) bytes")
         return true
     }
 

@@ -1,6 +1,7 @@
 import AISTypes
 import ClusterTypes
 import DequeModule
+internal import Invariants
 
 /// A node's copy of the shared history: the applied state, followed by the entries that have not been applied yet.
 ///
@@ -39,7 +40,11 @@ struct ReplicatedLog: Sendable {
     mutating func applyNext(upTo limit: UInt64, localNode: NodeID) -> (entry: LogEntry, context: ServiceContext)? {
         guard let next = tail.first, next.position.index <= limit else { return nil }
         tail.removeFirst()
-        return (next.entry, state.apply(next.entry, localNode: localNode))
+        let context = state.apply(next.entry, localNode: localNode)
+        invariant(
+            state.position == next.position,
+            "entry \(next.position.index) was applied at another position, \(state.position.index)")
+        return (next.entry, context)
     }
 
     /// Replaces everything after `start` with another node's entries. This log must pass through `start`, or its applied

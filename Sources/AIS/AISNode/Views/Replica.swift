@@ -1,5 +1,6 @@
 import AISTypes
 import ClusterTypes
+internal import Invariants
 import Replication
 
 /// Keeps this node's log equal to those of the other members, and applies the entries that all of them have.
@@ -81,6 +82,8 @@ struct Replica: Sendable {
         case .standing(let standing):
             let isFirst = agreement?.configuration == nil
             guard let entry = agreement?.record(standing, from: sender) else { return [] }
+            invariant(
+                log.end.index &+ 1 == configuredIndex || !isFirst, "an entry precedes this view's first configuration")
             append(entry, now: now)
             return isFirst ? [.configured] : []
         case .entry(let entry): if agreement?.configuration != nil { append(entry, now: now) }
@@ -104,6 +107,12 @@ struct Replica: Sendable {
         while outputSize < Self.batchLimit.bytes,
             let (entry, context) = log.applyNext(upTo: limit, localNode: member.node)
         {
+            invariant(
+                log.state.position.token <= reservation.stored,
+                "token \(log.state.position.token) was issued, but only \(reservation.stored) is on disk")
+            invariant(
+                confirmations.common >= configuredIndex,
+                "an entry was applied before all members had this view's configuration")
             for output in context.outputs { outputSize += output.frame.body.count }
             effects.append(.applied(entry, context))
         }
@@ -111,6 +120,7 @@ struct Replica: Sendable {
     }
 
     private mutating func append(_ entry: LogEntry, now: Instant) {
+        invariant(transfer.phase == .synchronized, "an entry is appended before the members have equal logs")
         log.append(entry)
         clock.observe(log.end.time, at: now)
     }
@@ -153,6 +163,7 @@ struct Replica: Sendable {
 
     private mutating func beginAgreement() {
         guard let view = transfer.view, let chosen else { return }
+        invariant(agreement == nil, "the members agree twice in one view")
         _ = transfer.finish()
         agreement = ViewAgreement(view: view, summaries: transfer.summaries.all, chosen: chosen.report.log)
         configuredIndex = log.end.index &+ 1

@@ -1,4 +1,5 @@
 import ClusterTypes
+internal import Invariants
 import Replication
 
 /// Whether the services can be used on this node.
@@ -67,6 +68,10 @@ struct ViewAgreement: Sendable {
     }
 
     private mutating func configure(unreachable: [NodeID]) -> LogEntry? {
+        invariant(
+            standings.count >= view.members.count && standings.values.allSatisfy(\.isQuorate),
+            "the services are configured although not every member has reported quorum")
+        invariant(hasMajority || configuration?.mayGrant != true, "a view lost the right to grant locks")
         if configuration?.unreachable == unreachable, configuration?.mayGrant == hasMajority { return nil }
         epoch.number &+= 1
         let next = Configuration(

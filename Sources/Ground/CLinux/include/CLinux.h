@@ -10,6 +10,7 @@
 #include <sys/types.h>
 #include <sys/un.h>
 
+#include "lockstep_crash.h"
 #include "lockstep_datagrams.h"
 #include "lockstep_shared_memory.h"
 #include "lockstep_spawn.h"
@@ -26,6 +27,13 @@ int lockstep_open_sysfs(void);
 /// Returns a non-blocking socket that receives a message whenever a network interface or IP address changes, or -1 with
 /// errno. See rtnetlink(7).
 int lockstep_open_network_events(void);
+
+/// Removes an IPv4 or IPv6 address, given as text, from the interface with that index. Returns 0 or an error number. See
+/// RTM_DELADDR in rtnetlink(7).
+int lockstep_remove_address(unsigned interface, const char *_Nonnull address, uint8_t prefix_length);
+
+/// Moves the calling thread into a network namespace. Returns 0, or -1 with errno. See setns(2).
+int lockstep_enter_network_namespace(int descriptor);
 
 /// Gets the credentials of a Unix socket's peer. Returns 0, or -1 with errno. See SO_PEERCRED in unix(7).
 int lockstep_peer_credentials(int socket, pid_t *_Nonnull pid, uid_t *_Nonnull uid, gid_t *_Nonnull gid);

@@ -218,7 +218,7 @@ extension SimulatedCluster {
             trace(node, "manager's quorum is \(view.isQuorate) in \(view.members)")
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
-            .filesChanged, .lockHoldersStopped, .applicationsConnected,
+            .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead,
             .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let resource, let reason): trace(node, "\(resource): \(reason)")

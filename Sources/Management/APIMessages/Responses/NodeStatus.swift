@@ -92,6 +92,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var pacemakerNodes: [String] = []
     /// The members on which systemd does not start the daemon at boot.
     package var disabledAtBoot: [String] = []
+    /// The members that have crashed or violated an invariant, by node name.
+    package var defects: [String: NodeDefects] = [:]
     /// The nodes that are reachable but were excluded from the cluster. Maps each node name to the reason and the
     /// remedy.
     package var excludedNodes: [String: String] = [:]

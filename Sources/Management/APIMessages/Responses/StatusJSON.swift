@@ -29,6 +29,7 @@ extension NodeStatus {
             "waits_for_all": .bool(isWaitingForAll), "lacks_device_votes": .bool(lacksDeviceVotes),
             "unreadable": .array(nodesWithOtherKey.map(JSON.string)),
             "disabled_at_boot": .array(disabledAtBoot.map(JSON.string)),
+            "defects": .object(defects.sorted { $0.key < $1.key }.map { JSON.Member($0.key, $0.value.json) }),
             "pacemaker_nodes": .array(pacemakerNodes.map(JSON.string)),
             "excluded": .object(
                 excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
@@ -90,6 +91,9 @@ extension NodeStatus {
         diskFailures = DiskFailure.all(in: json)
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }
+        }
+        if case .object(let nodes) = json["defects"] {
+            for node in nodes { defects[node.name] = NodeDefects(node.value) }
         }
         if case .object(let nodes) = json["excluded"] {
             for node in nodes { excludedNodes[node.name] = node.value.string }

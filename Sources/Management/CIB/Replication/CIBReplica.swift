@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import Invariants
 package import Replication
 
 /// One node's copy of the CIB, kept identical to the other members' copies by totally ordered multicast.
@@ -209,6 +210,7 @@ extension CIBReplica {
         let reported = transfer.summaries.all.map { ($0.member, $0.report) }
         guard let best = ReplicaRank.best(of: reported, previouslySynced: previouslySynced) else { return }
         holders = reported.filter { $0.1.isSameDocument(as: best.1) }.map(\.0)
+        invariant(holders.contains(best.0), "\(best.0) does not hold the CIB that it won with")
         isNew = reported.allSatisfy { $0.1.lineage == .none }
         intactDiskCount = reported.count { isNew || $0.1.lineage.isRemembered }
         if holders.count == reported.count {
@@ -253,6 +255,7 @@ extension CIBReplica {
 
     private mutating func synchronize(_ effects: inout [Effect]) {
         let held = transfer.finish()
+        invariant(members.contains(member), "this replica is synchronized with a group that it is not in")
         diskWrites.synchronized(members: members)
         nextLineage = diskWrites.lineage.reserved < .max ? diskWrites.lineage.reserved + 1 : .max
         advanceLineage()
@@ -307,6 +310,7 @@ extension CIBReplica {
         guard isSynchronized, diskWrites.hasWaitingRequests else { return }
         let disksWork = diskFailures.isEmpty
         guard !isPrimary || isDurable || !disksWork else { return }
+        invariant(!promises || !disksWork || isDurable, "durability is promised before the lineage is on all disks")
         for (request, summary) in diskWrites.takeStored() {
             effects.append(.acknowledge(request, .done(summary, isDurable: promises && disksWork)))
         }
@@ -346,6 +350,7 @@ extension CIBReplica {
     private mutating func apply(
         _ change: CIBChange, _ request: CIBRequestID, from sender: GroupMember, _ effects: inout [Effect]
     ) {
+        invariant(isSynchronized, "a change is applied before the members have equal CIBs")
         let isOwn = sender == member
         do {
             let summary = try document.apply(change)

@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import Invariants
 
 /// Tracks which configuration changes each member has written to disk, and which requests are waiting for those writes.
 ///
@@ -59,14 +60,29 @@ struct DiskWriteTracker: Sendable {
 extension DiskWriteTracker {
     var lineage: CIBLineage { present.lineage }
 
-    mutating func setLineage(_ lineage: CIBLineage) { present.lineage = lineage }
+    mutating func setLineage(_ lineage: CIBLineage) {
+        invariant(
+            lineage.reserved >= present.lineage.reserved,
+            "lineage \(lineage) forgets a reservation of \(present.lineage)")
+        present.lineage = lineage
+    }
 
     /// Reserves `number` as the CIB's next generation number (see `CIBLineage`). The caller must choose a number that
     /// is higher than every member's reserved number.
-    mutating func reserve(_ number: UInt64) { present.lineage.reserve(number) }
+    mutating func reserve(_ number: UInt64) {
+        invariant(
+            number > present.lineage.reserved || number == .max,
+            "lineage \(number) is reserved after \(present.lineage)")
+        present.lineage.reserve(number)
+    }
 
     /// Makes the reserved generation number the current one for this node's CIB (see `CIBLineage`).
-    mutating func adoptReservedLineage() { present.lineage.number = present.lineage.reserved }
+    mutating func adoptReservedLineage() {
+        invariant(
+            !members.isEmpty && isReservationOnAllDisks,
+            "lineage \(present.lineage) is adopted before all members have reserved it")
+        present.lineage.number = present.lineage.reserved
+    }
 
     mutating func configurationChanged() { present.generation += 1 }
 
@@ -75,6 +91,9 @@ extension DiskWriteTracker {
     /// Holds back the reply to the local request that made the latest configuration change, until all members have
     /// written that change to disk.
     mutating func await(_ request: CIBRequestID, _ summary: CIBChangeSummary) {
+        invariant(
+            present.generation - base > pending.last?.index ?? 0,
+            "a request waits for the same disk write as an earlier change")
         pending.append((request, summary, present.generation - base))
     }
 
@@ -119,6 +138,7 @@ extension DiskWriteTracker {
     /// Removes and returns, in order, the requests that no longer wait for a disk: every member has either written the
     /// change or reported that it cannot.
     mutating func takeStored() -> [(CIBRequestID, CIBChangeSummary)] {
+        invariant(!members.isEmpty, "changes are acknowledged without any member's disk")
         var everywhere = UInt64.max
         for member in members {
             guard let index = [member.index, member.failure?.index].compactMap(\.self).max() else { return [] }
@@ -164,6 +184,9 @@ extension DiskWriteTracker {
     /// or the disk is up to date.
     mutating func nextStore() -> (id: CIBStoreID, needsDocument: Bool)? {
         guard underway == nil, stored != present, failed != present else { return nil }
+        invariant(
+            stored.generation <= present.generation,
+            "the disk has change \(stored.generation), but memory only \(present.generation)")
         let id = CIBStoreID(rawValue: nextID)
         nextID += 1
         underway = (id, present)
@@ -178,6 +201,9 @@ extension DiskWriteTracker {
     mutating func storeEnded(_ id: CIBStoreID, failure reason: String?) -> Bool {
         guard let write = underway, write.id == id else { return false }
         underway = nil
+        invariant(
+            write.progress.generation >= stored.generation,
+            "change \(write.progress.generation) was written over change \(stored.generation)")
         let isNews = reason != failure?.reason
         if reason == nil { stored = write.progress } else { failed = write.progress }
         failure = reason.map { Failure(generation: write.progress.generation, reason: $0) }

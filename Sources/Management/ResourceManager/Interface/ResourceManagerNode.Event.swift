@@ -48,6 +48,8 @@ extension ResourceManagerNode {
         case loadMeasured(Double)
         /// Whether systemd starts the daemon at boot. It is reported every few seconds, and never without systemd.
         case bootSettingRead(isEnabled: Bool)
+        /// The crashes and invariant violations of this node so far. It is repeated every few seconds.
+        case defectsRead(NodeDefects)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then
         /// `.exit(.shutDown)` follows.
         case shutdownRequested

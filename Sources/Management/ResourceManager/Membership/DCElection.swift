@@ -1,5 +1,6 @@
 import ClusterTypes
 import Fencing
+internal import Invariants
 import Replication
 import XMLTree
 
@@ -104,6 +105,10 @@ struct DCElection: Sendable {
             }
             present.append(Member(node: member.node, incarnation: hello.incarnation))
         }
+        invariant(present.contains { $0.node == own.node }, "this node is missing from its own membership")
+        invariant(
+            zip(present, present.dropFirst()).allSatisfy { $0.node < $1.node },
+            "the members are not distinct and sorted: \(present.map(\.node))")
         let former = members
         let establishment = Establishment(
             members: present,
@@ -132,12 +137,14 @@ struct DCElection: Sendable {
     ///   members have adopted.
     @discardableResult
     mutating func chooseDC(among holders: [GroupMember]) -> NodeID {
+        invariant(isEstablished, "the DC is chosen before every member has reported")
         let informed = hellos.filter { holders.contains($0.member) }
         let eligible = informed.isEmpty ? hellos : informed
         let previous = eligible.filter(\.hello.isController)
         let candidates = previous.isEmpty ? eligible : previous
         let chosen = candidates.min { ($0.hello.joined, $0.member) < ($1.hello.joined, $1.member) }
         let node = chosen?.member.node ?? own.node
+        invariant(members.contains { $0.node == node }, "the DC, node \(node), is not a member")
         controller = node
         return node
     }

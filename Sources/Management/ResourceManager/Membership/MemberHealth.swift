@@ -1,6 +1,7 @@
+internal import APIMessages
 import ClusterTypes
 
-/// The load, clock and boot setting of each member, and the nodes whose packets cannot be authenticated.
+/// The load, clock, boot setting and defects of each member, and the nodes whose packets cannot be authenticated.
 struct MemberHealth: Sendable {
     private(set) var loads = NodeLoads()
     private var clocks = MemberClocks()
@@ -8,11 +9,14 @@ struct MemberHealth: Sendable {
     /// key.
     private var unreadable: [NodeID: Instant] = [:]
     private(set) var disabledAtBoot: Set<NodeID> = []
+    private var ownDefects = NodeDefects()
+    private var reportedDefects: [NodeID: NodeDefects] = [:]
 
     mutating func groupChanged() {
         loads.groupChanged()
         clocks.groupChanged()
         disabledAtBoot = []
+        reportedDefects = [:]
     }
 
     mutating func setProcessors(_ count: Int, of node: String) { loads.processors[node] = count }
@@ -31,6 +35,21 @@ struct MemberHealth: Sendable {
     func bootSettingRead(_ isEnabled: Bool, in cluster: ClusterView) -> [ComponentEffect] {
         let isKnown = isEnabled != disabledAtBoot.contains(cluster.settings.node)
         return !isKnown && cluster.isSettled && cluster.protocolVersion >= 3 ? [.send(.enabledAtBoot(isEnabled))] : []
+    }
+
+    mutating func setDefects(_ defects: NodeDefects, of node: NodeID) { reportedDefects[node] = defects }
+
+    /// Reports this node's defects unless the members already know them.
+    mutating func defectsRead(_ defects: NodeDefects, in cluster: ClusterView) -> [ComponentEffect] {
+        ownDefects = defects
+        let isKnown = defects == reportedDefects[cluster.settings.node, default: NodeDefects()]
+        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 4 ? [.send(.defects(defects))] : []
+    }
+
+    /// Returns the defects of the members that have any, by node name.
+    func defects(in cluster: ClusterView) -> [String: NodeDefects] {
+        let all = reportedDefects.merging([cluster.settings.node: ownDefects]) { $1 }
+        return Dictionary(all.filter { $0.value != NodeDefects() }.map { (cluster.name(of: $0.key), $0.value) }) { $1 }
     }
 
     mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }

@@ -50,7 +50,9 @@ extension ManagerMessage {
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
-        case .activity, .execute, .shutDown, .departing, .load, .clock, .paused, .witnessProblem, .enabledAtBoot: .view
+        case .activity, .execute, .shutDown, .departing, .load, .clock, .paused, .witnessProblem, .enabledAtBoot,
+            .defects:
+            .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
             .changedFiles, .deviceCheckRequested, .deviceChecked:

@@ -1,3 +1,4 @@
+internal import APIMessages
 import Agents
 import CIB
 import ClusterTypes
@@ -56,6 +57,14 @@ extension ManagerMessage {
             return .paused(NodePause(node, isStall ? .stall : .silence, try reader.readDuration()))
         case .witnessProblem: return .witnessProblem(try reader.readOptionalText())
         case .enabledAtBoot: return .enabledAtBoot(try reader.readFlag())
+        case .defects:
+            let (count, daemon, scheduler) = (
+                try reader.read(UInt32.self), try reader.read(Int64.self), try reader.read(Int64.self)
+            )
+            return .defects(
+                NodeDefects(
+                    invariantViolations: Int(count), daemonCrashTime: daemon > 0 ? daemon : nil,
+                    schedulerCrashTime: scheduler > 0 ? scheduler : nil))
         case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)

@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import Agents
 import CIB
 import ClusterTypes
@@ -53,6 +54,10 @@ extension ManagerMessage {
         case .enabledAtBoot(let isEnabled):
             writer.write(Kind.enabledAtBoot.rawValue)
             writer.write(isEnabled)
+        case .defects(let defects):
+            writer.write(Kind.defects.rawValue)
+            writer.write(UInt32(clamping: defects.invariantViolations))
+            for time in [defects.daemonCrashTime, defects.schedulerCrashTime] { writer.write(time ?? 0) }
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -114,7 +119,7 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
-        case paused, witnessProblem, enabledAtBoot, departing
+        case paused, witnessProblem, enabledAtBoot, departing, defects
     }
 }
 

@@ -34,6 +34,8 @@ enum ManagerMessage: Sendable, Equatable {
     case witnessProblem(String?)
     /// Whether the sender's daemon is enabled at boot, which is assumed in each new view. Since protocol version 3.
     case enabledAtBoot(Bool)
+    /// The sender's crashes and invariant violations. Each new view assumes none. Since protocol version 4.
+    case defects(NodeDefects)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
     /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is

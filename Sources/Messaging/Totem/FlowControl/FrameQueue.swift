@@ -1,4 +1,5 @@
 internal import DequeModule
+internal import Invariants
 
 /// The packets that are waiting for the token, oldest first.
 struct FrameQueue: Sendable, Equatable {
@@ -17,6 +18,9 @@ struct FrameQueue: Sendable, Equatable {
     mutating func popFirst() -> [UInt8]? {
         guard let packet = packets.popFirst() else { return nil }
         byteCount -= packet.count
+        invariant(
+            packets.isEmpty ? byteCount == 0 : byteCount >= 0,
+            "\(packets.count) queued frames count as \(byteCount) bytes")
         return packet
     }
 }

@@ -31,6 +31,9 @@ package struct NodeSet: Sendable, Equatable, CustomStringConvertible {
         return index < nodes.count && nodes[index] == node ? index : nil
     }
 
+    /// Returns the member that receives the token after `node`.
+    func successor(of node: NodeID) -> NodeID { nodes.first { node < $0 } ?? first ?? node }
+
     package mutating func insert(_ node: NodeID) {
         let index = position(of: node)
         if index < nodes.count, nodes[index] == node { return }

@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import Invariants
 
 /// The messages of one ring on one node, with the progress of their reception and delivery.
 ///
@@ -29,6 +30,9 @@ struct MessageLog: Sendable, Equatable {
         guard window.insert(packet, at: sequence) else { return false }
         if highestReceived < sequence { highestReceived = sequence }
         while window.contains(allReceivedUpTo.next) { allReceivedUpTo = allReceivedUpTo.next }
+        invariant(
+            allReceivedUpTo <= highestReceived,
+            "all messages up to \(allReceivedUpTo) count as received, but the highest is \(highestReceived)")
         return true
     }
 
@@ -36,6 +40,12 @@ struct MessageLog: Sendable, Equatable {
     /// this node has not delivered yet are kept.
     mutating func release(upTo sequence: SequenceNumber) {
         window.release(upTo: min(sequence, min(highestDelivered, allReceivedUpTo)))
+        invariant(
+            window.base <= highestDelivered,
+            "messages up to \(window.base) were discarded, but only delivered up to \(highestDelivered)")
+        invariant(
+            window.base <= allReceivedUpTo,
+            "the window starts at \(window.base), beyond the gap after \(allReceivedUpTo)")
     }
 
     mutating func countMiss(_ sequence: SequenceNumber) -> Int { window.countMiss(sequence) }
@@ -49,8 +59,11 @@ struct MessageLog: Sendable, Equatable {
         let next = highestDelivered.next
         guard next <= highestReceived, let packet = window.packet(next) else { return nil }
         guard let message = try? RingMessage(packet: packet) else {
-            preconditionFailure("message \(next) was decoded before it was stored")
+            invariant(false, "stored message \(next) cannot be decoded")
+            return nil
         }
+        invariant(message.sequence == next, "message \(message.sequence) was stored as number \(next)")
+        invariant(message.ring == ring, "the log of ring \(ring) has a message of ring \(message.ring)")
         if message.guarantee == .safe, safeUpTo < next { return nil }
         highestDelivered = next
         return (message, packet)

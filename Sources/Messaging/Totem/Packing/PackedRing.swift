@@ -1,4 +1,5 @@
 package import ClusterTypes
+internal import Invariants
 
 /// One node's Totem protocol for messages of up to 1 MiB. It adds packing and fragmentation to `RingProtocol`.
 ///
@@ -195,7 +196,7 @@ package struct PackedRing: Sendable {
                 effects.append(.report(.packetRejected(from: sender, error)))
             }
         case .send, .broadcast, .arm, .cancel, .storeRingSequence, .probe, .detected, .report:
-            preconditionFailure("internal error: a deferred effect is neither a delivery nor a membership change")
+            invariant(false, "a deferred effect is neither a delivery nor a membership change")
         }
         return true
     }

@@ -32,6 +32,7 @@ extension RingProtocol {
     }
 
     private mutating func enterCommit(_ commit: CommitToken, into effects: inout [Effect]) {
+        RingInvariants.checkBeforeCommitting(self, to: commit)
         var commit = commit
         writeEntry(into: &commit)
         enter(.committing(interruptedAt: phase.interruptedAt))
@@ -73,7 +74,7 @@ extension RingProtocol {
         var commit = commit
         commit.node = settings.node
         commit.visit &+= 1
-        let next = successor(in: ringMembers)
+        let next = ringMembers.successor(of: settings.node)
         token.forwarded = commit.packet(to: next)
         token.forwardedTo = next
         sendToNext(token.forwarded, next, into: &effects)

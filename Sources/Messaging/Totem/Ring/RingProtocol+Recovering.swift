@@ -41,16 +41,12 @@ extension RingProtocol {
         while sequence < installed.highestReceived {
             sequence = sequence.next
             guard high < sequence || speaker == settings.node else { continue }
-            guard let packet = installed.window.packet(sequence), !Self.isEncapsulated(packet) else { continue }
+            guard let packet = installed.window.packet(sequence), !RingMessage.isEncapsulated(packet) else { continue }
             var carrier = RingMessage.packet(
                 from: settings.node, encapsulation: .encapsulated, guarantee: .agreed, payloadCapacity: packet.count)
             carrier.append(contentsOf: packet)
             queue.append(carrier)
         }
-    }
-
-    static func isEncapsulated(_ packet: [UInt8]) -> Bool {
-        packet.count > 4 && packet[4] == PacketHeader.Encapsulation.encapsulated.rawValue
     }
 
     /// Creates and sends the first token of a new ring. Only the ring's representative, which is the member with the
@@ -87,6 +83,7 @@ extension RingProtocol {
             if isBehindGap, !transitional.contains(message.sender) { continue }
             deliver(message, packet, into: &effects)
         }
+        RingInvariants.checkBeforeInstalling(self, recovery)
         let regular = RingConfiguration(
             kind: .regular, ring: currentRing, members: ringMembers.nodes, left: [],
             joined: ringMembers.subtracting(transitional).nodes)
@@ -137,7 +134,7 @@ extension RingProtocol {
         var sequence = SequenceNumber(settings.firstSequence)
         while sequence < log.allReceivedUpTo {
             sequence = sequence.next
-            guard let packet = log.window.packet(sequence), Self.isEncapsulated(packet),
+            guard let packet = log.window.packet(sequence), RingMessage.isEncapsulated(packet),
                 let inner = try? RingMessage(packet: packet, at: RingMessage.headerSize),
                 inner.ring == installed.ring, !installed.window.contains(inner.sequence)
             else { continue }

@@ -85,7 +85,7 @@ extension RingProtocol {
     }
 
     func announceSuccessor(into effects: inout [Effect]) {
-        let next = installed.members.count > 1 ? successor(in: installed.members) : nil
+        let next = installed.members.count > 1 ? installed.members.successor(of: settings.node) : nil
         effects.append(.detected(.watching(successor: next, tokenTimeout: settings.timeouts.token)))
     }
 }

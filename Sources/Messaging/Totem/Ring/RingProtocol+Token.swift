@@ -35,6 +35,7 @@ extension RingProtocol {
         allowance -= repeated
         requestMissing(in: &visiting, into: &effects)
         let sent = sendQueued(limit: allowance, numbering: &visiting, into: &effects)
+        RingInvariants.checkBeforeForwarding(self, visiting, sentCount: sent + repeated)
         if sent > 0 { token.isHeld = false }
         budget.account(sent: sent + repeated, in: &visiting)
         visiting.lowerAllReceived(to: log.allReceivedUpTo, by: settings.node)
@@ -170,7 +171,7 @@ extension RingProtocol {
     mutating func forward(_ visiting: Token, keeping: Bool = false, into effects: inout [Effect]) {
         var visiting = visiting
         visiting.node = settings.node
-        let next = successor(in: ringMembers)
+        let next = ringMembers.successor(of: settings.node)
         token.forwarded = visiting.packet(to: next)
         token.forwardedTo = next
         token.forwardedAt = keeping ? nil : now

@@ -152,6 +152,7 @@ package struct RingProtocol: Sendable {
             synchronizationCompleted(ring, into: &effects)
         }
         drainLoopback(into: &effects)
+        RingInvariants.checkAfterEvent(self)
     }
 
     /// Whether the representative is holding the token because the ring is idle. Queuing a frame releases it.
@@ -188,6 +189,7 @@ package struct RingProtocol: Sendable {
     var state: State { phase.state }
 
     mutating func enter(_ next: RingPhase) {
+        RingInvariants.checkTransition(from: state, to: next.state)
         phase = next
         statistics.entered(state)
     }
@@ -204,11 +206,6 @@ package struct RingProtocol: Sendable {
     /// Sends a packet to the next member. A packet to this node itself bypasses the transport.
     mutating func sendToNext(_ packet: [UInt8], _ next: NodeID, into effects: inout [Effect]) {
         if next == settings.node { loopback.append(packet) } else { effects.append(.send(packet, to: next)) }
-    }
-
-    /// Returns the member that receives the token after this node.
-    func successor(in members: NodeSet) -> NodeID {
-        members.nodes.first { settings.node < $0 } ?? members.first ?? settings.node
     }
 
     private mutating func drainLoopback(into effects: inout [Effect]) {

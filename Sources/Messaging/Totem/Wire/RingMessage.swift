@@ -59,4 +59,9 @@ struct RingMessage: Sendable, Equatable {
         packet.overwrite(ring.representative.rawValue, at: 25)
         packet.overwrite(ring.sequence, at: 29)
     }
+
+    /// Returns whether a message wraps one of an old ring, without decoding it.
+    static func isEncapsulated(_ packet: [UInt8]) -> Bool {
+        packet.count > 4 && packet[4] == PacketHeader.Encapsulation.encapsulated.rawValue
+    }
 }

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AddressOwnership
 internal import AgentRunner
 internal import Agents
 internal import ClusterStore
@@ -62,6 +63,7 @@ final class AgentDriver {
     private let secrets: SecretCache
     private let secretsDisk: WorkQueue
     private let journal: ActionJournal?
+    private let addresses: AddressGuard
     private let loop: EventLoop
     private let log: Log
     private let callbacks: Callbacks
@@ -70,16 +72,21 @@ final class AgentDriver {
         finish($0, $1)
     }
     private var revealed: [AgentRun: RevealedValues] = [:]
+    private var addressOperations: [AgentRun: AddressOperation] = [:]
     /// The secrets that are already in use, but could not be written to disk and are waiting for a retry. The key is
     /// the secret's `description`.
     private var unwritten: [String: Secret] = [:]
 
-    init(secrets: SecretDirectory, journal: ActionJournal? = nil, loop: EventLoop, log: Log, callbacks: Callbacks)
+    init(
+        secrets: SecretDirectory, journal: ActionJournal? = nil, addresses: AddressGuard, loop: EventLoop, log: Log,
+        callbacks: Callbacks
+    )
         throws(SystemCallFailure)
     {
         self.secrets = SecretCache(secrets)
         self.journal = journal
         secretsDisk = try WorkQueue(name: "secrets disk")
+        self.addresses = addresses
         self.loop = loop
         self.log = log
         self.callbacks = callbacks
@@ -105,7 +112,10 @@ final class AgentDriver {
     private func start(_ run: AgentRun, _ invocation: AgentInvocation) {
         let values = invocation.secretsResource.map { _ in RevealedValues() }
         revealed[run] = values
-        runner.run(run, invocation) { [secrets, ending] invocation in
+        let addressOperation = AddressOperation(invocation)
+        addressOperations[run] = addressOperation
+        runner.run(run, invocation) { [secrets, addresses, ending] invocation in
+            if let addressOperation { addresses.willRun(addressOperation) }
             if let owner = invocation.secretsResource {
                 let missing = invocation.reveal { parameter in
                     let value = secrets.value(of: parameter, ofResource: owner)
@@ -126,7 +136,10 @@ final class AgentDriver {
             let isDevice = if case .fencer = run { true } else { false }
             outcome.conceal(values.all.withLock { $0 }, keepsOutput: isDevice && outcome.ending == .exited(0))
         }
-        callbacks.finished(run, outcome)
+        guard let operation = addressOperations.removeValue(forKey: run) else {
+            return callbacks.finished(run, outcome)
+        }
+        addresses.check(outcome, of: operation) { [callbacks] in callbacks.finished(run, $0) }
     }
 
     private func write(_ secret: Secret, for request: RequestID?, isRetry: Bool = false) {

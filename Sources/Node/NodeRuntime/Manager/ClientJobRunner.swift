@@ -18,7 +18,7 @@ final class ClientJobRunner {
     private lazy var agents = AgentRunner<ClientJob.Run>(loop: loop, startsInBackground: true) { [unowned self] in
         answer(.agentFinished($0, $1))
     }
-    private lazy var scheduler = SchedulerWorker(.init(inputDirectory: nil), loop: loop, log: log) { [unowned self] in
+    private lazy var scheduler = SchedulerWorker(.init(files: WorkerFiles()), loop: loop, log: log) { [unowned self] in
         if case .failed(let reason) = $1 { log.warning("the scheduler failed on a CIB from a client: \(reason)") }
         answer(.scheduleComputed($1))
     }

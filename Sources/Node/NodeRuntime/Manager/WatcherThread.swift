@@ -1,5 +1,8 @@
+internal import APIMessages
 internal import Agents
+internal import ClusterConfiguration
 internal import EventLoop
+internal import Invariants
 internal import ResourceWatching
 internal import SystemAccess
 
@@ -14,8 +17,8 @@ struct WatcherThread {
     let mailbox: Mailbox<Message>
     let thread: EventLoopThread
 
-    /// Starts the thread. `isSystemNode` is whether the node uses the system paths, as `lockstepd.service` does.
-    init(isSystemNode: Bool, log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
+    /// Starts the thread.
+    init(directory: NodeDirectory, log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
         let worker = try LoopWorker<Message>()
         mailbox = worker.mailbox
         let watcher = ResourceWatcher(
@@ -26,8 +29,26 @@ struct WatcherThread {
             case .unwatch(let resource): watcher.unwatch(resource)
             }
         }
-        if isSystemNode, Directory.exists("/run/systemd/system") { Self.watchBootSetting(worker.loop, manager) }
+        // Only a node that uses the system paths can be `lockstepd.service`.
+        if directory.root == nil, Directory.exists("/run/systemd/system") {
+            Self.watchBootSetting(worker.loop, manager)
+        }
+        Self.watchDefects(in: directory, after: .zero, worker.loop, manager)
         thread = try LoopWorker.start(worker, name: "resource watch")
+    }
+
+    /// Reports regularly which crash reports exist, and how many invariants were violated.
+    private static func watchDefects(
+        in directory: NodeDirectory, after delay: Duration, _ loop: EventLoop, _ manager: Mailbox<ManagerDriver.Message>
+    ) {
+        _ = loop.schedule(after: delay) { [unowned loop] in
+            func time(of report: String) -> Int64? { File.modificationTime(of: report).map { Int64($0) } }
+            let defects = NodeDefects(
+                invariantViolations: InvariantViolations.count, daemonCrashTime: time(of: directory.daemonCrashReport),
+                schedulerCrashTime: time(of: directory.schedulerCrashReport))
+            manager.post(.defectsRead(defects))
+            watchDefects(in: directory, after: .seconds(5), loop, manager)
+        }
     }
 
     /// Reports regularly whether the daemon is enabled at boot. This reads the disk, which the manager must not wait for.

@@ -146,12 +146,10 @@ final class SchedulerWorker {
 
 extension SchedulerWorker.Settings {
     /// Creates settings that start the daemon's own executable as the scheduler worker process.
-    ///
-    /// - Parameter inputDirectory: the directory in which to save scheduler inputs, or `nil` to save none.
-    init(inputDirectory: String?) {
+    init(files: WorkerFiles) {
         self.init(
             program: "/proc/self/exe",
-            arguments: ["lockstepd", DaemonOptions.schedulerWorkerArgument] + (inputDirectory.map { [$0] } ?? []),
-            failedInputDirectory: inputDirectory)
+            arguments: ["lockstepd", DaemonOptions.schedulerWorkerArgument] + files.arguments,
+            failedInputDirectory: files.inputDirectory)
     }
 }

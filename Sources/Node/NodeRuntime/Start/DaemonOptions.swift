@@ -23,8 +23,7 @@ package struct DaemonOptions: Sendable, Equatable {
     /// Whether to serve Corosync and Pacemaker clients (`--corosync-ipc`, `--no-corosync-ipc`). With `nil`, they are
     /// served unless `--root` is given.
     package var servesClients: Bool?
-    /// The directory in which the scheduler worker saves its inputs, or `nil` to save none.
-    package var inputDirectory: String?
+    var worker = WorkerFiles()
 
     package init() {}
 
@@ -34,10 +33,10 @@ package struct DaemonOptions: Sendable, Equatable {
     package init(_ arguments: [String]) throws(DaemonFailure) {
         // The worker is not a subcommand, because the help would then offer subcommands to administrators.
         if arguments.first == Self.schedulerWorkerArgument, arguments.dropFirst().allSatisfy({ $0.hasPrefix("/") }),
-            arguments.count <= 2
+            arguments.count <= 4
         {
             mode = .schedulerWorker
-            inputDirectory = arguments.dropFirst().first
+            worker = WorkerFiles(arguments: arguments.dropFirst())
             return
         }
         do {

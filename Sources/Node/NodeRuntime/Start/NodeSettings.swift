@@ -21,6 +21,9 @@ package struct NodeSettings: Sendable {
     /// The changes in a reloaded corosync.conf that take effect only after a restart.
     package private(set) var changesNeedingRestart: [RestartRequiredChange]
 
+    /// This node's addresses on the cluster's links. With Corosync as the messaging layer, host names are not resolved.
+    var linkAddresses: [String] { transport?.ownAddresses.values.compactMap(\.host) ?? local.addresses.map(\.address) }
+
     /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
     static let configurationLimit = 4 << 20
 

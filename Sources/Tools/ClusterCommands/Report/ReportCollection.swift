@@ -118,7 +118,7 @@ final class ReportCollection {
         copy(directory.timeline, as: "timeline", hiding: redaction.conceal)
         var logs = order.additionalLogs
         if order.takesOwnLog { logs.insert(session.logFile, at: 0) }
-        var analysis = ""
+        var analysis = takeCrashReports()
         for path in logs {
             guard let bytes = try? readFile(path) else {
                 missing.append(SystemCallFailure.latest(path).description)
@@ -131,6 +131,15 @@ final class ReportCollection {
             }
         }
         write("analysis.txt", analysis)
+    }
+
+    /// Copies the crash reports, whatever their age. Returns a line about each for the analysis.
+    private func takeCrashReports() -> String {
+        [directory.daemonCrashReport, directory.schedulerCrashReport].compactMap { path in
+            guard let text = try? File.readText(path), let name = path.split(separator: "/").last else { return nil }
+            write(String(name), text)
+            return "\(text.prefix { $0 != "\n" }); see \(name)\n"
+        }.joined()
     }
 
     private func belongsInAnalysis(_ line: Substring) -> Bool {

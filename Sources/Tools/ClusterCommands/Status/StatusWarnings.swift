@@ -42,6 +42,7 @@ package struct StatusWarnings {
         if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let boot = bootWarning(activity) { lines.append(boot) }
+        lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {
             lines.insert("A migration is unfinished. To see its state, run: lockstep cluster migrate --dry-run", at: 0)
@@ -136,6 +137,28 @@ package struct StatusWarnings {
         return
             "Lockstep is not enabled at boot on \(names), so it will not start after a reboot or fencing. On \(names), "
             + "run: \(programName) cluster enable"
+    }
+
+    /// Returns a warning for each node that has violated an invariant, and for each crash in the last seven days.
+    private func defectWarnings(_ activity: NodeStatus) -> [String] {
+        let now = session.facilities.now().seconds
+        return activity.defects.sorted { $0.key < $1.key }.flatMap { node, defects in
+            let crashes = [
+                ("lockstepd", defects.daemonCrashTime, nodeDirectory.daemonCrashReport),
+                ("The scheduler", defects.schedulerCrashTime, nodeDirectory.schedulerCrashReport),
+            ]
+            var lines = crashes.compactMap { program, time, report -> String? in
+                guard let time, time > now - 7 * 86400 else { return nil }
+                return "\(program) crashed on \(node) \(approximateDuration(max(0, now - time))) ago. To collect a bug "
+                    + "report, run: \(programName) report --from 7d. To dismiss this warning, run on \(node): rm \(report)"
+            }
+            if case let count = defects.invariantViolations, count > 0 {
+                lines.append(
+                    "lockstepd on \(node) has found \(count) invariant violation\(count == 1 ? "" : "s") since it "
+                        + "started, which is a bug in Lockstep. To collect a bug report, run: \(programName) report")
+            }
+            return lines
+        }
     }
 
     /// Returns a warning if the members' clocks differ.

@@ -66,6 +66,7 @@ private let requests: [ClientRequest] = [
         status.pauses = [.init(node: "beta", kind: .stall, duration: .milliseconds(1700), age: .seconds(9))]
         status.delayedRestarts = [.init(resource: "web", node: "beta", failures: 4, wait: .milliseconds(1500))]
         status.disabledAtBoot = ["beta"]
+        status.defects = ["beta": NodeDefects(invariantViolations: 2, daemonCrashTime: 3, schedulerCrashTime: 4)]
         (status.pacemakerNodes, status.excludedNodes, status.clockDifferences) = (["a"], ["c": "silent"], ["beta": -9])
         let outcome = FencingOutcome(
             requests: [], target: "a", action: .off, result: failed, executor: "beta", devices: [], origin: "beta",

@@ -26,6 +26,7 @@ enum MessageSamples {
         hello.fencing.holdings = [holding, Holding("n3")]
         return [
             .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"])),
+            .defects(NodeDefects(invariantViolations: 1, daemonCrashTime: 2)),
         ]
     }
 

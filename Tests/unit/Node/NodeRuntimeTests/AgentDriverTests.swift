@@ -1,3 +1,4 @@
+import AddressOwnership
 import Agents
 import ClusterStore
 import ClusterTypes
@@ -25,7 +26,8 @@ private final class Bench {
         loop = try EventLoop()
         log = try Log(Log.Settings(node: "alpha"))
         driver = try AgentDriver(
-            secrets: SecretDirectory(path: directory.path + "/secrets"), loop: loop, log: log,
+            secrets: SecretDirectory(path: directory.path + "/secrets"),
+            addresses: AddressGuard(path: directory.path + "/addresses") { _ in }, loop: loop, log: log,
             callbacks: .init(
                 finished: { [outcomes] _, outcome in outcomes.all.withLock { $0.append(outcome) } },
                 secretsRead: { _ in }, respond: { _, _ in }))

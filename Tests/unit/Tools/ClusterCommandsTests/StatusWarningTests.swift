@@ -25,6 +25,17 @@ import XMLTree
         #expect(try attention(["property stonith-enabled=false"], activity).contains("not enabled at boot on n2"))
     }
 
+    @Test func warnsAboutInvariantViolationsAndRecentCrashesOnly() throws {
+        var activity = pair
+        func warning(_ defects: NodeDefects) throws -> String {
+            activity.defects = ["n2": defects]
+            return try attention(["property stonith-enabled=false"], activity)
+        }
+        #expect(try warning(NodeDefects(invariantViolations: 3)).contains("n2 has found 3 invariant violations"))
+        #expect(try warning(NodeDefects(daemonCrashTime: .max)).contains("lockstepd crashed on n2"))
+        #expect(try warning(NodeDefects(daemonCrashTime: .min)).isEmpty)
+    }
+
     @Test func warnsWhenFencingIsEnabledWithoutFenceDevice() throws {
         #expect(
             try attention(["primitive a Dummy"], pair).hasPrefix(

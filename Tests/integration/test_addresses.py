@@ -1,0 +1,60 @@
+"""An address that the kernel still has is not stopped, whatever Debian's agents say."""
+from harness.lab import SERVICE_ADDRESS, eventually
+from harness.network import add_inner_namespace
+
+
+def interfaces(host, address, options=""):
+    return [line.split()[1] for line in host.sh(f"ip {options} -oneline address show to {address}").splitlines()]
+
+
+def test_address_moves_without_fencing_and_is_not_left_on_a_downed_interface(pair):
+    n1, n2 = pair.hosts
+    pair.configure(f"primitive vip IPaddr2 params ip={SERVICE_ADDRESS} op monitor interval=10s\nlocation home vip 10: n1")
+    assert interfaces(n1, SERVICE_ADDRESS) == ["eth1"]
+    n1.sh("ip link set eth1 down")
+    eventually(lambda: interfaces(n2, SERVICE_ADDRESS), "the failover")
+    assert interfaces(n1, SERVICE_ADDRESS) == []
+    assert interfaces(n1, "10.77.1.1") == ["eth1"]
+    assert pair.fenced() == []
+
+
+def test_only_addresses_of_resources_are_removed_and_not_during_maintenance(start_lab):
+    lab = start_lab(1)
+    lab.form_cluster()
+    (n1,) = lab.hosts
+    add_inner_namespace(n1, "inner")
+    n1.sh("""mkdir /run/proc; mount -t proc proc /run/proc; echo 1 >/run/proc/sys/net/ipv6/conf/eth1/keep_addr_on_down
+        ip address add fd00::1/64 dev eth1 nodad
+        ip address add 10.77.1.61/24 dev eth1
+        ip address add 10.77.1.62/32 dev lo
+        ip -n inner link add inner0 up type veth peer name inner1
+        ip -n inner link set inner1 up
+        ip -n inner address add 10.99.0.1/24 dev inner0""")
+    lab.configure("""
+        property stonith-enabled=false
+        primitive added IPaddr2 params ip=10.77.1.60 iflabel=web
+        primitive adopted IPaddr2 params ip=10.77.1.61
+        primitive balanced IPaddr2 params ip=10.77.1.62 lvs_support=true meta target-role=Stopped
+        primitive typo IPaddr2 params ip=10.77.1.1
+        primitive six IPaddr2 params ip=fd00:0::60 nodad=true
+        primitive old-six IPv6addr params ipv6addr=fd00::61 cidr_netmask=64 nic=eth1
+        primitive old IPaddr params ip=10.77.1.63 nic=eth1
+        primitive inner IPaddr2 params ip=10.99.0.60 network_namespace=inner
+        primitive many IPaddr2 params ip=10.77.1.70 unique_clone_address=true
+        clone all many meta globally-unique=true clone-max=2 clone-node-max=2""")
+    owned = ["10.77.1.60", "10.77.1.61", "10.77.1.63", "10.77.1.70", "10.77.1.71", "fd00::60", "fd00::61"]
+
+    def assigned():
+        return [address for address in owned if interfaces(n1, address)] + interfaces(n1, "10.99.0.60", "-n inner")
+
+    # The next daemon finds out from the kernel, not from the agent's probe, that the addresses are still there.
+    n1.sh("crm --wait configure property maintenance-mode=true; ip link set eth1 down; ip -n inner link set inner0 down")
+    n1.sh("systemctl restart lockstepd")
+    eventually(lambda: "10.77.1.60/24 on eth1 is still assigned" in n1.run("crm_mon", "-1").stdout, "the probe to fail")
+    n1.sh("crm_resource --wait")
+    assert assigned() == [*owned, "inner0"]
+
+    n1.sh("crm --wait configure property stop-all-resources=true maintenance-mode=false")
+    assert assigned() == []
+    assert [interfaces(n1, address) for address in ("10.77.1.1", "fd00::1", "10.77.1.62")] == [["eth1"], ["eth1"], ["lo"]]
+    assert n1.status().find("failures/failure[@task='stop']") is None
