@@ -1,6 +1,9 @@
 """A node's resources and locks pass to another node only on proof that they have stopped. The tests follow the advice that Lockstep prints."""
 import contextlib
+import os
 import re
+import shutil
+import subprocess
 import sys
 import tempfile
 import time
@@ -195,3 +198,19 @@ def test_shutdown_stops_resources_first_and_then_waits_for_lock_holders(install)
     eventually(lambda: where(cluster, "leader") == ["n1"], "n1 to get the lock")
     assert read_file(f"{cluster.lab.shared}/job") == "finished\n"
     assert cluster.lab.fenced() == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("fencing", ["device", "witness"])
+def test_pair_moves_to_the_previous_release_and_back_without_restarting_a_resource(install, fencing):
+    previous = os.environ.get("LOCKSTEP_PREVIOUS") or subprocess.check_output([f"{REPOSITORY}/tools/previous-release"], text=True).strip()
+    cluster = install(fencing)
+    n1, n2 = cluster.hosts
+    for host in cluster.hosts:
+        shutil.copy(f"{previous}/lockstepd", f"/proc/{host.pid}/root/usr/sbin/lockstepd.previous")
+    service, versions = n2.sh("pgrep -x Process"), []
+    with no_reset(n1, n2):
+        for release in ("previous", "good"):
+            versions += re.findall(r"protocol version (\d+)\.$", n1.sh(f"crm cluster upgrade --yes --run 'install-release {release}'").strip())
+    assert int(versions[0]) < int(versions[1])
+    assert (where(cluster), n2.sh("pgrep -x Process")) == (["n2"], service)
