@@ -165,18 +165,17 @@ def test_unfenced_node_cannot_be_removed_or_replaced_until_it_is_confirmed_down(
     cluster.lab.wait_until_online()
 
 
-def test_start_that_outlives_a_crashed_daemon_is_ended_and_stopped(install):
+def test_daemon_that_crashes_during_a_start_is_fenced_although_it_rejoins(install):
     cluster = install("device")
     n1, n2 = cluster.hosts
-    n1.sh("crm resource param fence-n2 set pcmk_delay_base 60s")
+    n1.sh("crm resource param fence-n2 set pcmk_delay_base 8s")
     n2.sh("attrd_updater -n connectivity -U 100")
     n1.sh("crm --force configure load update -", text=processes.primitive("store") + "\nlocation near store rule 100: defined connectivity\n"
           "location otherwise store 10: n1\n")
     eventually(lambda: where(cluster, "store") == ["n2"], "store to begin starting")
     n2.sh("systemctl kill --kill-whom=main --signal=KILL lockstepd")
     eventually(lambda: where(cluster, "store") == ["n1"], "store to start on n1")
-    assert "lockstepd ended during the start action" in warnings(n1)
-    assert cluster.lab.fenced() == []
+    assert cluster.lab.fenced() == ["n2"]
 
 
 def test_shutdown_stops_resources_first_and_then_waits_for_lock_holders(install):

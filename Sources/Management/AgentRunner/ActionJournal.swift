@@ -1,4 +1,6 @@
 package import Agents
+internal import ClusterTypes
+internal import EventLoop
 internal import Glibc
 internal import SystemAccess
 
@@ -13,6 +15,7 @@ package struct ActionJournal: Sendable {
     private struct Entry {
         var action: AgentInvocation.ResourceAction
         var mark: String
+        var deadline: Instant?
         /// The agent's process ID and start time, unless the daemon died before it had noted them.
         var agent: (process: pid_t, startTime: UInt64)?
     }
@@ -44,7 +47,8 @@ package struct ActionJournal: Sendable {
         let mark = String(UInt64.random(in: .min ... .max), radix: 16)
         marked.environment.append(.init(Self.variable, mark))
         let file = try? File(path(of: action), flags: O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
-        try? file?.write(Array("\(boot)\n\(action.operation)\n\(mark)\n".utf8))
+        let deadline = (Instant.now() + invocation.timeout).nanoseconds
+        try? file?.write(Array("\(boot)\n\(action.operation)\n\(mark)\n\(deadline)\n".utf8))
         let result = spawn(marked)
         if case .success(let child) = result, let status = ProcessStatus(child.process) {
             try? file?.write(Array("\(status.id)\n\(status.startTime)\n".utf8))
@@ -74,7 +78,8 @@ package struct ActionJournal: Sendable {
         }
         return zip(entries, survivors).map { entry, left in
             if left.isEmpty { unlink(path(of: entry.action)) }
-            return InterruptedAction(entry.action, hasSurvivors: !left.isEmpty)
+            return InterruptedAction(
+                entry.action, hasSurvivors: !left.isEmpty, isRecent: entry.deadline.map { .now() < $0 } ?? true)
         }
     }
 
@@ -86,9 +91,10 @@ package struct ActionJournal: Sendable {
             return nil
         }
         let resource = String(name.dropLast(".action".count))
-        guard lines.count >= 3 else { return Entry(action: .init(resource: resource, operation: "last"), mark: "") }
+        guard lines.count >= 4 else { return Entry(action: .init(resource: resource, operation: "last"), mark: "") }
         var entry = Entry(action: .init(resource: resource, operation: lines[1]), mark: lines[2])
-        if lines.count >= 5, let process = pid_t(lines[3]), let time = UInt64(lines[4]) {
+        entry.deadline = Int64(lines[3]).map { Instant(nanoseconds: $0) }
+        if lines.count >= 6, let process = pid_t(lines[4]), let time = UInt64(lines[5]) {
             entry.agent = (process, time)
         }
         return entry

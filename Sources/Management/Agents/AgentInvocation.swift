@@ -82,8 +82,12 @@ package struct InterruptedAction: Sendable, Equatable {
     package var action: AgentInvocation.ResourceAction
     /// Whether some of its processes could not be killed.
     package var hasSurvivors: Bool
+    /// Whether its timeout has not expired yet. A process that the agent has asked for help, such as libvirtd, may then
+    /// still be working on it.
+    package var isRecent: Bool
 
-    package init(_ action: AgentInvocation.ResourceAction, hasSurvivors: Bool = false) {
+    package init(_ action: AgentInvocation.ResourceAction, hasSurvivors: Bool = false, isRecent: Bool = false) {
+        self.isRecent = isRecent
         self.action = action
         self.hasSurvivors = hasSurvivors
     }

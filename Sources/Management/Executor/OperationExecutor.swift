@@ -114,6 +114,9 @@ package struct OperationExecutor: Sendable {
         }
     }
 
+    /// Sets whether fencing is enabled and there is another member to do it. See `InterruptedResources`.
+    package mutating func setCanBeFenced(_ canBeFenced: Bool) { interrupted.canBeFenced = canBeFenced }
+
     // MARK: - Requests
 
     private mutating func accept(_ requested: OperationRequest, _ moment: Moment) -> [Effect] {

@@ -79,7 +79,7 @@ extension ResourceManagerNode {
             }
             control(.changesSettled)
         case .ownHistory, .unattended, .leftRunningNote:
-            if requester == .leftRunningNote { lifecycle.shutdown.noteAcknowledged() }
+            if requester == .leftRunningNote { lifecycle.shutdown.noteAcknowledged(outcome) }
             if case .ownHistory(let number) = requester { operations.historyAcknowledged(number) }
             if case .refused(let failure) = outcome {
                 report(.warning, "a CIB update from this node was rejected: \(failure)")
@@ -97,7 +97,7 @@ extension ResourceManagerNode {
                 version: version.description, user: root["update-user"] ?? "", client: root["update-client"] ?? ""))
         // A CIB imported from another cluster names the software that ran there.
         if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
-        correctLeftRunningNotes()
+        recordWhatWasLeftRunning()
         control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))
     }
 

@@ -77,12 +77,12 @@ extension ResourceManagerNode {
         perform(effects)
         perform(attributes.write(renewed: renewed, in: cluster))
         perform(DCOwnedFields.corrections(in: cluster))
+        recordWhatWasLeftRunning()
         if controller.isActive {
             control(.reconsider(reason: "the membership changed", isUrgent: true))
         } else {
             control(.activated(transitionUUID: TransitionTracker.uuid(in: cluster)))
         }
-        correctLeftRunningNotes()
     }
 
     // MARK: - Quorum
@@ -177,7 +177,7 @@ extension ResourceManagerNode {
         if let fenced {
             change(NodeStates.fenced(NamedNode(id: fenced, name: outcome.target)), for: .verdict)
             transitions.abandonActions(on: fenced)
-            correctLeftRunningNotes()
+            recordWhatWasLeftRunning()
         }
         perform(fencing.record(outcome, in: cluster))
         control(.fencingFinished(outcome))

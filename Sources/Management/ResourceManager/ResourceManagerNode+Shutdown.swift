@@ -33,8 +33,11 @@ extension ResourceManagerNode {
         if node == settings.node { perform([.depart]) }
     }
 
-    /// Publishes the record of what nodes may hold to the CIB, if this node is the DC.
-    mutating func correctLeftRunningNotes() {
-        if controller.isActive, isSettledDC { change(HoldingRules(cluster).noteCorrections) }
+    /// On the DC, brings the CIB up to date with the resources that absent nodes have left running.
+    mutating func recordWhatWasLeftRunning() {
+        guard isSettledDC, membership.isStartWaitOver, lifecycle.phase != .departing else { return }
+        let rules = HoldingRules(cluster)
+        change(rules.noteCorrections)
+        change(rules.maintenanceCorrections { !fencing.fencer.devices(thatCanFence: $0).isEmpty }, for: .verdict)
     }
 }

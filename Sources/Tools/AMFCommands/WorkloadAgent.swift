@@ -44,7 +44,15 @@ struct WorkloadAgent {
     }
 
     private func monitor() throws -> ResultCode {
-        guard let (state, failure) = try assignment() else { return .notRunning }
+        guard let (state, failure) = try assignment() else {
+            // A component that has outlived the daemon may still be active. No other node may be promoted until the
+            // demote or stop has cleaned it up.
+            for component in workload.csis.map(\.component) where ComponentProcesses.mayExist(of: component, on: node) {
+                guard try node.status(of: component) == nil else { continue }
+                throw AgentFailure("\(component) was started by an earlier run of lockstepd", code: .failedPromoted)
+            }
+            return .notRunning
+        }
         guard let failure else { return state == .active ? .runningPromoted : .ok }
         try setScore(PromotionScore.failed)
         throw AgentFailure(failure, code: .failedPromoted)

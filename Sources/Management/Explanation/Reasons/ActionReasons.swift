@@ -42,7 +42,7 @@ extension Reasoning {
             let name = cluster.nodeName(node)
             return [
                 "It cannot start until \(name) has been fenced.",
-                "If fencing keeps failing, power off \(name) manually and only then run: stonith_admin --confirm=\(name)",
+                "If fencing keeps failing, power off \(name) manually and only then run: crm node clearstate \(name)",
             ]
         }
     }

@@ -46,7 +46,7 @@ package struct Holdings: Sendable, Equatable {
     package static func isDuplicate(_ node: String, on host: HostIdentity, reported: [Holding]) -> Bool {
         guard let newest = reported.filter({ $0.node == node }).max(by: { $1.supersedes($0) }), let known = newest.host
         else { return false }
-        return newest.mayHoldResources && !known.isSameHost(as: host)
+        return !newest.holdsNothing && !known.isSameHost(as: host)
     }
 
     // MARK: - Membership
@@ -74,12 +74,13 @@ package struct Holdings: Sendable, Equatable {
             }
             let host = member.details?.host
             if let known = record.host, let host, known.boot != host.boot { record.leftRunning = [] }
-            if record.proof != nil, !record.mayHoldResources { record.host = host }
+            if record.holdsNothing { record.host = host }
             (record.incarnation, record.state, record.mayHoldLocks) = (member.incarnation, .member, true)
             record.announcesDeparture = member.details != nil
             record.mayHaveWatchdog = member.details?.hasWatchdog ?? true
             records[member.name] = record
         }
+        invariant(records.values.count { $0.state == .member } <= new.count, "an absent node counts as a member")
     }
 
     /// Records that the members have quorum in the ring with this sequence number. Only from now on does a member's
@@ -115,6 +116,7 @@ package struct Holdings: Sendable, Equatable {
         record.state = max(record.state, .down(proof))
         record.mayHoldLocks = record.mayHoldLocks && proof == .storageFenced
         record.leftRunning = []
+        invariant(!record.mayHoldResources, "\(node) may still hold resources after the proof \(proof)")
         records[node] = record
     }
 

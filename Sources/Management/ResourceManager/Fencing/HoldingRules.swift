@@ -39,23 +39,30 @@ struct HoldingRules {
     // MARK: - Clients
 
     /// Throws if the cluster would forget a node that may still hold something.
-    func checkRemoval(of node: NamedNode) throws(ClientFailure) {
+    func checkRemoval(of node: NamedNode, verb: String = "remove") throws(ClientFailure) {
         guard !cluster.isMember(node.id), let work = unreleasedWork(of: node.name) else { return }
         throw ClientFailure(
-            .unavailable, "cannot remove \(node.name): \(work.problem). \(work.remedy(programName: "crm"))")
+            .unavailable, "cannot \(verb) \(node.name): \(work.problem). \(work.remedy(programName: "crm"))")
     }
 
     /// Checks a client's change of the CIB, given the CIB that results from it.
     ///
     /// - Returns: The operations to add to the change, so that it keeps every `LeftRunningNote`.
-    /// - Throws: if it deletes a node that may still hold something.
+    /// - Throws: if it deletes or renames a node that may still hold something.
     func check(_ changed: CIBDocument) throws(ClientFailure) -> [CIBOperation] {
         guard changed.section(.nodes) != cluster.document.section(.nodes) else { return [] }
         var operations: [CIBOperation] = []
         for node in absentNodes where cluster.document.nodeEntry(of: node.id) != nil {
             if changed.nodeEntry(of: node.id) == nil {
                 try checkRemoval(of: node)
-            } else if let note = LeftRunningNote(of: node.id, in: cluster.document),
+                continue
+            }
+            // The scheduler would fence it under its new name, of which the record knows nothing.
+            let name = changed.nodeEntry(of: node.id)?["uname"]
+            if name != cluster.document.nodeEntry(of: node.id)?["uname"], name != node.name {
+                try checkRemoval(of: node, verb: "rename")
+            }
+            if let note = LeftRunningNote(of: node.id, in: cluster.document),
                 LeftRunningNote(of: node.id, in: changed) != note
             {
                 operations.append(note.operation(for: node, in: changed))
@@ -89,6 +96,17 @@ struct HoldingRules {
             return LeftRunningNote(incarnation: incarnation, ring: record.ring, resources: record.leftRunning)
                 .operation(for: node, in: cluster.document)
         }
+    }
+
+    /// Returns the CIB operations that put the nodes which have left resources running into maintenance mode, if only a
+    /// watchdog could fence them. The scheduler then keeps those resources where they are. It would otherwise wait for
+    /// fencing that cannot succeed, and recover no other resource either. Rejoining or a confirmation clears the mode.
+    func maintenanceCorrections(hasDevice: (String) -> Bool) -> [CIBOperation] {
+        guard cluster.settings.watchdog != nil else { return [] }
+        return absentNodes.filter { node in
+            holdings[node.name].map { $0.proof == .stopped && !$0.leftRunning.isEmpty } == true && !hasDevice(node.name)
+                && cluster.document.nodeState(of: node.id) != nil
+        }.map { NodeStates.setAttribute("maintenance", to: "true", of: $0.id) }
     }
 
     /// Marks a node as unclean in the scheduler's copy of the CIB if it may hold resources that the CIB does not show.

@@ -32,10 +32,21 @@ struct ResourceCleanup {
         let states = document.status.children("node_state").filter { node == nil || $0["uname"] == node }
         if let node, states.isEmpty { throw ClientFailure(.notFound, "the CIB has no state for node \"\(node)\"") }
         let wanted = try resource.map { (resource) throws(ClientFailure) in try members(of: resource) }
-        var places: [Place] = []
+        var (places, configured) = ([Place](), Set<String>())
+        if resource == nil, !onlyFailed {
+            document.section(.resources)?.forEachDescendant { if let id = $0.id { configured.insert(id) } }
+        }
+        // The containers and addresses of a bundle have its ID as a prefix.
+        let bundles = document.section(.resources)?.children("bundle").compactMap(\.id) ?? []
+        func isDeleted(_ name: String) -> Bool {
+            !configured.contains(baseName(name)) && !bundles.contains { name.hasPrefix($0 + "-") }
+        }
         for state in states {
             guard let id = state.id else { continue }
+            let active = resource == nil && !onlyFailed ? Set(resourcesThatMayBeActive(in: state)) : []
             for name in resources(of: state) where wanted?.contains(name) ?? true {
+                // No probe would find a deleted resource again, so its history is cleared only by name.
+                if active.contains(name), isDeleted(name), !hasFailed(name, on: state) { continue }
                 if onlyFailed && !hasFailed(name, on: state) { continue }
                 if node == nil, isShutdownLocked(name, on: state) { continue }
                 places.append(Place(resource: name, node: NodeStateID(id)))

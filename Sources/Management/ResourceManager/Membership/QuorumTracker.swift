@@ -71,7 +71,7 @@ struct QuorumTracker: Sendable {
             .warning,
             "\(names) left before the CIBs were compared and may have a newer CIB. Until that comparison, this "
                 + "node will not start resources (wait_for_all). If you are sure that the absent nodes are powered "
-                + "off, run: " + missing.map { "stonith_admin --confirm=\($0)" }.joined(separator: "; "))
+                + "off, run: " + missing.map { "crm node clearstate \($0)" }.joined(separator: "; "))
     }
 
     /// Returns the effects of gaining or losing quorum: a cluster event and a log message. On the DC, they also update

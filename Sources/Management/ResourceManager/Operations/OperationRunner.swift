@@ -17,9 +17,10 @@ struct OperationRunner: Sendable {
     func recurringOperations(of resource: String) -> [OperationKey] { executor.recurringOperations(of: resource) }
 
     mutating func tellExecutor(
-        _ event: OperationExecutor.Event, at now: Instant, wallTime: WallTime
+        _ event: OperationExecutor.Event, canBeFenced: Bool, at now: Instant, wallTime: WallTime
     ) -> [OperationExecutor.Effect] {
-        executor.receive(event, at: now, wallTime: wallTime)
+        executor.setCanBeFenced(canBeFenced)
+        return executor.receive(event, at: now, wallTime: wallTime)
     }
 
     /// Starts or stops watching a resource after an event that may have changed its recurring operations.

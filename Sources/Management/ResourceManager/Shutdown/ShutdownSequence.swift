@@ -30,7 +30,7 @@ struct ShutdownSequence: Sendable {
     }
 
     private enum LockHolders { case running, stopping, stopped }
-    private enum Note { case missing, writing, written, durable }
+    private enum Note { case missing, writing, refused, written, durable }
     private enum Permission {
         case missing, granted
         /// An action has run since the DC gave it. Its result may call for more, so the DC must decide again.
@@ -54,7 +54,11 @@ struct ShutdownSequence: Sendable {
 
     mutating func groupChanged() { (permission, sent, readyMembers) = (.missing, nil, []) }
 
-    mutating func permitted(isRunningActions: Bool) { permission = isRunningActions ? .outdated : .granted }
+    mutating func permitted(isRunningActions: Bool) {
+        permission = isRunningActions ? .outdated : .granted
+        // Trying again only now keeps a change that is always refused from running in a loop.
+        if note == .refused { note = .missing }
+    }
 
     mutating func actionBegan() {
         if permission == .granted { permission = .outdated }
@@ -63,7 +67,9 @@ struct ShutdownSequence: Sendable {
 
     mutating func lockHoldersStopped() { lockHolders = .stopped }
 
-    mutating func noteAcknowledged() { if note == .writing { note = .written } }
+    mutating func noteAcknowledged(_ outcome: CIBOutcome) {
+        if case .refused = outcome { note = .refused } else { note = .written }
+    }
 
     mutating func memberIsReady(_ node: NodeID) { readyMembers.insert(node) }
 
@@ -96,7 +102,7 @@ struct ShutdownSequence: Sendable {
         guard !facts.owesResponse else { return [] }
         sent = .final
         let names = resourceSummary(left)
-        return (left.isEmpty ? [] : [.log(.warning, "leaving \(names) running. The other nodes will not take over.")])
+        return (left.isEmpty ? [] : [.log(.warning, "exiting without stopping \(names)")])
             + [
                 cluster.protocolVersion >= 4
                     ? .send(.departing(DepartureNotice(stage: .final, leftRunning: left))) : .depart
@@ -107,7 +113,7 @@ struct ShutdownSequence: Sendable {
     private mutating func writeNote(of left: [String], _ facts: Facts, in cluster: ClusterView) -> [ComponentEffect]? {
         let own = cluster.named(cluster.settings.node)
         let isPresent = LeftRunningNote(of: own.id, in: cluster.document)?.incarnation == cluster.incarnation
-        if note != .writing, !isPresent { note = .missing }
+        if note == .written || note == .durable, !isPresent { note = .missing }
         let mayChangeCIB = cluster.isQuorate && cluster.witness != .undecided
         // This node's own disk does not matter: it may be the reason for the shutdown.
         if note == .written, mayChangeCIB, facts.failingDisks.allSatisfy({ $0 == own.id }) { note = .durable }

@@ -126,7 +126,7 @@ struct WitnessService: Sendable {
         case .configured(let configuration): wanted.configuration = configuration
         case .replied(let number, let record):
             guard let request = exchange.finish(number, failure: nil, at: now) else { return }
-            session?.received(record, for: request, node.pairing, at: now)
+            session?.received(record, for: request, node, at: now)
         case .failed(let number, let reason): _ = exchange.finish(number, failure: reason, at: now)
         case .shutdownRequested:
             guard let ring = session?.handOver(node.pairing) else { return leave(into: &effects) }

@@ -20,6 +20,7 @@ struct WitnessSession: Sendable {
     private let startedAt: Instant
     private var arbiter: WitnessArbiter
     private var watchdog: LeasedWatchdog
+    private var records = RecordComparison()
     private var leaseStart: Instant?
     private var refreshAt: Instant
     private var synchronizedRing: UInt64?
@@ -61,7 +62,11 @@ struct WitnessSession: Sendable {
     /// Why this node cannot rely on the witness, apart from the witness being unreachable.
     func problem(at now: Instant) -> String? {
         if let problem = watchdog.problem { return problem }
-        if agrees == false { return "the other node has different witness settings, or its watchdog does not work" }
+        if records.isBehind { return "it sees another copy of the witness than the other node does" }
+        if agrees == false {
+            return
+                "the other node has different witness settings or another copy of the witness, or its watchdog does not work"
+        }
         if arbiter.distrustsWitness {
             return
                 "the witness has lost its record or was restored from a backup, and is not trusted until both nodes reach it"
@@ -86,9 +91,12 @@ struct WitnessSession: Sendable {
             watchdog.disarm(into: &effects)
         }
         watchdog.advance(leaseStart: leaseStart, needsNoLease: arbiter.needsNoLease, at: now, into: &effects)
-        let digest = watchdog.isReliable && !isWithdrawing ? self.digest : 0
+        let digest = watchdog.isReliable && !isWithdrawing && !records.isBehind ? self.digest : 0
         if digest != announcedDigest { effects.append(.messaging(.witnessUpdated(.digest(digest)))) }
         announcedDigest = digest
+        if agrees != nil, let version = records.announcement(inRing: arbiter.sharedRing) {
+            effects.append(.messaging(.witnessUpdated(.recordVersion(version))))
+        }
         let standing = standing(pairing, node, at: now)
         if standing != announcedStanding { effects.append(.messaging(.witnessUpdated(.standing(standing)))) }
         announcedStanding = standing
@@ -154,10 +162,12 @@ struct WitnessSession: Sendable {
     // MARK: - Events. The caller must call `advance` after each of them.
 
     mutating func received(
-        _ record: WitnessRecord?, for request: WitnessRequest, _ pairing: RingPairing, at now: Instant
+        _ record: WitnessRecord?, for request: WitnessRequest, _ node: borrowing MessagingNode, at now: Instant
     ) {
         let version = arbiter.memory.version
-        arbiter.received(record, for: request, situation(pairing, at: now))
+        arbiter.received(record, for: request, situation(node.pairing, at: now))
+        records.received(
+            version: arbiter.distrustsWitness ? nil : record?.version, peerVersion: node.witnessVote.peerRecordVersion)
         if arbiter.memory.version != version { refreshAt = now + Self.refreshInterval }
     }
 

@@ -8,6 +8,8 @@ package enum WitnessUpdate: Sendable, Equatable {
     case digest(UInt32)
     /// Tells the peer that this node is shutting down and will not claim the witness, as of the ring with this number.
     case handOver(ring: UInt64)
+    /// Announces the version of the record that this node has seen and trusts, or 0 if there is none.
+    case recordVersion(UInt32)
 }
 
 /// The witness's part in the quorum decision, and what the two nodes have told each other about it.
@@ -15,7 +17,7 @@ package enum WitnessUpdate: Sendable, Equatable {
 /// The messages are votequorum `reconfigure` messages with parameters of our own. Only clusters with a witness send
 /// them.
 package struct WitnessVote: Sendable {
-    private enum Parameter: UInt8 { case digest = 0x40, withdrawalSeen, handOver }
+    private enum Parameter: UInt8 { case digest = 0x40, withdrawalSeen, handOver, recordVersion }
 
     private var standing: WitnessStanding?
     private var digest: UInt32 = 0
@@ -26,6 +28,8 @@ package struct WitnessVote: Sendable {
     /// Whether this node's own handover has been sent.
     package private(set) var hasHandedOver = false
     private var peerHandoverRing: UInt32?
+    /// The version of the record that the peer has announced in this ring, or 0. Release 1.0.0 announces none.
+    package private(set) var peerRecordVersion: UInt32 = 0
 
     /// Returns whether the peer has handed over as of the ring with this sequence number.
     package func hasPeerHandedOver(in ring: UInt64) -> Bool { peerHandoverRing == UInt32(truncatingIfNeeded: ring) }
@@ -39,7 +43,7 @@ package struct WitnessVote: Sendable {
         view.isWaitingForAll = false
     }
 
-    mutating func synchronizationBegan() { peerDigest = 0 }
+    mutating func synchronizationBegan() { (peerDigest, peerRecordVersion) = (0, 0) }
 
     /// Returns the message that this node sends in every new ring, if any.
     func state(of node: NodeID) -> VoteQuorumMessage? { standing.map { _ in Self.message(.digest, node, digest) } }
@@ -53,6 +57,7 @@ package struct WitnessVote: Sendable {
         case .digest(let new):
             (digest, isWithdrawalSeen) = (new, false)
             return Self.message(.digest, node, new)
+        case .recordVersion(let version): return Self.message(.recordVersion, node, version)
         case .handOver(let ring): return Self.message(.handOver, node, UInt32(truncatingIfNeeded: ring))
         }
     }
@@ -70,6 +75,7 @@ package struct WitnessVote: Sendable {
         case (.withdrawalSeen, isOwn: false): isWithdrawalSeen = digest == 0
         case (.handOver, isOwn: false): peerHandoverRing = value
         case (.handOver, isOwn: true): hasHandedOver = true
+        case (.recordVersion, isOwn: false): peerRecordVersion = value
         default: break
         }
         return nil

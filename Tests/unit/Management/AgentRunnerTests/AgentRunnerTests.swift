@@ -262,7 +262,10 @@ private func ends(_ process: Int32) -> Bool {
         try withDirectory { directory in
             let process = try run(launcher, in: directory, isInterrupted: true)
             let journal = ActionJournal(directory: directory + "/journal", boot: 1)
-            #expect(journal.endInterruptedActions() == [InterruptedAction(.init(resource: "db:0", operation: "start"))])
+            #expect(
+                journal.endInterruptedActions() == [
+                    InterruptedAction(.init(resource: "db:0", operation: "start"), isRecent: true)
+                ])
             #expect(!lives(process))
             #expect(journal.endInterruptedActions().isEmpty)
         }

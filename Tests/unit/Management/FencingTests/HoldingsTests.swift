@@ -59,6 +59,8 @@ import Testing
         ownView.membersChanged([Self.member(2, on: copy)])
         #expect(Holdings.isDuplicate("n2", on: copy, reported: holdings.all + ownView.all))
         #expect(!Holdings.isDuplicate("n2", on: rebooted, reported: holdings.all))
+        holdings.release("n2", by: .storageFenced)
+        #expect(Holdings.isDuplicate("n2", on: copy, reported: holdings.all))
         holdings.release("n2", by: .poweredOff)
         #expect(!Holdings.isDuplicate("n2", on: copy, reported: holdings.all + ownView.all))
     }

@@ -114,6 +114,8 @@ extension TestCluster {
         cluster.run()
         #expect(cluster.refusal(of: Self.removal)?.contains("crm node clearstate n1") == true)
         #expect(cluster.change(Self.deletion)?.contains("has not been fenced") == true)
+        let renaming = CIBOperation.modify(XMLElement("node", ["id": "1", "uname": "old"]), in: .section(.nodes))
+        #expect(cluster.change([renaming])?.contains("cannot rename n1") == true)
         cluster.crash(1)
         cluster.refusal(of: .confirmFenced(node: "n1"))
         #expect(cluster.refusal(of: Self.removal) == nil)
@@ -145,16 +147,39 @@ extension TestCluster {
         #expect(cluster.nodes[0].exit?.description.hasPrefix("another host") == (isCopy ? true : nil))
     }
 
-    @Test(arguments: [false, true]) func interruptedStartIsFollowedByStop(hasSurvivors: Bool) throws {
+    @Test(arguments: [(false, false), (false, true), (true, false)])
+    func interruptedStartIsStoppedAndItsNodeIsFencedIfItMayContinue(hasSurvivors: Bool, isRecent: Bool) throws {
         let cluster = try fencedCluster(3)
         cluster.killDaemon(1)
         cluster.lose("web", on: 1)
         cluster.operations = []
-        cluster.interruptedActions = [.init(.init(resource: "web", operation: "start"), hasSurvivors: hasSurvivors)]
+        cluster.interruptedActions = [
+            .init(.init(resource: "web", operation: "start"), hasSurvivors: hasSurvivors, isRecent: isRecent)
+        ]
         cluster.start(1)
         cluster.run(.seconds(5))
         let steps = cluster.operations.filter { !$0.hasSuffix("monitor") }.map { $0.dropFirst(3) }
-        #expect(steps == (hasSurvivors ? ["web stop", "fences n1", "web start"] : ["web stop", "web start"]))
+        #expect(
+            steps == (hasSurvivors || isRecent ? ["web stop", "fences n1", "web start"] : ["web stop", "web start"]))
+    }
+
+    @Test func resourceLeftRunningDoesNotBlockOtherResources() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.leaveWebRunning()
+        cluster.setOption("maintenance-mode", "false")
+        try cluster.configure(2, "<primitive id='mail' class='ocf' provider='test' type='Service'/>", in: .resources)
+        cluster.run()
+        #expect(cluster.nodes.dropFirst().flatMap(\.active) == ["mail"])
+    }
+
+    @Test func refreshKeepsTheHistoryOfADeletedResourceThatIsRunning() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.setOption("maintenance-mode", "true")
+        #expect(
+            cluster.change([.deleteMatching(xpath: "//rsc_location"), .deleteMatching(xpath: "//primitive")]) == nil)
+        cluster.refusal(of: .refresh(resource: nil, node: nil))
+        cluster.leaveWebRunning()
+        #expect(cluster[2].status.unreleasedWork.map(\.resources) == [["web"]])
     }
 
     @Test func locksOfALostNodePassOnInMaintenanceModeAfterItsWatchdogHasExpired() throws {
