@@ -103,8 +103,13 @@ struct ClusterMembership: Sendable {
         }
     }
 
-    private mutating func refuse(_ member: GroupMember, in cluster: ClusterView) -> ComponentEffect {
-        let name = cluster.name(of: member.node)
+    private mutating func refuse(_ refusal: DCElection.Refusal, in cluster: ClusterView) -> ComponentEffect {
+        let (member, name) = (refusal.member, cluster.name(of: refusal.member.node))
+        guard refusal.reason == .duplicateHost else {
+            return member == cluster.settings.member
+                ? .exit(.fenced(by: "another node", resetsMachine: cluster.options.panicsWhenFenced))
+                : .log(.warning, "\(name) cannot rejoin, because it was cut off from storage: reboot it")
+        }
         duplicates[member.node] = cluster.now
         guard member == cluster.settings.member else {
             return .log(.error, "two hosts claim to be node \(name) (id \(member.node)): the new one was refused")

@@ -26,8 +26,21 @@ struct DCElection: Sendable {
     enum Effect: Equatable {
         case say(Hello)
         case established(Establishment)
-        /// The membership cannot be established until these daemons have left: see `Holdings.isDuplicate`.
-        case refused([GroupMember])
+        /// The membership cannot be established until these daemons have left.
+        case refused([Refusal])
+    }
+
+    struct Refusal: Equatable {
+        enum Reason {
+            /// See `Holdings.isDuplicate`.
+            case duplicateHost
+            /// This very daemon was cut off from storage while it was away, and its resources were recovered elsewhere.
+            /// As a member, it would be unfenced while its own copies of them are still running.
+            case storageFenced
+        }
+
+        var member: GroupMember
+        var reason: Reason
     }
 
     /// The outcome of a membership change: the new members, and the nodes that joined or left. It is known once every
@@ -88,10 +101,16 @@ struct DCElection: Sendable {
     private mutating func helloDelivered(_ member: GroupMember, _ hello: Hello) -> [Effect] {
         guard reports.add(hello, from: member) else { return [] }
         let records = hellos.flatMap(\.hello.fencing.holdings)
-        let duplicates = hellos.filter { _, hello in
-            hello.details?.host.map { Holdings.isDuplicate(hello.name, on: $0, reported: records) } ?? false
+        let refusals = hellos.compactMap { member, hello -> Refusal? in
+            if let host = hello.details?.host, Holdings.isDuplicate(hello.name, on: host, reported: records) {
+                return Refusal(member: member, reason: .duplicateHost)
+            }
+            let isFenced = records.contains {
+                $0.node == hello.name && $0.incarnation == hello.incarnation && $0.proof == .storageFenced
+            }
+            return isFenced ? Refusal(member: member, reason: .storageFenced) : nil
         }
-        return [duplicates.isEmpty ? .established(establish()) : .refused(duplicates.map(\.member))]
+        return [refusals.isEmpty ? .established(establish()) : .refused(refusals)]
     }
 
     private mutating func establish() -> Establishment {

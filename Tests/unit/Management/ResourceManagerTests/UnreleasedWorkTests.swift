@@ -193,12 +193,30 @@ extension TestCluster {
         #expect(cluster[2].fencingState?.down == [NodeID(1)])
     }
 
-    @Test func storageFencingReleasesResourcesButNotLocks() throws {
+    private func clusterWithStorageFencing() throws -> TestCluster {
         let cluster = try fencedCluster(3)
         let provides = XMLElement("nvpair", ["id": "p", "name": "provides", "value": "unfencing"])
         let device = XMLElement(
             "primitive", ["id": "fence"], children: [XMLElement("meta_attributes", ["id": "m"], children: [provides])])
         cluster.change([.modify(device, in: .section(.resources), allowsCreation: true)])
+        return cluster
+    }
+
+    @Test func nodeThatWasCutOffFromStorageExitsInsteadOfBeingUnfenced() throws {
+        let cluster = try clusterWithStorageFencing()
+        cluster.setOption("no-quorum-policy", "freeze")
+        cluster.fencingCutsOff = true
+        cluster.cut(1)
+        cluster.run()
+        cluster.operations = []
+        cluster.healPartition()
+        cluster.run()
+        #expect(cluster.nodes[0].exit == .fenced(by: "another node", resetsMachine: false))
+        #expect(!cluster.operations.contains { $0.hasSuffix("unfences n1") })
+    }
+
+    @Test func storageFencingReleasesResourcesButNotLocks() throws {
+        let cluster = try clusterWithStorageFencing()
         cluster.give(2, .applicationsConnected)
         cluster.crash(1)
         cluster.run()
