@@ -5,6 +5,10 @@ internal import WitnessProtocol
 enum PairEvent: Equatable {
     enum Action: Equatable {
         case losePower, crash, shutDown, announceHandover, exit
+        /// A clean shutdown in which the resources stay active, as in maintenance mode.
+        case shutDownLeavingResources
+        /// The handover is not on disk in time, so the node turns to the witness.
+        case giveUpOnDisk
         case start(NodeState.Defect)
         case receiveToken, receiveDuplicateToken, leaveRing, synchronize, receiveHandover
         case stopResources, reportStop, confirmPeerDown, writeMemory
@@ -78,6 +82,8 @@ enum PairEvent: Equatable {
         case .losePower: "loses power"
         case .crash: "has a daemon crash"
         case .shutDown: "stops its resources to shut down"
+        case .shutDownLeavingResources: "shuts down, and leaves its resources active"
+        case .giveUpOnDisk: "stops waiting for its disk"
         case .announceHandover: "announces its handover"
         case .exit: "disarms its watchdog and exits"
         case .start(.none): "starts"

@@ -43,7 +43,10 @@ extension PairModel {
         if !faults.contains(.slowDisk) { state[index].disk = arbiter.memory }
         guard state[index].departure == .none else { return }
         let standing = arbiter.standing(hasWaited: false)
-        if stage == .alone ? standing.hasWon : state.isEstablished { state[index].runsResources = true }
+        if stage == .alone ? standing.hasWon : state.isEstablished {
+            // The watchdog guards the resources again, so the note is deleted.
+            (state[index].runsResources, state[index].isNotedAsRunning) = (true, false)
+        }
         if stage == .alone, standing.hasWon || (standing == .undecided && !follows(.changesNeedWin)) {
             state[1 - index].hasLatestCIB = false
         }
@@ -51,14 +54,24 @@ extension PairModel {
 
     private func apply(_ action: PairEvent.Action, on index: Int, to state: inout PairState) {
         switch action {
-        case .losePower, .exit: endDaemon(index, isArmed: false, &state)
+        case .losePower: endDaemon(index, isArmed: false, &state)
+        case .exit:
+            let old = state[index]
+            endDaemon(index, isArmed: false, &state)
+            if old.leavesResources {
+                (state[index].runsResources, state[index].isNotedAsRunning) = (true, old.isNotedAsRunning)
+            }
         case .crash: endDaemon(index, isArmed: true, &state)
         case .start(let defect): start(index, defect, &state)
         case .shutDown:
-            (state[index].runsResources, state[index].departure) = (false, .leaving)
-            guard isSynchronized(index, in: state), state[index].arbiter?.mayHandOver == true else { return }
-            state[index].arbiter?.handOver()
-            state[index].departure = .storing(ring: UInt64(state.ring))
+            // A daemon that has taken over nothing does not stop what its predecessor has left running.
+            state[index].leavesResources = state[index].isNotedAsRunning
+            state[index].runsResources = state[index].isNotedAsRunning
+            depart(index, &state)
+        case .shutDownLeavingResources:
+            (state[index].leavesResources, state[index].isNotedAsRunning) = (true, follows(.leftRunningIsNoted))
+            depart(index, &state)
+        case .giveUpOnDisk: state[index].arbiter?.diskFailed()
         case .announceHandover:
             guard case .storing(let ring) = state[index].departure else { return }
             (state.handover, state[index].departure) = (.init(receiver: 1 - index, ring: ring), .leaving)
@@ -91,6 +104,15 @@ extension PairModel {
 
     // MARK: - Daemons
 
+    private func depart(_ index: Int, _ state: inout PairState) {
+        state[index].departure = .leaving
+        guard isCIBStored(index, in: state) else { return }
+        if state[index].hasLatestCIB { state[1 - index].hasLatestCIB = true }
+        guard state[index].arbiter?.mayHandOver == true else { return }
+        state[index].arbiter?.handOver()
+        state[index].departure = .storing(ring: UInt64(state.ring))
+    }
+
     private func start(_ index: Int, _ defect: NodeState.Defect, _ state: inout PairState) {
         state.starts += 1
         var node = state[index]
@@ -106,6 +128,7 @@ extension PairModel {
             (node.clocks.hasPingedSinceToken, node.clocks.leaseCoversPings) = (true, false)
         }
         (node.isArmed, node.defect) = (true, defect)
+        if !follows(.noteOutlastsRestart) { node.isNotedAsRunning = false }
         state[index] = node
     }
 
@@ -116,6 +139,7 @@ extension PairModel {
         // Without a watchdog, only a loss of power ends the resources, so the model leaves out such a daemon's crash.
         if isArmed, old.defect != .noWatchdog {
             (node.isArmed, node.runsResources) = (true, old.runsResources)
+            node.isNotedAsRunning = old.isNotedAsRunning
             if hasTime {
                 // Linux pings a watchdog that is closed without being disarmed.
                 let pings = old.clocks.mayPingLate || !follows(.noCrashAfterLatePing)

@@ -23,6 +23,8 @@ struct PairModel {
         static let confirmation = Faults(rawValue: 128)
         /// Not a fault, but it uses up versions: the first node raises the version of an open record at any time.
         static let refresh = Faults(rawValue: 256)
+        /// A daemon exits cleanly and disarms its watchdog, but its resources stay active.
+        static let leftRunning = Faults(rawValue: 512)
     }
 
     /// Where the exploration begins.
@@ -122,7 +124,7 @@ struct PairModel {
         func add(_ action: PairEvent.Action, if condition: Bool = true) {
             if condition { events.append(.of(index, action)) }
         }
-        add(.losePower, if: faults.contains(.powerLoss) && node.isArmed)
+        add(.losePower, if: faults.contains(.powerLoss) && (node.isArmed || node.runsResources))
         guard let arbiter = node.arbiter else {
             guard state.starts < starts + 2, !node.isKeptOff else { return }
             add(.start(.none))
@@ -131,8 +133,15 @@ struct PairModel {
         }
         add(.crash, if: faults.contains(.crash))
         switch node.departure {
-        case .none: add(.shutDown, if: faults.contains(.shutdown))
-        case .storing: add(.announceHandover, if: node.disk == arbiter.memory || !follows(.handoverIsOnDisk))
+        case .none:
+            add(.shutDown, if: faults.contains(.shutdown))
+            // The daemon waits until its note is durable, which it can be only in these states.
+            let isPrimary = isCIBStored(index, in: state) || node.stage == .alone && node.standing?.hasWon == true
+            add(.shutDownLeavingResources, if: faults.contains(.leftRunning) && node.runsResources && isPrimary)
+        case .storing:
+            let isNoted = node.disk == arbiter.memory || arbiter.isHandoverAtWitness
+            add(.announceHandover, if: isNoted || !follows(.handoverIsOnDisk))
+            add(.giveUpOnDisk, if: !isNoted)
         case .leaving: break
         }
         add(.exit, if: node.departure != .none)
@@ -143,7 +152,9 @@ struct PairModel {
         add(.receiveHandover, if: state.handover?.receiver == index)
         add(.stopResources, if: node.stage == .alone && node.standing == .lost && !arbiter.needsNoLease)
         add(.reportStop, if: node.hasStopReport && node.stage == .alone)
-        add(.confirmPeerDown, if: faults.contains(.confirmation) && node.stage == .alone && !peer.isArmed)
+        add(
+            .confirmPeerDown,
+            if: faults.contains(.confirmation) && node.stage == .alone && !peer.isArmed && !peer.runsResources)
         add(.writeMemory, if: node.disk != arbiter.memory)
         add(.pingWithoutLease, if: hasTime && arbiter.needsNoLease)
         add(.pingLate, if: node.clocks.mayPingLate && node.clocks.permitAge > Clocks.lease)
@@ -187,6 +198,11 @@ struct PairModel {
         state[index].stage >= (follows(.openingNeedsSameCIB) ? .synchronized : .active)
     }
 
+    /// Whether the peer has this node's CIB on disk. Unlike `isSynchronized`, it needs no working witness or watchdog.
+    func isCIBStored(_ index: Int, in state: PairState) -> Bool {
+        isSynchronized(index, in: state) || state[index].stage >= .active && state[1 - index].stage >= .active
+    }
+
     // MARK: - Safety
 
     /// Returns the safety property that a state violates, if any.
@@ -198,7 +214,9 @@ struct PairModel {
         let standing = arbiter.standing(hasWaited: isWaitUseless || state[index].clocks.sinceToken > takeover)
         guard standing.hasWon else { return nil }
         let (name, peer) = (PairEvent.name(index), PairEvent.name(1 - index))
-        if standing == .peerDown, state[index].stage == .alone, state[1 - index].runsResources {
+        if standing == .peerDown, state[index].stage == .alone, state[1 - index].runsResources,
+            !state[1 - index].isNotedAsRunning
+        {
             return "\(name) counts \(peer) as down while \(peer) runs resources"
         }
         return state[index].hasLatestCIB ? nil : "\(name) has won without a change that \(peer) acknowledged"

@@ -8,6 +8,7 @@ enum PairRule: String, CaseIterable {
     case changesNeedWin, openingNeedsSameCIB, handoverIsOnDisk
     case settingsAreCompared, claimNeedsSameSettings
 
+    case leftRunningIsNoted, noteOutlastsRestart
     // No code enforces the following. They are the assumptions that docs/how-to/witness.md lists.
     case snapshotIsOld, noCrashAfterLatePing, disagreementIsOnDisk, confirmedNodeStaysOff
 
@@ -26,6 +27,8 @@ enum PairRule: String, CaseIterable {
         case .stopReportNamesItsRing: PairModel(origin: .split, faults: .delays, rings: 1, writes: 1)
         case .openingNeedsSameCIB: PairModel(origin: .split, rings: 1)
         case .handoverIsOnDisk: PairModel(faults: [.shutdown, .slowDisk], writes: 1, starts: 1)
+        case .leftRunningIsNoted: PairModel(faults: .leftRunning, writes: 1)
+        case .noteOutlastsRestart: PairModel(faults: .leftRunning, writes: 1, starts: 1)
         case .settingsAreCompared: PairModel(faults: [.powerLoss, .defects], rings: 1, writes: 1, starts: 1)
         case .claimNeedsSameSettings: PairModel(faults: [.crash, .defects], writes: 1, starts: 1)
         case .requestsEndWithRecord: PairModel(faults: [.strayRequest, .refresh], recordLosses: 1)

@@ -89,7 +89,7 @@ extension PairEvent.Action {
         switch self {
         case .start(.none): 1
         case .receiveToken, .synchronize: 2
-        case .announceHandover, .receiveHandover: 3
+        case .announceHandover, .receiveHandover, .giveUpOnDisk: 3
         case .stopResources, .reportStop: 4
         case .writeMemory: 5
         case .pingWithoutLease, .pingLate: 6
@@ -97,7 +97,9 @@ extension PairEvent.Action {
         case .reachWitness: 9
         case .receiveReply: 10
         case .giveUp, .retransmit: 11
-        case .losePower, .crash, .shutDown, .exit, .start, .receiveDuplicateToken, .leaveRing, .confirmPeerDown: nil
+        case .losePower, .crash, .shutDown, .shutDownLeavingResources, .exit, .start, .receiveDuplicateToken,
+            .leaveRing, .confirmPeerDown:
+            nil
         }
     }
 }

@@ -37,6 +37,10 @@ struct NodeState: Hashable {
     var defect = Defect.none
     var isArmed = false
     var runsResources = false
+    /// Whether the CIB has the node's `LeftRunningNote`, so that its peer takes over none of its resources.
+    var isNotedAsRunning = false
+    /// Whether the daemon is shutting down without stopping its resources.
+    var leavesResources = false
     /// Whether the node's disk has every change that was acknowledged as durable.
     var hasLatestCIB = true
     /// Whether the resource manager's report that it has stopped everything is on its way to the arbiter.

@@ -11,6 +11,9 @@ package enum WitnessModelTool {
     static var large: [(name: String, model: PairModel)] {
         [
             ("handover", PairModel(faults: [.shutdown, .slowDisk], writes: 1, starts: 1)),
+            ("handover-at-witness", PairModel(faults: [.shutdown, .slowDisk], writes: 3, starts: 1)),
+            ("left-running", PairModel(faults: [.leftRunning, .shutdown], rings: 1, writes: 1, starts: 1)),
+            ("timed-left-running", PairModel(faults: .leftRunning, hasTime: true, rings: 1, writes: 1, starts: 1)),
             ("confirmation", PairModel(faults: [.powerLoss, .confirmation], writes: 1, starts: 1)),
             ("record-loss", PairModel(writes: 3, recordLosses: 1)),
             ("setup", PairModel(origin: .setup, rings: 1, writes: 3)),

@@ -57,11 +57,16 @@ final class AISSimulation {
         if cluster.options.isMild, cluster.nodes.count > 2, cluster.qnetd == nil {
             daemon.clockError = -Int64(generator.below(3600))
         }
-        let nodes = cluster.nodes.indices.map { NodeList.Node(id: cluster.nodes[$0].id, name: cluster.name($0)) }
-        post(.nodesConfigured(clusterName: "simulated", nodes), to: node)
+        nodesConfigured(on: node)
+        cluster.feedManager(node, .applicationsConnected)
         cluster.feed(node, .clientConnected(processID: daemon.member.processID))
         cluster.request([.join(.ais)], by: daemon.member, on: node)
         for _ in 0..<2 { connectLater(node) }
+    }
+
+    func nodesConfigured(on node: Int) {
+        let nodes = cluster.nodeList(of: node).map { NodeList.Node(id: $0.id, name: $0.name) }
+        post(.nodesConfigured(clusterName: "simulated", nodes), to: node)
     }
 
     func daemonStopped(_ node: Int) {
@@ -77,7 +82,7 @@ final class AISSimulation {
         for application in applications where application.node == node { close(application) }
     }
 
-    /// Begins a clean shutdown. Applications are expected to stop before their node leaves.
+    /// Stops the applications, as a step of a clean shutdown.
     func shutDown(_ node: Int) {
         post(.shutdownRequested, to: node)
         poweredOff(node)

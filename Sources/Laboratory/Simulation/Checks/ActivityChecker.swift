@@ -13,7 +13,10 @@ struct ActivityChecker {
     /// - Parameter otherHosts: the names of the other hosts on which the resource is currently running.
     mutating func startBegan(_ resource: String, on node: NodeID, alsoOn otherHosts: [String], at time: Instant) {
         startCount += 1
-        becameActive(resource, on: node, alsoOn: otherHosts, at: time)
+        for other in otherHosts {
+            violations.append(
+                .init(.oneActive, at: time, "\(resource) is started on \(node) while it runs on \(other)"))
+        }
         if let holder = holders[resource], holder != node {
             violations.append(
                 .init(
@@ -22,14 +25,6 @@ struct ActivityChecker {
                 ))
         }
         holders[resource] = node
-    }
-
-    /// Checks a resource that has been started, or whose node has regained access to the shared storage.
-    mutating func becameActive(_ resource: String, on node: NodeID, alsoOn otherHosts: [String], at time: Instant) {
-        for other in otherHosts {
-            violations.append(
-                .init(.oneActive, at: time, "\(resource) becomes active on \(node) while it runs on \(other)"))
-        }
     }
 
     mutating func stopped(_ resource: String, on node: NodeID) { release(resource, from: node) }

@@ -5,8 +5,13 @@ internal import XMLTree
 /// Checks that acknowledged configuration changes are durable and that all CIB replicas converge.
 struct CIBChecker {
     private var acknowledged: [(id: String, at: Instant)] = []
+    private var isRecording = true
 
-    mutating func changeAcknowledged(_ id: String, at time: Instant) { acknowledged.append((id, time)) }
+    mutating func changeAcknowledged(_ id: String, at time: Instant) {
+        if isRecording { acknowledged.append((id, time)) }
+    }
+
+    mutating func ignoreLaterChanges() { isRecording = false }
 
     /// Returns the edit that marks a change. A tag is the cheapest one: it changes no option and needs no lookup.
     static func marking(_ id: String) -> CIBOperation {

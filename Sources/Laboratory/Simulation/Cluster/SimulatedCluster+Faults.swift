@@ -41,7 +41,6 @@ extension SimulatedCluster {
     func stopCleanly(_ node: Int, _ duration: Duration) {
         if hasManagers {
             nodes[node].isAskedToStop = true
-            ais?.shutDown(node)
             feedManager(node, .shutdownRequested)
         } else {
             feed(node, .leaveRequested)

@@ -15,6 +15,7 @@ extension SimulatedCluster {
         nodes[node].isAskedToStop = false
         nodes[node].addressChangeIsolation = nil
         nodes[node].machine.isOn = true
+        nodes[node].watchdog.wasLeftArmed = nodes[node].watchdog.generation != nil
         nodes[node].reachable = Array(repeating: false, count: nodes.count)
         nodes[node].trustedLinks = nodes[node].reachable
         nodes[node].messaging = MessagingDaemon(

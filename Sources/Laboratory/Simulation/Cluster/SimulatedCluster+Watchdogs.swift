@@ -10,6 +10,8 @@ struct SimulatedWatchdog {
     /// A number that identifies the last ping, so that expiry events of earlier pings are ignored; `nil` if the
     /// watchdog is not armed.
     var generation: UInt32?
+    /// Whether it was armed when the current daemon started.
+    var wasLeftArmed = false
 }
 
 extension WatchdogTimeouts {
@@ -36,7 +38,7 @@ extension SimulatedCluster {
 
     func watchdogLease(_ node: Int) -> WatchdogLease? {
         watchdogFencingTimeouts.map {
-            WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.generation != nil)
+            WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.wasLeftArmed)
         }
     }
 

@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import Fencing
 internal import LocalServices
 internal import Messaging
 internal import ResourceManager
@@ -60,7 +61,8 @@ extension SimulatedCluster {
         start.configuration = witnessConfiguration(node)
         start.memory = witness.memories[node]
         start.author = UInt64(nextGeneration())
-        start.wasLeftArmed = nodes[node].watchdog.generation != nil
+        start.wasLeftArmed = nodes[node].watchdog.wasLeftArmed
+        start.machine = UInt32(truncatingIfNeeded: nodes[node].identity.machine)
         return start
     }
 

@@ -1,5 +1,6 @@
 internal import CIB
 internal import ClusterTypes
+internal import Fencing
 internal import LocalServices
 
 /// A simulated node: its daemon's state while it is up, and the data on its disk, which survives a crash.
@@ -61,12 +62,14 @@ final class SimulatedNode {
     /// time.
     private let clockOffset: Duration
     private let clockRate: Double
+    private let serialNumber: UInt64
     var clients: [LoadClient] = []
     var withheld = WithheldObservation()
     var watchdog = SimulatedWatchdog()
 
     init(id: NodeID, nodeCount: Int, clockOffset: Duration, clockRate: Double) {
         self.id = id
+        serialNumber = UInt64(id.rawValue)
         reachable = Array(repeating: false, count: nodeCount)
         trustedLinks = reachable
         linkGeneration = Array(repeating: 0, count: nodeCount)
@@ -82,6 +85,13 @@ final class SimulatedNode {
     /// Converts a duration on the node's clock to simulated time. It rounds up so that no timer expires early.
     func simulatedDuration(_ duration: Duration) -> Duration {
         .nanoseconds(Int64((Double(duration.nanoseconds) / clockRate).rounded(.up)) + 2)
+    }
+
+    /// The host's hardware and current boot. Both are unique in the cluster.
+    var identity: HostIdentity {
+        HostIdentity(
+            machine: serialNumber << 16 + UInt64(machine.cloneCount),
+            boot: serialNumber << 32 + UInt64(machine.powerCycle))
     }
 
     var isUp: Bool { messaging != nil }

@@ -15,8 +15,6 @@ final class NodeProcedures {
     private let client: OperatorClient
     private let hosts: SimulatedHosts
     private var generator: SeededGenerator
-    /// The hosts that have been removed from the cluster, and have not joined again.
-    private(set) var removed: Set<Int> = []
 
     init(_ cluster: SimulatedCluster, _ client: OperatorClient, _ hosts: SimulatedHosts) {
         (self.cluster, self.client, self.hosts) = (cluster, client, hosts)
@@ -42,21 +40,25 @@ final class NodeProcedures {
         client.when({ status()?.memberNodes.contains { $0.name == name } != true }, within: .seconds(2)) {
             [unowned self] in
             guard cluster.nodes[local].incarnation == incarnation, let status = status() else { return }
-            sendConfirmation(for: name, on: local, status) { [unowned self] in answeredAt = cluster.now }
+            sendConfirmation(for: node, on: local, status) { [unowned self] in answeredAt = cluster.now }
         }
     }
 
     private func sendConfirmation(
-        for name: String, on local: Int, _ status: NodeStatus, then next: @escaping () -> Void
+        for node: Int, on local: Int, _ status: NodeStatus, then next: @escaping () -> Void
     ) {
         // In a pair, the operator accepts the loss of the changes that only that host has.
         if cluster.nodes[local].file?.nodes.count == 2 {
             cluster.cibChecker.forgetChanges(missingFrom: cluster.nodes[local].storedDocument)
+            // If that host has run alone, its CIB can still win when it returns, over changes that are yet to be made.
+            if cluster.nodes[node].storedLineage.reserved > cluster.nodes[local].storedLineage.reserved {
+                cluster.cibChecker.ignoreLaterChanges()
+            }
         }
         if status.isWaitingForAll, status.members.count + 1 == cluster.nodes[local].file?.nodes.count {
             cluster.feed(local, .quorumChangeRequested(.cancelWaitForAll))
         }
-        client.send(.confirmFenced(node: name), to: local) { if $0 != nil { next() } }
+        client.send(.confirmFenced(node: cluster.name(node)), to: local) { if $0 != nil { next() } }
     }
 
     /// `fencing setup witness`.
@@ -90,7 +92,7 @@ final class NodeProcedures {
     /// `cluster remove`. If the daemon refuses, the node is stopped and the request is repeated.
     func remove(_ node: Int, on local: Int, mayStop: Bool = true) {
         let target = cluster.named(node)
-        guard node != local, !removed.contains(local), let file = cluster.nodes[local].file, file.lists(target.id)
+        guard node != local, !hosts.retired.contains(local), let file = cluster.nodes[local].file, file.lists(target.id)
         else {
             return
         }
@@ -106,7 +108,7 @@ final class NodeProcedures {
 
     private func forget(_ node: Int, on local: Int, hadWitness: Bool) {
         cluster.trace(node, "has been removed from the cluster")
-        removed.insert(node)
+        hosts.retired.insert(node)
         client.change(ConfigurationEdits.delete(cluster.nodes[node].id), on: local)
         client.send(.forgetFencing(node: cluster.name(node)), to: local)
         guard hadWitness else { return }
@@ -117,10 +119,10 @@ final class NodeProcedures {
     /// `cluster join` of a host that is not in the node list. It discards its old configuration, and gets a new node ID.
     func join(_ node: Int, on local: Int) {
         let host = cluster.nodes[node]
-        guard node != local, !removed.contains(local), let file = cluster.nodes[local].file,
+        guard node != local, !hosts.retired.contains(local), let file = cluster.nodes[local].file,
             !file.nodes.contains(where: { $0.name == cluster.name(node) })
         else { return }
-        removed.insert(node)
+        hosts.retired.insert(node)
         // A daemon whose cluster has gone may be unable to stop. The host's watchdog must not outlive it either.
         if host.isUp || host.watchdog.generation != nil { cluster.powerOff(node) }
         host.file = nil
@@ -148,7 +150,7 @@ final class NodeProcedures {
             host.file.map({ $0.version < file.version && entry.id == host.id }) ?? true
         else { return }
         host.id = entry.id
-        removed.remove(node)
+        hosts.retired.remove(node)
         hosts.install(file, on: node)
     }
 
@@ -199,7 +201,7 @@ final class NodeProcedures {
     }
 
     private func hold(_ node: Int, _ isOn: Bool, drains: Bool, then next: @escaping () -> Void) {
-        guard let local = client.reachable.first(where: { !removed.contains($0) }) else { return }
+        guard let local = client.reachable.first(where: { !hosts.retired.contains($0) }) else { return }
         let edit =
             drains
             ? ConfigurationEdits.set("standby", "\(isOn)", of: cluster.named(node))

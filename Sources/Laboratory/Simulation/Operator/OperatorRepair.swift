@@ -24,7 +24,10 @@ struct OperatorRepair {
             if repairHosts(), repairNodeList(), let local = client.reachable.first {
                 if isRestored, isStable() {
                     cluster.outcome.settlingTime = cluster.now - start
-                    return cluster.checkReplicas()
+                    cluster.isSending = false
+                    cluster.checkReplicas()
+                    cluster.ais?.finish()
+                    return
                 }
                 restoreConfiguration(on: local) { isRestored = true }
             }
@@ -37,9 +40,15 @@ struct OperatorRepair {
 
     /// Starts the daemons. A host that is cut off from its storage must reboot first. Returns whether all were running.
     private func repairHosts() -> Bool {
+        hosts.repair()
         procedures.pushNewestFile()
         let stopped = cluster.nodes.indices.filter { !cluster.nodes[$0].isUp && cluster.nodes[$0].file != nil }
         for node in stopped {
+            // The daemon's error says to confirm that the host which ran as this node is down.
+            if hosts.takeRefusal(of: node), let local = client.reachable.first {
+                procedures.confirmDown(node, on: local)
+                continue
+            }
             if !cluster.nodes[node].machine.hasStorage { cluster.powerOff(node) }
             cluster.start(node)
         }
@@ -75,7 +84,7 @@ struct OperatorRepair {
     /// Whether the cluster is settled, and stays so for as long as a monitor needs to notice anything.
     private func isStable() -> Bool {
         !cluster.advance(by: .milliseconds(100), atMost: .seconds(3)) {
-            !cluster.isSettled || cluster.nodes.contains(where: \.machine.isBusy)
+            !cluster.isSettled || cluster.nodes.contains { !$0.machine.actions.isEmpty }
         }
     }
 }

@@ -84,7 +84,7 @@ final class RandomOperator {
 
     /// Gives a command on a random host. The command uses whichever of `node` and `resource` it needs.
     private func give(_ command: OperatorCommand, _ node: Int, _ resource: String) {
-        let reachable = client.reachable.filter { !procedures.removed.contains($0) }
+        let reachable = client.reachable.filter { !hosts.retired.contains($0) }
         let local = reachable.isEmpty ? node : generator.pick(reachable)
         let target = cluster.named(node)
         cluster.trace(local, "operator runs: \(command.rawValue) (\(target.name), \(resource))")

@@ -26,6 +26,11 @@ final class SimulatedHosts {
     private var broken: Set<Int> = []
     /// For each host that the operator keeps powered off, the condition on which it may be powered on.
     private var keptOff: [(node: Int, isOver: () -> Bool)] = []
+    /// The hosts whose daemon has exited because another host may be running as the same node.
+    private var refused: Set<Int> = []
+    /// The hosts that have been removed from the cluster. As `cluster remove` advises, the operator discards their
+    /// configuration before a daemon can start there again.
+    var retired: Set<Int> = []
     private var originals: [Original] = []
 
     init(_ cluster: SimulatedCluster) {
@@ -44,6 +49,10 @@ final class SimulatedHosts {
         }
         cluster.nodes[node].machine.isOn = true
         sequels[node] = nil
+        refused.remove(node)
+        if retired.contains(node) { cluster.nodes[node].file = nil }
+        // Only running daemons remember which host a node had, so a new one could not recognize a clone.
+        originals.removeAll { $0.node != node }
         return cluster.nodes[node].file != nil && !broken.contains(node)
     }
 
@@ -67,7 +76,8 @@ final class SimulatedHosts {
         case (.fenced(_, resetsMachine: true), _): cluster.crashFor(generator.time(upTo: 3), node)
         case (_, let sequel?): perform(sequel, on: node)
         case (.shutDown, nil), (.shutDownBeforeJoining, nil), (.failed, nil): perform(.restart, on: node)
-        case (.fenced, nil), (.incompatible, nil), (.duplicateHost, nil): break
+        case (.duplicateHost, nil): refused.insert(node)
+        case (.fenced, nil), (.incompatible, nil): break
         }
     }
 
@@ -84,6 +94,9 @@ final class SimulatedHosts {
             cluster.schedule(.application(reset), after: generator.time(upTo: generator.chance(0.3) ? 8 : 1))
         }
     }
+
+    /// Returns whether the host's last daemon was refused as a duplicate, and forgets that.
+    func takeRefusal(of node: Int) -> Bool { refused.remove(node) != nil }
 
     func setBroken(_ isBroken: Bool, _ node: Int) {
         if isBroken { broken.insert(node) } else { broken.remove(node) }
@@ -128,6 +141,7 @@ final class SimulatedHosts {
         cluster.feedDaemon(node, .witness(.configured(cluster.witnessConfiguration(node))))
         cluster.scheduleForManager(node, .input(.watchdogConfigured(cluster.watchdogLimits(of: node))))
         cluster.scheduleForManager(node, .input(.nodesConfigured(file.nodes)))
+        cluster.ais?.nodesConfigured(on: node)
         cluster.updateLinks()
     }
 
@@ -165,6 +179,8 @@ final class SimulatedHosts {
         return duration
     }
 
+    func drawFate() -> RunningActions.Fate { generator.pick([.killed, .killed, .delegated, .delegated, .survives]) }
+
     /// Returns `true` with the given probability.
     func chance(_ probability: Double) -> Bool { generator.chance(probability) }
 
@@ -173,9 +189,10 @@ final class SimulatedHosts {
     /// Boots a copy of a host's disk in its place. The original's daemon is gone, but not its resources.
     private func clone(_ node: Int) {
         let host = cluster.nodes[node]
-        guard host.machine.isOn else { return }
+        guard cluster.isAgreed else { return }
         cluster.trace(node, "is replaced by a clone, and still runs \(host.machine.held)")
         originals.append(Original(node: node, machine: host.machine, watchdog: host.watchdog.generation))
+        host.machine.cloneCount += 1
         cluster.crashFor(generator.time(upTo: 2), node)
     }
 

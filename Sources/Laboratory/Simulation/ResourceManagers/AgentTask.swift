@@ -4,8 +4,8 @@ internal import ClusterTypes
 /// The effect that a simulated agent has on its own node or another node when it completes.
 enum AgentTask {
     case metadata(String)
-    /// `isDeferred` marks a start or promotion that no monitor can see until it is complete.
-    case operation(resource: String, name: String, isDeferred: Bool = false)
+    /// `action` is its ID in `RunningActions`, if it changes the state of the resource.
+    case operation(resource: String, name: String, action: Int? = nil)
     /// A fencing action (`reboot`, `off` or `on`) on the node `target`. `targetView` is what the node that ran the
     /// fence agent knew about the target at that time.
     case power(action: String, target: String, targetView: TargetView = TargetView())

@@ -26,15 +26,15 @@ extension SimulatedCluster {
             }
         }
         if case .power = task, deviceIsBrokenUntil > now { ending = .exited(1) }
-        if case .operation(let resource, let name, _) = task, name != "monitor" {
+        if let action = invocation.resourceAction {
             let hosts = isInFaultPhase ? randomOperator?.hosts : nil
             duration = hosts?.beginAction(on: node, usually: duration) ?? duration
-            if name == (resource == MachineState.replicated ? "promote" : "start") {
-                let isDeferred = hosts?.chance(0.7) == true
-                if hosts?.chance(0.03) == true { ending = .exited(1) }
-                task = .operation(resource: resource, name: name, isDeferred: isDeferred)
-                beginStart(resource, on: node, isDeferred: isDeferred)
-            }
+            let activates = action.operation == (action.resource == MachineState.replicated ? "promote" : "start")
+            let isDeferred = activates && hosts?.chance(0.7) == true
+            if activates, hosts?.chance(0.03) == true { ending = .exited(1) }
+            if activates { beginStart(action.resource, on: node, isDeferred: isDeferred) }
+            let id = nodes[node].machine.actions.begin(action, isDeferred: isDeferred)
+            task = .operation(resource: action.resource, name: action.operation, action: id)
         }
         if duration > invocation.timeout {
             duration = invocation.timeout
@@ -46,7 +46,9 @@ extension SimulatedCluster {
             let targetView = AgentTask.TargetView(
                 isMember: counts(victim, asMemberOn: node), incarnation: nodes[node].manager?.met[nodes[victim].id])
             task = .power(action: action, target: target, targetView: targetView)
-            if faultProfile.isPresent { task = beginPowerSwitch(action, victim, by: node, targetView, duration) }
+            if faultProfile.isPresent, site?.fencesStorageOnly != true {
+                task = beginPowerSwitch(action, victim, by: node, targetView, duration)
+            }
         }
         scheduleForManager(
             node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
@@ -95,11 +97,7 @@ extension SimulatedCluster {
     private func beginStart(_ resource: String, on node: Int, isDeferred: Bool) {
         trace(node, "is starting \(resource)")
         activityChecker.startBegan(resource, on: nodes[node].id, alsoOn: rivals(of: node, for: resource), at: now)
-        if isDeferred {
-            nodes[node].machine.beginCommand(for: resource)
-        } else {
-            nodes[node].machine.activate(resource)
-        }
+        if !isDeferred { nodes[node].machine.activate(resource) }
     }
 
     /// Returns the names of the other hosts that could write to the resource's data together with `node`.
@@ -117,18 +115,18 @@ extension SimulatedCluster {
         _ task: AgentTask, on node: Int, incarnation: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
     ) -> AgentOutcome {
         guard nodes[node].machine.powerCycle == powerCycle else { return AgentOutcome(ending) }
-        if case .operation(let resource, _, isDeferred: true) = task {
+        if case .operation(let resource, let name, let id?) = task {
+            // An agent dies with its daemon, but the command that it waits for may continue.
+            let isOrphan = nodes[node].incarnation != incarnation || nodes[node].manager == nil
+            guard let action = nodes[node].machine.actions.end(id, isOrphan: isOrphan),
+                !isOrphan || randomOperator?.hosts.chance(0.3) != true
+            else { return AgentOutcome(.terminated) }
             // A command that fails may have done its work nevertheless.
-            nodes[node].machine.endCommand(for: resource)
-            if resource != MachineState.replicated || nodes[node].machine.hasReplica {
+            if action.isDeferred, resource != MachineState.replicated || nodes[node].machine.hasReplica {
                 trace(node, "has started \(resource)")
                 nodes[node].machine.activate(resource)
             }
-        }
-        // An agent dies with its daemon, but the command that it waits for may continue.
-        let isOrphan = nodes[node].incarnation != incarnation || nodes[node].manager == nil
-        if isOrphan, case .operation = task, randomOperator?.hosts.chance(0.5) == true {
-            return AgentOutcome(.terminated)
+            if name == "stop", ending == .exited(0) { nodes[node].machine.actions.stopped(resource) }
         }
         guard ending == .exited(0) else {
             if case .operation(_, "stop", _) = task { fencingChecker.expectFencing(nodes[node].id) }
@@ -138,6 +136,8 @@ extension SimulatedCluster {
         case .metadata(let text): return AgentOutcome(.exited(0), output: text)
         case .query, .powerStatus: return AgentOutcome(.exited(0))
         case .power(let action, let target, let targetView):
+            // As with SCSI reservations, only a node that has access to the storage can revoke another's.
+            if action != "on", !nodes[node].machine.hasStorage { return AgentOutcome(.exited(1)) }
             if let victim = nodes.indices.first(where: { name($0) == target }) {
                 switchPower(action, victim, by: node, incarnation: incarnation, targetView)
             }
@@ -167,15 +167,6 @@ extension SimulatedCluster {
         return AgentOutcome(.exited(0))
     }
 
-    /// Cuts a node off from the shared storage, or restores its access. The node keeps running.
-    private func switchStorage(of node: Int, isOn: Bool) {
-        let wasOn = nodes[node].machine.hasStorage
-        nodes[node].machine.hasStorage = isOn
-        for resource in nodes[node].machine.held where isOn && !wasOn {
-            activityChecker.becameActive(resource, on: nodes[node].id, alsoOn: rivals(of: node, for: resource), at: now)
-        }
-    }
-
     /// Returns whether `node` considers `other` a member.
     private func counts(_ other: Int, asMemberOn node: Int) -> Bool {
         nodes[node].manager?.core.status.memberNodes.contains { $0.id == nodes[other].id } ?? false
@@ -190,7 +181,7 @@ extension SimulatedCluster {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")
         if options.selfTest == .fenceNothing { return }
-        if site?.fencesStorageOnly == true { return switchStorage(of: victim, isOn: action == "on") }
+        if site?.fencesStorageOnly == true { return nodes[victim].machine.switchStorage(isOn: action == "on") }
         if action != "on" {
             randomOperator?.hosts.powerOffOriginals(of: victim)
             // If the target has rejoined before a slow device acts, the other nodes see a new failure.

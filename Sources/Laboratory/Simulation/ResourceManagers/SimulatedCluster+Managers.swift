@@ -1,6 +1,7 @@
 internal import Agents
 internal import CIB
 internal import ClusterTypes
+internal import Executor
 internal import LocalServices
 internal import Messaging
 internal import RemoteExecution
@@ -36,6 +37,11 @@ extension SimulatedCluster {
             seed: options.seed &+ UInt64(member.processID))
         configureProtocol(&settings.replication, node: node)
         settings.watchdog = watchdogLimits(of: node)
+        settings.host = nodes[node].identity
+        let hosts = randomOperator?.hosts
+        settings.executor.interruptedActions = nodes[node].machine.actions.endInterrupted {
+            hosts?.drawFate() ?? .killed
+        }
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))
@@ -150,7 +156,9 @@ extension SimulatedCluster {
             scheduleForManager(
                 node, .input(.remoteConnectionChanged(.closed(connection, reason: "no simulated host at \(address)"))))
         case .remoteConnection, .remoteClientMessage, .remoteClientsDisconnected: break
-        case .stopLockHolders: scheduleForManager(node, .input(.lockHoldersStopped))
+        case .stopLockHolders:
+            ais?.shutDown(node)
+            scheduleForManager(node, .input(.lockHoldersStopped))
         case .respond(let id, let response):
             if randomOperator?.client.received(response, to: id, from: node) != true {
                 answered(id, response, by: node)
@@ -187,6 +195,7 @@ extension SimulatedCluster {
             case .fenced(_, let resetsMachine): resetsMachine && watchdogChecker.mustReset(nodes[node].id)
             // The operator may shorten `shutdown-escalation`.
             case .failed where options.hasOperator && nodes[node].isAskedToStop: true
+            case .duplicateHost where nodes[node].machine.cloneCount > 0: true
             case .failed, .incompatible, .duplicateHost: protocolFaults.explains(reason, of: node)
             }
         if !isExpected {
@@ -199,7 +208,14 @@ extension SimulatedCluster {
     /// Ends a daemon whose resource manager has exited, and starts it again later.
     func endDaemon(_ node: Int, _ reason: ExitReason) {
         if faultProfile.isPresent { feed(node, .leaveRequested) }
-        if reason == .shutDown { operateWatchdog(.disarm, on: node) }
+        // As in `MessagingHandle.Departure`.
+        let disarms =
+            switch reason {
+            case .shutDown: true
+            case .shutDownBeforeJoining, .duplicateHost: !nodes[node].watchdog.wasLeftArmed
+            case .fenced, .failed, .incompatible: false
+            }
+        if disarms { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)
         if let randomOperator { return randomOperator.hosts.daemonExited(on: node, reason) }
         let usual = Duration.milliseconds(500 + generator.below(1500))

@@ -33,30 +33,31 @@ struct MachineState {
     var hasReplica = false
     /// Whether the node can write to the shared storage. Without that, its resources can do no harm.
     var hasStorage = true
-    /// The resources whose start or promotion is in progress but not yet visible, once for each such command. A command
-    /// can outlive the daemon that began it.
-    private var pending: [String] = []
+    /// The resources that were here while the node had no storage. They are assumed to write nothing until they are
+    /// restarted, like a file system after an I/O error. The cluster does not ensure that: it unfences before it probes.
+    var cutOff: Set<String> = []
+    var actions = RunningActions()
+    /// The number of times that the node was replaced by a clone, which has other hardware.
+    var cloneCount: UInt32 = 0
 
     /// The name of the promotable clone's primitive.
     static let replicated = "db"
 
     /// The resources that run here or are about to.
-    var held: [String] { active + pending }
+    var held: [String] { active + actions.pending }
 
-    var isBusy: Bool { !pending.isEmpty }
-
-    func holds(_ resource: String) -> Bool { hasStorage && (runs(resource) || pending.contains(resource)) }
-
-    mutating func beginCommand(for resource: String) { pending.append(resource) }
-
-    mutating func endCommand(for resource: String) {
-        if let index = pending.firstIndex(of: resource) { pending.remove(at: index) }
+    func holds(_ resource: String) -> Bool {
+        hasStorage && !cutOff.contains(resource) && (runs(resource) || actions.pending.contains(resource))
     }
 
-    mutating func powerOff() { self = MachineState(powerCycle: powerCycle + 1, hasStorage: hasStorage) }
+    /// Cuts the node off from the shared storage, or restores its access. The node keeps running.
+    mutating func switchStorage(isOn: Bool) {
+        if isOn, !hasStorage { cutOff = Set(held) }
+        hasStorage = isOn
+    }
 
-    init(powerCycle: UInt32 = 0, hasStorage: Bool = true) {
-        (self.powerCycle, self.hasStorage) = (powerCycle, hasStorage)
+    mutating func powerOff() {
+        self = MachineState(powerCycle: powerCycle + 1, hasStorage: hasStorage, cloneCount: cloneCount)
     }
 
     mutating func activate(_ resource: String) {
@@ -65,6 +66,7 @@ struct MachineState {
     }
 
     mutating func deactivate(_ resource: String) {
+        if !actions.pending.contains(resource) { cutOff.remove(resource) }
         let place = place(of: resource)
         if place < active.count, active[place] == resource { active.remove(at: place) }
     }

@@ -83,7 +83,8 @@ struct ActionDispatcher: Sendable {
             return true
         }
         // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.
-        guard action.kind == .resource, takenOver.status(of: action) == nil,
+        // Nor may it shut down meanwhile: without its probes, it would seem to leave nothing running.
+        guard action.kind == .resource || action.operation == "do_shutdown", takenOver.status(of: action) == nil,
             let target = context.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
         else { return false }
         if !awaitsEndOfFencing {
