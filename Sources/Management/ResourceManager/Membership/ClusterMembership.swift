@@ -98,28 +98,33 @@ struct ClusterMembership: Sendable {
         startStates[sender.node] = hello.startsInStandby
         switch election.receive(.helloDelivered(sender, hello)).first {
         case .established(let change): return (change, [])
-        case .refused(let refused): return (nil, refused.map { refuse($0, in: cluster) })
+        case .refused(let refused): return (nil, refused.flatMap { refuse($0, in: cluster) })
         case .say, nil: return (nil, [])
         }
     }
 
-    private mutating func refuse(_ refusal: DCElection.Refusal, in cluster: ClusterView) -> ComponentEffect {
+    private mutating func refuse(_ refusal: DCElection.Refusal, in cluster: ClusterView) -> [ComponentEffect] {
         let (member, name) = (refusal.member, cluster.name(of: refusal.member.node))
         guard refusal.reason == .duplicateHost else {
-            return member == cluster.settings.member
-                ? .exit(.fenced(by: "another node", resetsMachine: cluster.options.panicsWhenFenced))
-                : .log(.warning, "\(name) cannot rejoin, because it was cut off from storage: reboot it")
+            let text =
+                "\(name) cannot rejoin: it was cut off from storage, and its resources may still be running. Reboot it, or "
+                + "stop them by hand and run on another node: crm node clearstate \(name)"
+            let exit = ComponentEffect.exit(
+                .fenced(by: "another node", resetsMachine: cluster.options.panicsWhenFenced))
+            return [.log(.error, text)] + (member == cluster.settings.member ? [exit] : [])
         }
         duplicates[member.node] = cluster.now
         guard member == cluster.settings.member else {
-            return .log(.error, "two hosts claim to be node \(name) (id \(member.node)): the new one was refused")
+            return [.log(.error, "two hosts claim to be node \(name) (id \(member.node)): the new one was refused")]
         }
-        return .exit(
-            .duplicateHost(
-                "another host has been running as node \(name) (id \(member.node)), and may still have its resources. "
-                    + "If this host is a copy of it, run: crm cluster remove --force. If this host replaces it, power "
-                    + "the other one off, run \"crm node clearstate \(name)\" on another node, and start lockstepd again."
-            ))
+        return [
+            .exit(
+                .duplicateHost(
+                    "another host has been running as node \(name) (id \(member.node)), and may still have its resources. "
+                        + "If this host is a copy of it, run: crm cluster remove --force. If this host replaces it, power "
+                        + "the other one off, run \"crm node clearstate \(name)\" on another node, and start lockstepd again."
+                ))
+        ]
     }
 
     /// Queues a membership change, to be published as cluster events and written to the CIB later.

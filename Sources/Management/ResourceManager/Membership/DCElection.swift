@@ -34,7 +34,7 @@ struct DCElection: Sendable {
         enum Reason {
             /// See `Holdings.isDuplicate`.
             case duplicateHost
-            /// This very daemon was cut off from storage while it was away, and its resources were recovered elsewhere.
+            /// The host was cut off from storage, its resources were recovered elsewhere, and it has not rebooted since.
             /// As a member, it would be unfenced while its own copies of them are still running.
             case storageFenced
         }
@@ -105,8 +105,13 @@ struct DCElection: Sendable {
             if let host = hello.details?.host, Holdings.isDuplicate(hello.name, on: host, reported: records) {
                 return Refusal(member: member, reason: .duplicateHost)
             }
-            let isFenced = records.contains {
-                $0.node == hello.name && $0.incarnation == hello.incarnation && $0.proof == .storageFenced
+            // A daemon that kept quorum in a partitioned pair has the newer record of itself, so its run is compared too.
+            let own = records.filter { $0.node == hello.name }
+            let newest = own.max { ($0.ring, $0.state) < ($1.ring, $1.state) }
+            let isFenced = own.contains { record in
+                let isSameBoot =
+                    record == newest && record.host != nil && record.host?.boot == hello.details?.host?.boot
+                return record.proof == .storageFenced && (isSameBoot || record.incarnation == hello.incarnation)
             }
             return isFenced ? Refusal(member: member, reason: .storageFenced) : nil
         }

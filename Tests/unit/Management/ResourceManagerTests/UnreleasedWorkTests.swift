@@ -194,7 +194,7 @@ extension TestCluster {
     }
 
     private func clusterWithStorageFencing() throws -> TestCluster {
-        let cluster = try fencedCluster(3)
+        let cluster = try fencedCluster(3) { $0.hosts[1] = HostIdentity(machine: 1, boot: 1) }
         let provides = XMLElement("nvpair", ["id": "p", "name": "provides", "value": "unfencing"])
         let device = XMLElement(
             "primitive", ["id": "fence"], children: [XMLElement("meta_attributes", ["id": "m"], children: [provides])])
@@ -202,7 +202,7 @@ extension TestCluster {
         return cluster
     }
 
-    @Test func nodeThatWasCutOffFromStorageExitsInsteadOfBeingUnfenced() throws {
+    @Test func nodeThatWasCutOffFromStorageIsUnfencedOnlyAfterAReboot() throws {
         let cluster = try clusterWithStorageFencing()
         cluster.setOption("no-quorum-policy", "freeze")
         cluster.fencingCutsOff = true
@@ -212,7 +212,14 @@ extension TestCluster {
         cluster.healPartition()
         cluster.run()
         #expect(cluster.nodes[0].exit == .fenced(by: "another node", resetsMachine: false))
+        cluster.start(1)
+        cluster.run()
         #expect(!cluster.operations.contains { $0.hasSuffix("unfences n1") })
+        cluster.crash(1)
+        cluster.hosts[1]?.boot = 2
+        cluster.start(1)
+        cluster.run()
+        #expect(cluster.operations.contains { $0.hasSuffix("unfences n1") })
     }
 
     @Test func storageFencingReleasesResourcesButNotLocks() throws {
