@@ -241,7 +241,10 @@ private func ends(_ process: Int32) -> Bool {
             process = (try? File.readText(file)).flatMap { Int32($0.dropLast()) }
         }
         // This is all that the death of the daemon does.
-        for agent in runner.processIDs { kill(agent, SIGKILL) }
+        for agent in runner.processIDs {
+            kill(agent, SIGKILL)
+            waitpid(agent, nil, 0)
+        }
         return try #require(process)
     }
 
