@@ -32,6 +32,8 @@ package struct AgentOutcome: Sendable, Equatable {
     package var errorOutput: String
     /// Whether any output was discarded.
     package var isTruncated: Bool
+    /// Who else was working on the resource when a monitor ran, if the monitor can tell.
+    package var activity: OutsideActivity?
 
     package init(_ ending: Ending, output: String = "", errorOutput: String = "", isTruncated: Bool = false) {
         self.ending = ending

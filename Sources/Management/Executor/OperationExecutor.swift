@@ -25,7 +25,7 @@ package struct OperationExecutor: Sendable {
         case delegatedOperationFinished(AgentRunID, DelegatedOutcome)
         case timerFired(Timer)
         /// Something has happened to a resource, so its most frequent monitor must run now.
-        case monitorTriggered(resource: String)
+        case monitorTriggered(ResourceEvent)
         /// A resource was cleaned up. Its recurring operations are cancelled until a later transition schedules them
         /// again.
         case historyForgotten(resource: String)
@@ -106,7 +106,8 @@ package struct OperationExecutor: Sendable {
             return finish(
                 run, AgentOutcome(.exited(outcome.code.rawValue), output: outcome.output), moment, known: verdict)
         case .timerFired(let timer): return elapse(timer.operation, moment)
-        case .monitorTriggered(let resource):
+        case .monitorTriggered(let event):
+            let resource = event.resource
             let effects = resources[resource]?.triggerMonitor(at: now) ?? []
             return effects + dispatch(resource, moment)
         case .historyForgotten(let resource): return resources[resource]?.cancelRecurring() ?? []

@@ -120,9 +120,9 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
-        case .resourceChanged(let resource, let reason):
-            report(.info, "running the monitor of \(resource) because \(reason)")
-            tellExecutor(of: nil, .monitorTriggered(resource: resource))
+        case .resourceChanged(let event):
+            report(.info, "running the monitor of \(event.resource) because \(event.reason)")
+            tellExecutor(of: nil, .monitorTriggered(event))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))
         case .remoteConnectionChanged(let change): tellConnection(to: change.socket.node, .socketChanged(change))
         case .remoteClientReply(let message, let name): tellConnection(to: name, .answered(message))

@@ -20,7 +20,7 @@ package final class ResourceWatcher {
     }
 
     private let loop: EventLoop
-    private let trigger: (_ resource: String, _ reason: String) -> Void
+    private let trigger: (ResourceEvent) -> Void
     private let warn: (String) -> Void
     private var throttles: [String: Throttle] = [:]
     private lazy var processes = ProcessWatcher(loop: loop, warn: warn) { [unowned self] in
@@ -35,10 +35,10 @@ package final class ResourceWatcher {
     ///
     /// - Parameters:
     ///   - warn: Logs that something cannot be watched.
-    ///   - trigger: Called when a resource's monitor should run. The reason is a phrase such as "process 815 exited".
+    ///   - trigger: Called when a resource's monitor should run.
     package init(
         loop: EventLoop, warn: @escaping (String) -> Void,
-        trigger: @escaping (_ resource: String, _ reason: String) -> Void
+        trigger: @escaping (ResourceEvent) -> Void
     ) {
         self.loop = loop
         self.warn = warn
@@ -67,7 +67,7 @@ package final class ResourceWatcher {
         let (now, bucket) = (Instant.now(), isMajor ? \Throttle.major : \.minor)
         if throttle[keyPath: bucket].availableAt <= now {
             throttle[keyPath: bucket].take(at: now)
-            trigger(resource, reason)
+            trigger(ResourceEvent(resource, reason: reason))
         } else if isMajor {
             throttle.delayed = loop.schedule(at: throttle.major.availableAt) { [unowned self] in
                 throttles[resource]?.delayed = nil

@@ -212,7 +212,7 @@ extension SimulatedCluster {
         trace(node, "\(resource) fails")
         nodes[node].machine.deactivate(resource)
         if evidenceGenerator.chance(0.5) {
-            scheduleForManager(node, .input(.resourceChanged(resource, reason: "its process exited")))
+            scheduleForManager(node, .input(.resourceChanged(.init(resource, reason: "its process exited"))))
         }
     }
 }

@@ -237,7 +237,7 @@ extension SimulatedCluster {
             .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead,
             .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
-        case .resourceChanged(let resource, let reason): trace(node, "\(resource): \(reason)")
+        case .resourceChanged(let event): trace(node, "\(event.resource): \(event.reason)")
         case .timerFired(let timer): trace(node, "manager's timer \(timer)")
         case .nodesConfigured(let nodes): trace(node, "the node list is \(nodes.map(\.name))")
         case .shutdownRequested: trace(node, "shutdown requested")

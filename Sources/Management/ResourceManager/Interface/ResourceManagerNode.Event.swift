@@ -27,7 +27,7 @@ extension ResourceManagerNode {
         /// An agent process that was started by a `.runAgent` effect has finished.
         case agentFinished(AgentRun, AgentOutcome)
         /// Something has happened to a watched resource. `reason` is a phrase such as "process 815 exited".
-        case resourceChanged(String, reason: String)
+        case resourceChanged(ResourceEvent)
         case scheduleComputed(ScheduleID, ScheduleOutcome)
         case remoteConnectionChanged(RemoteSocketEvent)
         /// A reply that must be forwarded to a client on a Pacemaker Remote node. `of` is the name of that node.

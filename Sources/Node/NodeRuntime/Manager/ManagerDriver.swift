@@ -23,7 +23,7 @@ final class ManagerDriver {
         case stored(CIBStoreID)
         case storeFailed(CIBStoreID, String)
         case agentFinished(AgentRun, AgentOutcome)
-        case resourceChanged(String, reason: String)
+        case resourceChanged(ResourceEvent)
         case bootSettingRead(isEnabled: Bool)
         case defectsRead(NodeDefects)
         case secretsRead([Secret])
@@ -131,7 +131,7 @@ final class ManagerDriver {
         case .agentFinished(let run, let outcome):
             alerts.remove(run)
             process(.agentFinished(run, outcome))
-        case .resourceChanged(let resource, let reason): process(.resourceChanged(resource, reason: reason))
+        case .resourceChanged(let event): process(.resourceChanged(event))
         case .bootSettingRead(let isEnabled): process(.bootSettingRead(isEnabled: isEnabled))
         case .defectsRead(let defects): process(.defectsRead(defects))
         case .secretsRead(let secrets): process(.secretsRead(secrets))

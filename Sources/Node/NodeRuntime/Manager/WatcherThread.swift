@@ -22,7 +22,7 @@ struct WatcherThread {
         let worker = try LoopWorker<Message>()
         mailbox = worker.mailbox
         let watcher = ResourceWatcher(
-            loop: worker.loop, warn: { log.warning($0) }, trigger: { manager.post(.resourceChanged($0, reason: $1)) })
+            loop: worker.loop, warn: { log.warning($0) }, trigger: { manager.post(.resourceChanged($0)) })
         worker.setReceiver { message in
             switch message {
             case .watch(let watch): watcher.watch(watch)

@@ -9,7 +9,7 @@ import XMLTree
 @Suite struct FastRecoveryTests {
     private func crashWeb(_ cluster: TestCluster) {
         cluster.lose("web", on: 1)
-        cluster.give(1, .resourceChanged("web", reason: "process 7 exited"))
+        cluster.give(1, .resourceChanged(.init("web", reason: "process 7 exited")))
     }
 
     private func failCount(_ cluster: TestCluster) -> String? {
@@ -27,7 +27,7 @@ import XMLTree
     @Test func exitOfResourceProcessTriggersAnImmediateMonitor() throws {
         let cluster = try pairWithWeb()
         let before = cluster.operations.count
-        for _ in 0..<3 { cluster.give(1, .resourceChanged("web", reason: "process 7 exited")) }
+        for _ in 0..<3 { cluster.give(1, .resourceChanged(.init("web", reason: "process 7 exited"))) }
         cluster.run(.milliseconds(100))
         #expect(
             cluster.operations[before...] == ["n1 web monitor", "n1 web monitor"], "events during a run repeat it once")

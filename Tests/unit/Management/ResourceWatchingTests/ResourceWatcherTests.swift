@@ -16,7 +16,7 @@ import Testing
         var reasons: [String] = []
         private var daemons: [Int32] = []
         lazy var watcher = ResourceWatcher(
-            loop: loop, warn: { Issue.record("\($0)") }, trigger: { [unowned self] in reasons.append($1) })
+            loop: loop, warn: { Issue.record("\($0)") }, trigger: { [unowned self] in reasons.append($0.reason) })
 
         init() throws {
             loop = try EventLoop()
