@@ -3,6 +3,7 @@ internal import CIB
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import ResourceManager
+internal import XMLTree
 
 /// The end of a run with a random operator, who puts everything back by safe means. The cluster must then recover.
 struct OperatorRepair {
@@ -32,6 +33,9 @@ struct OperatorRepair {
                 restoreConfiguration(on: local) { isRestored = true }
             }
             cluster.advance(to: cluster.now + Self.interval)
+        }
+        for node in client.reachable.prefix(1) {
+            cluster.trace(node, "has this CIB:\n\(cluster.nodes[node].manager?.core.document.root.formatted() ?? "")")
         }
         let text =
             "not stable \(cluster.now - start) after the operator began to repair everything: \(cluster.unsettled)"
