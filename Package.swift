@@ -101,6 +101,7 @@ let package = Package(
                 tests("SystemAccess"),
                 library("EventLoop", ["CLinux", "ClusterTypes", "SystemAccess", heap]),
                 tests("EventLoop", ["ClusterTypes"]),
+                library("SystemdBus", ["ClusterTypes", "CSystemd", "EventLoop", "SystemAccess"]),
                 library("NetworkAddresses", ["CLinux"]),
                 library("TLSSessions", ["CGnuTLS", "EventLoop"]),
                 library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop", "SystemAccess", deque]),
@@ -233,7 +234,10 @@ let package = Package(
                     ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "SystemAccess", "XMLTree"]),
                 library(
                     "ResourceWatching",
-                    ["Agents", "CLinux", "ClusterTypes", "CSystemd", "EventLoop", "NetworkAddresses", "SystemAccess"]),
+                    [
+                        "Agents", "CLinux", "ClusterTypes", "EventLoop", "NetworkAddresses", "SystemAccess",
+                        "SystemdBus",
+                    ]),
                 tests("ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 library(
                     "AddressOwnership",

@@ -25,9 +25,13 @@
     F(SYSTEMD, int, sd_bus_message_enter_container, (sd_bus_message *message, char type, const char *contents), \
       (message, type, contents)) \
     F(SYSTEMD, int, sd_bus_message_exit_container, (sd_bus_message *message), (message)) \
-    F(SYSTEMD, int, sd_bus_message_skip, (sd_bus_message *message, const char *types), (message, types)) \
-    F(SYSTEMD, int, sd_bus_message_is_signal, (sd_bus_message *message, const char *interface, const char *member), \
-      (message, interface, member)) \
+    F(SYSTEMD, int, sd_bus_message_open_container, (sd_bus_message *message, char type, const char *contents), \
+      (message, type, contents)) \
+    F(SYSTEMD, int, sd_bus_message_close_container, (sd_bus_message *message), (message)) \
+    F(SYSTEMD, int, sd_bus_message_peek_type, (sd_bus_message *message, char *type, const char **contents), \
+      (message, type, contents)) \
+    F(SYSTEMD, const sd_bus_error *, sd_bus_message_get_error, (sd_bus_message *message), (message)) \
+    F(SYSTEMD, const char *, sd_bus_message_get_member, (sd_bus_message *message), (message)) \
     F(SYSTEMD, const char *, sd_bus_message_get_path, (sd_bus_message *message), (message)) \
     F(SYSTEMD, int, sd_bus_message_get_reply_cookie, (sd_bus_message *message, uint64_t *cookie), (message, cookie))
 
