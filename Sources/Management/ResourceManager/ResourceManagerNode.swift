@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 package import CIB
 package import ClusterTypes
 import Executor
