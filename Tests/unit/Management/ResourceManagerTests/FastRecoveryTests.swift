@@ -1,4 +1,5 @@
 import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 import Replication
