@@ -157,6 +157,13 @@ paths:
         - $ref: "#/components/parameters/Resource"
         - { name: node, in: query, required: true, schema: { type: string } }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
+  /v1/resources/{id}/reload:
+    post:
+      summary: Make a service that runs on a node reread its own configuration, and wait for the result
+      parameters:
+        - $ref: "#/components/parameters/Resource"
+        - { name: node, in: query, required: true, schema: { type: string } }
+      responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/fence:
     post:
       summary: Fence a node and wait for the result
@@ -618,6 +625,10 @@ components:
               node: { type: string }
               failures: { type: integer, description: How many times in a row it has failed soon after starting }
               next_attempt_in_ms: { type: integer }
+        retries:
+          type: object
+          description: The milliseconds until the next attempt to start each resource that has failed on every node
+          additionalProperties: { type: integer }
         unreleased:
           type: array
           description: The work that absent nodes may still be doing, so that no other node may take it over

@@ -9,6 +9,8 @@ package enum OutsideActivity: Sendable, Equatable {
     case systemdUnavailable
     /// The service did not crash, but was stopped on request, as by a restart by hand or by a package's script.
     case orderlyStop
+    /// The service was stopped on request while the package manager is running.
+    case packageUpgrade
     /// A process of the resource has exited, and another that may replace it is still alive.
     case supervisor
     /// A network interface or address that the resource uses has just changed.

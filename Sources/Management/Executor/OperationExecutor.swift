@@ -55,6 +55,8 @@ package struct OperationExecutor: Sendable {
         /// This request was accepted but will never produce a result. The caller must notify anything that is waiting
         /// for the result.
         case abandoned(OperationRequest)
+        /// A line for the log.
+        case log(String)
     }
 
     /// The timer of an operation, used first for its start delay and then for its interval.
@@ -108,7 +110,7 @@ package struct OperationExecutor: Sendable {
         case .timerFired(let timer): return elapse(timer.operation, moment)
         case .monitorTriggered(let event):
             let resource = event.resource
-            let effects = resources[resource]?.triggerMonitor(at: now) ?? []
+            let effects = resources[resource]?.triggerMonitor(by: event.activity, at: now) ?? []
             return effects + dispatch(resource, moment)
         case .historyForgotten(let resource): return resources[resource]?.cancelRecurring() ?? []
         case .stopped: return stop()
@@ -127,8 +129,8 @@ package struct OperationExecutor: Sendable {
         // Cancel monitors before a state change. They expect the old state and would report false failures.
         let endsRecurring =
             settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
-        if endsRecurring { effects += queue.cancelRecurring() }
-        if request.operation == "stop" { queue.running.restoreParameters(&request) }
+        if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
+        if request.operation == "stop" || request.isServiceReload { queue.running.restoreParameters(&request) }
         let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
         if request.isRecordedAsPending { effects.append(.began(pending(request, moment))) }
         effects += queue.insert(operation)
@@ -162,13 +164,16 @@ package struct OperationExecutor: Sendable {
         var effects: [Effect] = []
         while let index = queue.nextToRun() {
             let request = queue.operations[index].request
-            if request.agent.standard == .stonith || isDelegated(request) {
+            let refusal = request.isServiceReload ? refusal(toReload: request, queue.running) : nil
+            if refusal == nil, request.agent.standard == .stonith || isDelegated(request) {
                 let run = nextRun(.operation(resource: resource))
                 queue.begin(index, run, moment, isHandedOff: true)
                 effects.append(isDelegated(request) ? .delegate(run, request) : .operateDevice(run, request))
                 break
             }
-            switch OperationInvocation(settings: settings).invocation(of: request, metadata: metadata[request.agent]) {
+            let invocations = OperationInvocation(settings: settings)
+            switch refusal.map(Result.failure) ?? invocations.invocation(of: request, metadata: metadata[request.agent])
+            {
             case .success(var invocation):
                 if request.changesState {
                     invocation.resourceAction = .init(resource: resource, operation: request.operation)
@@ -186,6 +191,16 @@ package struct OperationExecutor: Sendable {
         }
         resources[resource] = queue.isForgettable ? nil : queue
         return effects
+    }
+
+    private func refusal(toReload request: OperationRequest, _ running: RunningResource) -> OperationInvocation.Refusal?
+    {
+        guard running.isActive else { return .init(.done, .notRunning, "it is not running there") }
+        let agent = request.agent
+        guard agent.standard == .stonith || agent.standard == .ocf && metadata[agent]?.supports("reload") != true else {
+            return nil
+        }
+        return .init(.notSupported, .unimplemented, "\(agent) has no reload action")
     }
 
     private func isDelegated(_ request: OperationRequest) -> Bool { settings.isRemote || request.agent.isConnection }
@@ -211,9 +226,15 @@ package struct OperationExecutor: Sendable {
                 let verdict = interrupted.review(
                     known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard),
                     of: operation.request)
-                effects = conclude(
-                    &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
-                    lastRun: times.wallTime, moment)
+                var isHeld = false
+                if !settings.servesIPCClients {
+                    (isHeld, effects) = queue.holdBack(index, verdict, seeing: outcome.activity, at: moment.now)
+                }
+                if !isHeld {
+                    effects += conclude(
+                        &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
+                        lastRun: times.wallTime, moment)
+                }
             }
             resources[resource] = queue
             return effects + dispatch(resource, moment)

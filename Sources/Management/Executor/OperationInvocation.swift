@@ -66,7 +66,7 @@ struct OperationInvocation {
         // The scheduler uses one name for a reload, but agents implement either `reload` or `reload-agent`.
         let operation =
             request.isReload && !settings.servesIPCClients
-            ? metadata?.reloadOperation ?? "reload-agent" : request.operation
+            ? metadata?.reloadOperation ?? "reload-agent" : request.isServiceReload ? "reload" : request.operation
         var invocation = AgentInvocation(
             executables: settings.directories.ocfDirectories.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)
@@ -79,7 +79,9 @@ struct OperationInvocation {
     }
 
     private func lsb(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {
-        let known = ["start": "start", "stop": "stop", "monitor": "status"][request.operation]
+        let known =
+            request.isServiceReload
+            ? "reload" : ["start": "start", "stop": "stop", "monitor": "status"][request.operation]
         guard let verb = known ?? (settings.servesIPCClients ? request.operation : nil) else {
             return .failure(unknown(request))
         }

@@ -37,6 +37,22 @@ package struct OperationRequest: Sendable, Equatable {
     /// Whether the operation applies changed parameters to a running resource.
     package var isReload: Bool { operation == "reload" || operation == "reload-agent" }
 
+    /// Whether an administrator has asked the service to reread its own configuration. This is not recorded in the
+    /// operation history, and its failure causes no recovery.
+    package var isServiceReload: Bool { operation == Self.serviceReload }
+
+    private static let serviceReload = "reload-service"
+
+    /// Returns the request for a service reload. The executor adds the parameters that the resource is running with.
+    ///
+    /// - Parameter key: Identifies the request in its result.
+    package static func reloadingService(of resource: String, agent: AgentReference, key: String) -> OperationRequest {
+        // The timeout ends before that of the client.
+        let attributes = [XMLElement.Attribute("CRM_meta_timeout", "50000"), .init("CRM_meta_record_pending", "false")]
+        return OperationRequest(
+            resource: resource, agent: agent, operation: serviceReload, attributes: attributes, transitionKey: key)
+    }
+
     /// Whether the operation can change the resource's state, so that monitors must not run at the same time.
     package var changesState: Bool { operation != "monitor" && operation != "notify" }
 

@@ -81,6 +81,7 @@ struct ResourceOperations: Sendable {
 
     private(set) var operations: [Operation] = []
     var running = RunningResource()
+    private var confirmation = FailureConfirmation()
 
     // MARK: - Requests
 
@@ -139,8 +140,9 @@ struct ResourceOperations: Sendable {
     }
 
     /// Makes the resource's monitor run without waiting for its interval. A start delay is still observed.
-    mutating func triggerMonitor(at now: Instant) -> [Effect] {
+    mutating func triggerMonitor(by activity: OutsideActivity?, at now: Instant) -> [Effect] {
         guard let index = triggerableMonitor else { return [] }
+        confirmation.noteEvent(activity, at: now)
         switch operations[index].phase {
         case .betweenRuns:
             operations[index].phase = .waiting(since: now)
@@ -179,6 +181,43 @@ struct ResourceOperations: Sendable {
 
     mutating func remove(_ index: Int) { operations.remove(at: index) }
 
+    /// Decides whether to hold back the result of a finished run and repeat it. See `FailureConfirmation`.
+    ///
+    /// Only a monitor that has been succeeding is held back, so no transition ever waits for this.
+    mutating func holdBack(
+        _ index: Int, _ verdict: OutcomeTranslation, seeing activity: OutsideActivity?, at now: Instant
+    ) -> (isHeld: Bool, effects: [Effect]) {
+        let operation = operations[index]
+        let (resource, expected) = (operation.request.resource, operation.request.expectedCode)
+        func isFailure(_ status: ExecutionStatus, _ code: ResultCode) -> Bool {
+            OperationEvaluation(status: status, code: code, expected: expected, isProbe: false).isFailure
+        }
+        guard operation.request.operation == "monitor", expected != .notRunning, let times = operation.running,
+            let last = operation.reported, !isFailure(last.status, last.code)
+        else { return (false, []) }
+        guard isFailure(verdict.status, verdict.code) else {
+            guard let waited = confirmation.monitorSucceeded(at: now) else { return (false, []) }
+            return (
+                false, [.log("\(resource) is healthy again after \(waited.milliseconds) ms, and needs no recovery")]
+            )
+        }
+        guard
+            case .repeatMonitor(let reason) = confirmation.monitorFailed(seeing: activity, began: times.began, at: now)
+        else { return (false, []) }
+        operations[index].phase = .betweenRuns
+        var effects = [
+            Effect.arm(Timer(operation.key), after: operation.isTriggered ? .zero : FailureConfirmation.pause)
+        ]
+        if let reason {
+            let limit = reason.patience.components.seconds
+            effects.append(
+                .log(
+                    "the monitor of \(resource) failed; waiting up to \(limit) s before recovery, because \(reason.clause)"
+                ))
+        }
+        return (true, effects)
+    }
+
     /// Records a result and returns whether to report it. Recurring operations are reported only when their result
     /// changes.
     mutating func conclude(_ index: Int, _ result: OperationResult) -> Bool {
@@ -198,9 +237,15 @@ struct ResourceOperations: Sendable {
     // MARK: - Cancelling
 
     /// Cancels a recurring operation or one that has not started. A running non-recurring operation continues.
-    mutating func cancel(_ key: OperationKey) -> [Effect] { removeAll { $0.key == key } ?? [.cancelled(key)] }
+    mutating func cancel(_ key: OperationKey) -> [Effect] {
+        confirmation = FailureConfirmation()
+        return removeAll { $0.key == key } ?? [.cancelled(key)]
+    }
 
-    mutating func cancelRecurring() -> [Effect] { removeAll(where: \.isRecurring) ?? [] }
+    mutating func cancelRecurring() -> [Effect] {
+        confirmation = FailureConfirmation()
+        return removeAll(where: \.isRecurring) ?? []
+    }
 
     mutating func cancelQueuedAndRecurring() -> [Effect] { removeAll { $0.isRecurring || $0.running == nil } ?? [] }
 

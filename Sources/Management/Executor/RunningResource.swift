@@ -7,6 +7,9 @@ struct RunningResource: Sendable {
     /// The operation that put the resource into its current role: `start` or `promote`.
     private var roleOperation = "start"
 
+    /// Whether the last probe, start, stop or migration left the resource running here.
+    private(set) var isActive = false
+
     /// Whether no operation has established the resource's parameters yet.
     var isUnknown: Bool { parameters == nil }
 
@@ -35,6 +38,10 @@ struct RunningResource: Sendable {
         let request = result.request
         guard request.interval == .zero else { return }
         let hasSucceeded = result.status == .done && !result.judgement.isFailure
+        if ["monitor", "start", "stop", "migrate_to", "migrate_from"].contains(request.operation) {
+            isActive =
+                hasSucceeded && result.code != .notRunning && !["stop", "migrate_to"].contains(request.operation)
+        }
         switch request.operation {
         case "start":
             // Even a failed start may have used these parameters.

@@ -26,6 +26,16 @@ extension ResourceManagerNode {
         return quorum.hasLostAtWitness ? "the witness has not chosen this node" : nil
     }
 
+    private mutating func retry(_ resource: String, on nodes: [String]) {
+        let cleanup = ResourceCleanup(
+            document: document, onlyFailed: true, willReprobe: configuration.options.probesAtStartup)
+        let places = nodes.flatMap { (try? cleanup.places(resource: resource, node: $0)) ?? [] }
+        report(.info, "trying \(resource) again on \(nodes.joined(separator: ", ")), because it has no other node left")
+        change(places.flatMap { cleanup.changes(for: $0) }, for: .controller)
+        for place in places { send(.forget(resource: place.resource, node: place.node)) }
+        control(.reconsider(reason: "\(resource) is being retried", isUrgent: false))
+    }
+
     private mutating func perform(_ effect: Controller.Effect) {
         switch effect {
         case .compute(let id):
@@ -56,6 +66,10 @@ extension ResourceManagerNode {
             change(HistoryChanges.forget(resource: resource, node: node), for: .controller)
             send(.forget(resource: resource, node: node))
             if configuration.dependencies.knows(resource) { control(.historyDeleted(resource: resource, node: name)) }
+        case .retry(let resource, let nodes): retry(resource, on: nodes)
+        case .announceRetries(let retries):
+            // The status shows only a few of them, and this message is repeated after every scheduler run.
+            if cluster.protocolVersion >= 4 { send(.retriesPlanned(Array(retries.prefix(100)))) }
         case .markGuestsDown(let names):
             change(names.flatMap { RemoteNodeState($0, in: cluster).fenced() }, for: .controller)
         case .setAttributes(let attributes, let name):

@@ -101,6 +101,11 @@ extension ResourceManagerNode {
             membership.controllerBecameActive(isOwn: sender == settings.member)
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName))
+        case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
+        case .reloadService(let reload): perform(reload.delivered(in: cluster))
+        case .serviceReloaded(let key, let failure):
+            guard let number = ServiceReload.clientNumber(in: key, cluster) else { return }
+            perform(requests.complete(number, failure: failure))
         case .reconsider(let reason): perform(transitions.transitionRequested(reason: reason))
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
         case .clock(let time): health.setClock(time, of: sender.node, at: now)

@@ -38,6 +38,7 @@ extension ResourceManagerNode {
             .init(standing: $0, problems: detection.witnessProblems(in: cluster))
         }
         status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)
+        status.retries = transitions.timeUntilRetries(at: now)
         status.unreleasedWork = isSettled ? HoldingRules(cluster).unreleasedWork : []
         status.duplicateNodes = membership.recentDuplicates(at: now).map { cluster.name(of: $0) }
         status.shutdownObstacle = lifecycle.shutdown.obstacle
@@ -55,6 +56,7 @@ extension ResourceManagerNode {
         status.fencing.removeAll { access[$0.target] == .none }
         status.disabledAtBoot.removeAll { access[$0] == .none }
         status.defects = status.defects.filter { access[$0.key] != .none }
+        status.retries = status.retries.filter { !access.hiddenResources.contains(String($0.key.prefix { $0 != ":" })) }
         status.pauses.removeAll { access[$0.node] == .none }
         status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
         for (node, _) in status.witness?.problems ?? [:] where access[node] == .none {

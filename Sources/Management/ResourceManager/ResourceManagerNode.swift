@@ -168,7 +168,7 @@ package struct ResourceManagerNode: Sendable {
             membership.endStartWait()
             report(.info, "some configured nodes did not join within dc-deadtime; continuing without them")
             actAsDC()
-        case .recheck, .retry, .pause, .transitionDelay, .restartBackoff: control(.timerFired(timer))
+        case .recheck, .retry, .pause, .transitionDelay, .restartBackoff, .failureRetry: control(.timerFired(timer))
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
         case .heartbeat: perform(channel.heartbeatDue())

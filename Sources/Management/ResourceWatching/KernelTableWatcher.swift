@@ -77,16 +77,18 @@ final class KernelTableWatcher {
     private let table: KernelTable
     private let loop: EventLoop
     private let warn: (String) -> Void
-    private let report: (_ resource: String, _ reason: String) -> Void
+    private let report: (ResourceEvent) -> Void
     private var names: [String: [String]] = [:]
     private var states: [String: String] = [:]
+    /// For each resource whose interface has gone down, the condition of that interface before.
+    private var awaited: [String: LinkCondition] = [:]
     private var notifier: Int32?
     private var refresh: TimerID?
     private var dutyCycle = DutyCycle()
 
     init(
         _ table: KernelTable, loop: EventLoop, warn: @escaping (String) -> Void,
-        report: @escaping (String, String) -> Void
+        report: @escaping (ResourceEvent) -> Void
     ) {
         self.table = table
         self.loop = loop
@@ -110,6 +112,7 @@ final class KernelTableWatcher {
     }
 
     func unwatch(_ resource: String) {
+        awaited[resource] = nil
         guard names.removeValue(forKey: resource) != nil, names.isEmpty, let descriptor = notifier.take() else {
             return
         }
@@ -130,10 +133,24 @@ final class KernelTableWatcher {
         let (began, previous) = (Instant.now(), states)
         states = table.read()
         let changed = Set(previous.filter { states[$0.key] != $0.value }.keys)
-        for (resource, names) in changed.isEmpty ? [:] : names {
-            guard let name = names.first(where: changed.contains) else { continue }
-            let gone = table == .mounts ? "was unmounted" : "was removed"
-            report(resource, "\(name) \(states[name] == nil ? gone : "changed state")")
+        let watched = Set(names.values.joined())
+        func isWorse(than before: LinkCondition) -> Bool {
+            LinkCondition(of: before.link, in: states, watched: watched).isWorse(than: before)
+        }
+        for (resource, names) in names {
+            if let before = awaited[resource], !isWorse(than: before) {
+                awaited[resource] = nil
+                report(ResourceEvent(resource, reason: "\(before.link) is back"))
+            } else if let name = names.first(where: changed.contains) {
+                if table == .network, awaited[resource] == nil,
+                    case let before = LinkCondition(of: name, in: previous, watched: watched), isWorse(than: before)
+                {
+                    awaited[resource] = before
+                }
+                let gone = table == .mounts ? "was unmounted" : "was removed"
+                let reason = "\(name) \(states[name] == nil ? gone : "changed state")"
+                report(ResourceEvent(resource, reason: reason, activity: awaited[resource].map { _ in .networkChange }))
+            }
         }
         dutyCycle.ran(from: began, to: .now())
     }

@@ -28,7 +28,7 @@ package final class ResourceWatcher {
     }
     private lazy var units = UnitWatcher(loop: loop, warn: warn) { [unowned self] in report($0, $1) }
     private lazy var tables = [KernelTable.network, .mounts].map { table in
-        KernelTableWatcher(table, loop: loop, warn: warn) { [unowned self] in report($0, $1) }
+        KernelTableWatcher(table, loop: loop, warn: warn, report: trigger)
     }
 
     /// Creates a watcher with no resources.

@@ -32,6 +32,8 @@ package struct SchedulerOutput: Sendable {
     package var unfenceable: [String] = []
     /// The number of actions omitted from the graph because they could never run.
     package var stalledCount = 0
+    /// The resources that have no node left because of their failures. This does not affect `graph`.
+    package var stranded: [StrandedResource] = []
 
     /// All actions that were considered, including those that will not be executed, for drawing. It is empty unless
     /// `SchedulerOptions.drawsGraph` is set.

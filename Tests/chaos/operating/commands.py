@@ -42,6 +42,8 @@ PLAIN = {
     "resource start": (USUAL, "RESOURCE"),
     "resource stop": (USUAL, "RESOURCE -> resource start RESOURCE"),
     "resource restart": (USUAL, "RESOURCE"),
+    "resource reload": (RARE, "PRIMITIVE"),
+    "resource run-unmanaged": (USUAL, "RESOURCE {true|false|sleep 3}"),
     "resource promote": (RARE, "dbs"),
     "resource demote": (RARE, "dbs"),
     "resource move": (USUAL, "RESOURCE {NODE|NODE PT10S|} -> resource clear RESOURCE"),

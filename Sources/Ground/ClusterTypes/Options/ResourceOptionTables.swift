@@ -29,6 +29,9 @@ extension OptionTable {
             "failure-timeout", .interval, "0",
             for: "How long after the last failure the fail count is cleared; 0 means never"),
         .init(
+            "auto-retry", .flag, "true",
+            for: "Whether the resource is tried again, with growing pauses, after it has failed on every node"),
+        .init(
             "monitor-on-event", .flag, "true",
             for: "Whether an event, such as the exit of the resource's process, triggers a monitor at once"),
         .init(

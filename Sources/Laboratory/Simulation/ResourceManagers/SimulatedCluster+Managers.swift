@@ -98,9 +98,7 @@ extension SimulatedCluster {
 
     private func compute(_ input: SchedulerInput) -> ScheduleOutcome {
         outcome.scheduleCount += 1
-        let output = Scheduler.schedule(input)
-        return .computed(
-            ComputedSchedule(graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines))
+        return .computed(ComputedSchedule(Scheduler.schedule(input)))
     }
 
     var wallTime: WallTime {

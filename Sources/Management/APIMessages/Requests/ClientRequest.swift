@@ -57,6 +57,8 @@ package enum ClientRequest: Sendable, Equatable {
     case refresh(resource: String?, node: String?)
     /// Makes the cluster recover a resource as if it had failed on the node.
     case reportFailure(resource: String, node: String)
+    /// Makes a service that runs on the node reread its own configuration. The answer is sent when that has finished.
+    case reloadService(resource: String, node: String)
     /// Sets or deletes a node attribute. The answer is sent once every member has received the change. A dampened
     /// attribute reaches the CIB later, and a private one never does.
     case setAttribute(NodeAttributeChange)
@@ -140,6 +142,7 @@ extension ClientRequest {
         switch self {
         case .cleanup(let resource, let node): return .cleanup(resource: resource, node: node.map(spelled))
         case .refresh(let resource, let node): return .refresh(resource: resource, node: node.map(spelled))
+        case .reloadService(let resource, let node): return .reloadService(resource: resource, node: spelled(node))
         case .reportFailure(let resource, let node): return .reportFailure(resource: resource, node: spelled(node))
         case .setAttribute(var change):
             change.node = spelled(change.node)

@@ -32,6 +32,7 @@ package struct EncodedRequest: Sendable, Equatable {
         case .forgetFencing(let node): self.init(["fencing", "forget"], ["node": node], post: Self.empty)
         case .cleanup(let id, let node): self.init(["resources", id, "cleanup"], ["node": node], post: Self.empty)
         case .refresh(let id, let node): self.init(["resources", id, "refresh"], ["node": node], post: Self.empty)
+        case .reloadService(let id, let node): self.init(["resources", id, "reload"], ["node": node], post: Self.empty)
         case .reportFailure(let id, let node): self.init(["resources", id, "fail"], ["node": node], post: Self.empty)
         case .setAttribute(let change):
             self.init(["nodes", change.node, "attributes"], post: AttributeBody.json(change))

@@ -74,7 +74,7 @@ extension Route {
         case (2, "resources"), (3, "resources"):
             candidates = [
                 "POST": { () throws(RouteFailure) in
-                    try Self.changingHistory(place.last ?? "", place.count == 3 ? place.dropFirst().first : nil, target)
+                    try Self.resourceAction(place.last ?? "", place.count == 3 ? place.dropFirst().first : nil, target)
                 }
             ]
         case (2, "cluster"):
@@ -99,17 +99,19 @@ extension Route {
         .unknownPath("/" + target.path.joined(separator: "/"))
     }
 
-    private static func changingHistory(
+    private static func resourceAction(
         _ verb: String, _ resource: String?, _ target: RequestTarget
     ) throws(RouteFailure) -> Route {
         switch verb {
         case "cleanup": return .request(.cleanup(resource: resource, node: target.query["node"]))
         case "refresh": return .request(.refresh(resource: resource, node: target.query["node"]))
-        case "fail":
+        case "fail", "reload":
             guard let resource, let node = target.query["node"] else {
-                throw .invalid("expected a resource and a node: /v1/resources/NAME/fail?node=NODE")
+                throw .invalid("expected a resource and a node: /v1/resources/NAME/\(verb)?node=NODE")
             }
-            return .request(.reportFailure(resource: resource, node: node))
+            return .request(
+                verb == "fail"
+                    ? .reportFailure(resource: resource, node: node) : .reloadService(resource: resource, node: node))
         default: throw unknownPath(target)
         }
     }

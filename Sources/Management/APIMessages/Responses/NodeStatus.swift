@@ -76,6 +76,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var tokenTimeout: Duration?
     package var pauses: [Pause] = []
     package var delayedRestarts: [DelayedRestart] = []
+    /// The time until the next attempt to start each resource that has failed on every node, by resource ID.
+    package var retries: [String: Duration] = [:]
     package var unreleasedWork: [UnreleasedWork] = []
     /// The nodes as which a second host has tried to join within the last hour.
     package var duplicateNodes: [String] = []

@@ -39,6 +39,8 @@ extension NodeStatus {
                 clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "token_ms": tokenTimeout.map { .integer($0.milliseconds) }, "pauses": .array(pauses.map(\.json)),
             "delayed_restarts": .array(delayedRestarts.map(\.json)), "witness": witness?.json,
+            "retries": .object(
+                retries.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value.milliseconds)) }),
             "unreleased": .array(unreleasedWork.map(\.json)),
             "duplicate_nodes": .array(duplicateNodes.map(JSON.string)),
             "shutdown_waits_for": shutdownObstacle.map { .string($0.rawValue) },
@@ -82,6 +84,9 @@ extension NodeStatus {
         protocolVersion = json["protocol"]?.integer.flatMap { Int(exactly: $0) }
         tokenTimeout = json["token_ms"]?.integer.map { .milliseconds($0) }
         pauses = (json["pauses"]?.array ?? []).compactMap(Pause.init)
+        if case .object(let resources) = json["retries"] {
+            for resource in resources { retries[resource.name] = resource.value.integer.map { .milliseconds($0) } }
+        }
         delayedRestarts = (json["delayed_restarts"]?.array ?? []).compactMap(DelayedRestart.init)
         witness = json["witness"].flatMap(Witness.init)
         unreleasedWork = (json["unreleased"]?.array ?? []).compactMap(UnreleasedWork.init)

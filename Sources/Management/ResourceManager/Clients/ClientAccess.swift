@@ -63,7 +63,7 @@ struct ClientAccess {
             _ = try states(rules)
             return
         case .followEvents: permission = try states(rules).hidesNothing
-        case .reportFailure(let resource, let node):
+        case .reportFailure(let resource, let node), .reloadService(let resource, let node):
             let states = try states(rules)
             permission = states[node] == .write && !states.hiddenResources.contains(resource)
         case .fence(let node, _, _, _, _), .confirmFenced(let node), .checkDevice(_, let node, _):
@@ -207,7 +207,8 @@ extension ClientRequest {
         case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
             .attributes:
             .read
-        case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .setAttribute, .setSecret, .shareSecrets,
+        case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .reloadService, .setAttribute,
+            .setSecret, .shareSecrets,
             .changeFiles, .fence, .checkDevice, .forgetFencing, .confirmFenced, .shutDown:
             .write
         }

@@ -69,6 +69,11 @@ struct ClientRequests: Sendable {
         case .reportFailure(let resource, let node):
             try cluster.requireMembership()
             return try InjectedFailure.effects(for: resource, on: node, in: cluster) + [done]
+        case .reloadService(let resource, let name):
+            try cluster.requireMembership()
+            let node = try ServiceReload.member(named: name, in: cluster)
+            let key = ServiceReload.key(of: awaitMessage(for: id), in: cluster)
+            return [.send(.reloadService(ServiceReload(resource: resource, node: node, key: key)))]
         case .attributes:
             return [.respond(id, .elements(try access.visible(nodeStates: attributes.elements(in: cluster.document))))]
         case .setAttribute(let change): return try setAttribute(change, id: id, access: access, attributes: attributes)

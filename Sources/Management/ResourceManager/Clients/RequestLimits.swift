@@ -56,7 +56,7 @@ package enum RequestLimits {
             // The element will be nested in `cib`, `configuration` and a section.
             do { return try CIBLimits.check(element, ancestors: 3, &budget) } catch { throw ClientFailure(error) }
         case .cleanup(let resource, let node), .refresh(let resource, let node): names = [resource, node]
-        case .reportFailure(let resource, let node): names = [resource, node]
+        case .reportFailure(let resource, let node), .reloadService(let resource, let node): names = [resource, node]
         case .checkDevice(let device, let target, let member): names = [device, target, member]
         case .fence(let node, _, _, _, _), .confirmFenced(let node): names = [node]
         case .forgetFencing(let node): names = [node]

@@ -3,6 +3,7 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Scheduler
 import TransitionGraph
 
 /// The controller's state for as long as this node remains DC. It requests scheduler runs, executes the transitions and
@@ -18,6 +19,8 @@ struct ActiveController: Sendable {
     /// Starts the actions of transitions. The same dispatcher is kept from one transition to the next, because a
     /// recurring monitor that an earlier transition started can still report results.
     private var dispatcher = ActionDispatcher()
+    private var retries = FailureRetries()
+    private var hasAnnouncedRetries = false
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
 
@@ -49,6 +52,8 @@ struct ActiveController: Sendable {
         case .timerFired(.retry):
             reschedule(.urgent, reason: "retrying a failed fencing or scheduler run", into: &effects)
         case .timerFired(.restartBackoff): reschedule(.soft, reason: "a restart backoff has ended", into: &effects)
+        case .timerFired(.failureRetry):
+            reschedule(.soft, reason: "a failed resource is due for a retry", into: &effects)
         case .timerFired(.pause): scheduler.backoffExpired()
         case .timerFired(.transitionDelay): scheduler.delayExpired()
         case .timerFired, .changesSettled: break
@@ -111,6 +116,17 @@ struct ActiveController: Sendable {
                 if !overflow { waits.append(.seconds(max(seconds + 1, 1))) }
             }
             if let wait = waits.min() { effects.append(.arm(.recheck, after: wait)) }
+            retry(context.restraint == nil ? schedule.stranded : [], in: context, into: &effects)
+        }
+    }
+
+    private mutating func retry(_ stranded: [StrandedResource], in context: Context, into effects: inout [Effect]) {
+        let plan = retries.plan(stranded, at: context.now, wallTime: context.wallTime)
+        if let wait = plan.later.map(\.wait).min() { effects.append(.arm(.failureRetry, after: wait)) }
+        if hasAnnouncedRetries || !plan.later.isEmpty { effects.append(.announceRetries(plan.later)) }
+        hasAnnouncedRetries = !plan.later.isEmpty
+        for (resource, nodes) in plan.due.sorted(by: { $0.key < $1.key }) {
+            effects.append(.retry(resource: resource, nodes: nodes))
         }
     }
 

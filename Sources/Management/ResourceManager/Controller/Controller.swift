@@ -46,6 +46,9 @@ struct Controller: Sendable {
         case permitShutdown(node: String)
         case clearFailCount(resource: TransitionGraph.ResourceReference, node: String)
         case deleteHistory(resource: String, node: String)
+        /// Clears the failures of a resource on these nodes, as a cleanup does.
+        case retry(resource: String, nodes: [String])
+        case announceRetries([PlannedRetry])
         /// Marks guest nodes as down, because their container or host is down.
         case markGuestsDown([String])
         /// Sets transient node attributes.
@@ -106,7 +109,7 @@ struct Controller: Sendable {
         if case .deactivated = event {
             lastSchedule = active?.scheduler.lastNumber ?? lastSchedule
             active = nil
-            effects += [.cancel(.recheck), .cancel(.retry), .cancel(.transitionDelay), .cancel(.restartBackoff)]
+            effects += [.recheck, .retry, .transitionDelay, .restartBackoff, .failureRetry].map { .cancel($0) }
         }
     }
 }

@@ -17,8 +17,10 @@ enum FailCountUpdates {
         guard report.judgement.isFailure else { return [] }
         // `on-fail=ignore` exempts only actions that a transition waits for. A later monitor failure is counted,
         // although it causes no recovery.
+        let isAwaited = inFlight.first(transitionKey: report.transitionKey) != nil
+        if !isAwaited, isSoonerThanPolling(report, in: cluster) { return [] }
         var counted = report
-        counted.ignoresFailure = report.ignoresFailure && inFlight.first(transitionKey: report.transitionKey) != nil
+        counted.ignoresFailure = report.ignoresFailure && isAwaited
         return changes(
             for: counted, in: cluster.document, startFailureIsFatal: cluster.options.startFailureIsFatal,
             wallTime: cluster.wallTime)
@@ -43,6 +45,19 @@ enum FailCountUpdates {
         let present = document.transientAttribute(name(.count), of: report.place)
         let count = increase == .infinity ? Score.infinity : Score((Score(parsing: present) ?? .zero).value + 1)
         return [NodeStates.setAttribute(name(.count), to: count.description, of: report.place), time]
+    }
+
+    /// Returns whether a recurring operation has failed again within one interval of its last counted failure. Only an
+    /// event can reveal that, and counting it would use up `migration-threshold` in seconds.
+    private static func isSoonerThanPolling(_ report: ActionReport, in cluster: ClusterView) -> Bool {
+        let key = report.key
+        let name = FailureAttribute.lastFailure.name(
+            resource: key.resource, operation: key.operation, milliseconds: key.interval.milliseconds)
+        guard let last = cluster.document.transientAttribute(name, of: report.place).flatMap({ Int64($0) }) else {
+            return false
+        }
+        let now = cluster.wallTime.seconds
+        return last <= now && last > now - key.interval.components.seconds
     }
 
     /// Returns how much a failure of this operation adds to the fail count. Probes, notifications and migrations add

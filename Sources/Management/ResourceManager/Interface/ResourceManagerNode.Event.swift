@@ -144,6 +144,8 @@ extension ResourceManagerNode {
         case pause
         /// A resource that keeps failing may be started again.
         case restartBackoff
+        /// A resource that has failed on every node is due to be tried again.
+        case failureRetry
         /// This node attribute has been unchanged for its dampening delay.
         case attribute(String)
         /// A CIB write is taking too long, or a failed one is due to be retried.

@@ -1,4 +1,5 @@
 package import ClusterTypes
+package import Scheduler
 package import TransitionGraph
 
 /// The result of a scheduler run.
@@ -18,11 +19,20 @@ package struct ComputedSchedule: Sendable, Equatable {
     package var summary: [String]
     /// Warnings about the configuration.
     package var warnings: [String]
+    /// The resources that have no node left because of their failures.
+    package var stranded: [StrandedResource] = []
 
     package init(graph: TransitionGraph, recheckAt: WallTime? = nil, summary: [String] = [], warnings: [String] = []) {
         self.graph = graph
         self.recheckAt = recheckAt
         self.summary = summary
         self.warnings = warnings
+    }
+
+    package init(_ output: SchedulerOutput) {
+        self.init(
+            graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines,
+            warnings: output.notices.map { ($0.severity == .error ? "error: " : "") + $0.message })
+        stranded = output.stranded
     }
 }

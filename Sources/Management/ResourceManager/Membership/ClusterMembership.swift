@@ -229,6 +229,7 @@ struct ClusterMembership: Sendable {
             // The previous DC may have failed before it recorded the node.
             let isUnknown = isNewDC && document.nodeState(of: node.id)?["crmd"] != "online"
             guard changes.joined.contains(node.id) || changes.documentWasReplaced || isUnknown else { continue }
+            operations += NodeStates.deleteFormerStates(of: node, in: document)
             operations += NodeStates.member(
                 node, reported: election.hello(of: node.id)?.history ?? [],
                 reserved: cluster.lockedResources(of: node.id),

@@ -27,6 +27,14 @@ enum NodeStates {
             }
     }
 
+    /// Deletes the states that a member's name has under other IDs. For example, a host that is fenced before it is
+    /// added to the cluster is recorded as a remote node. The scheduler would read such a state instead of the member's.
+    static func deleteFormerStates(of node: NamedNode, in document: CIBDocument) -> [CIBOperation] {
+        document.status.children("node_state").filter {
+            NodeName(node.name).matches($0["uname"]) && $0.id != node.id.description && $0["in_ccm"] != "true"
+        }.map { .delete(XMLElement("node_state", ["id": $0.id]), in: .section(.status)) }
+    }
+
     /// Returns the CIB operations that record a node as unclean. This applies to a node that left without the DC's
     /// permission or with unfinished actions.
     ///

@@ -50,7 +50,8 @@ extension ManagerMessage {
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
-        case .activity, .execute, .shutDown, .departing, .load, .clock, .paused, .witnessProblem, .enabledAtBoot,
+        case .activity, .retriesPlanned, .reloadService, .serviceReloaded, .execute, .shutDown, .departing, .load,
+            .clock, .paused, .witnessProblem, .enabledAtBoot,
             .defects:
             .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,

@@ -44,6 +44,17 @@ extension ManagerMessage {
             let left = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
             return .departing(DepartureNotice(stage: stage, leftRunning: left))
         case .activity: return .activity(try ActivityAnnouncement(from: &reader))
+        case .retriesPlanned:
+            return .retriesPlanned(
+                try reader.readList { (reader) throws(DecodingFailure) in
+                    PlannedRetry(resource: try reader.readText(), wait: try reader.readDuration())
+                })
+        case .reloadService:
+            let (resource, node) = (try reader.readText(), try NodeID(from: &reader))
+            return .reloadService(ServiceReload(resource: resource, node: node, key: try reader.readText()))
+        case .serviceReloaded:
+            let key = try reader.readText()
+            return .serviceReloaded(key: key, failure: try reader.readOptionalText())
         case .reconsider: return .reconsider(reason: try reader.readText())
         case .load:
             let number = try reader.read(UInt8.self)

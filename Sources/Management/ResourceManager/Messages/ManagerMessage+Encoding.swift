@@ -34,6 +34,21 @@ extension ManagerMessage {
         case .activity(let announcement):
             writer.write(Kind.activity.rawValue)
             announcement.write(to: &writer)
+        case .retriesPlanned(let retries):
+            writer.write(Kind.retriesPlanned.rawValue)
+            writer.writeList(retries) { writer, retry in
+                writer.write(retry.resource)
+                writer.write(retry.wait)
+            }
+        case .reloadService(let reload):
+            writer.write(Kind.reloadService.rawValue)
+            writer.write(reload.resource)
+            writer.write(reload.node.rawValue)
+            writer.write(reload.key)
+        case .serviceReloaded(let key, let failure):
+            writer.write(Kind.serviceReloaded.rawValue)
+            writer.write(key)
+            writer.write(failure)
         case .reconsider(let reason):
             writer.write(Kind.reconsider.rawValue)
             writer.write(reason)
@@ -120,6 +135,7 @@ extension ManagerMessage {
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
         case paused, witnessProblem, enabledAtBoot, departing, defects
+        case retriesPlanned, reloadService, serviceReloaded
     }
 }
 

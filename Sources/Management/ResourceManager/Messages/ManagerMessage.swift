@@ -22,6 +22,11 @@ enum ManagerMessage: Sendable, Equatable {
     /// The sender is about to leave in a clean shutdown. Since protocol version 4.
     case departing(DepartureNotice)
     case activity(ActivityAnnouncement)
+    /// The DC says when it will retry the resources that have failed on every node. Since protocol version 4.
+    case retriesPlanned([PlannedRetry])
+    /// Asks a member to reload a service. It answers with `serviceReloaded`. Since protocol version 4.
+    case reloadService(ServiceReload)
+    case serviceReloaded(key: String, failure: String?)
     /// Asks the DC for a new transition, because the sender has made a change that affects scheduling.
     case reconsider(reason: String)
     /// The sender's current load.

@@ -64,7 +64,14 @@ struct OperationRunner: Sendable {
             return [.connection(.operationRequested(id, request), remote: request.resource)]
         case .arm(let timer, let delay): return [.emit(.arm(.executor(timer, remote: remote), after: delay))]
         case .cancel(let timer): return [.emit(.cancel(.executor(timer, remote: remote)))]
+        case .log(let text): return [.log(.info, text)]
         case .began(let result): return record(result, at: place, in: cluster)
+        case .finished(let result) where result.request.isServiceReload:
+            return AgentOutput(result: result).lines.map { .log(.info, $0) } + [
+                ServiceReload.answer(ActionReport(result, at: place))
+            ]
+        case .abandoned(let request) where request.isServiceReload:
+            return [.send(.serviceReloaded(key: request.transitionKey, failure: "the node is shutting down"))]
         case .finished(let result):
             if remote == nil { watched.operationFinished(result, at: cluster.now) }
             var report = ActionReport(result, at: place)

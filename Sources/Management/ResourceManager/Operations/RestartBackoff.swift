@@ -8,8 +8,7 @@ import XMLTree
 /// Delays the restarts of a resource that keeps failing soon after it has started.
 ///
 /// Failures are detected within milliseconds, so such a resource would otherwise be restarted in a tight loop. Only
-/// the start on the same node is delayed. The failure is counted and the resource is stopped at once, so
-/// `migration-threshold` and `failure-timeout` are not affected.
+/// the start on the same node is delayed; the resource is stopped at once.
 ///
 /// The scheduler is told which starts must wait, and plans without them, so nothing else waits for a delayed start.
 /// Every member tracks this from the operation results, so a new DC continues the backoff.

@@ -9,6 +9,8 @@ struct TransitionTracker: Sendable {
     private(set) var inFlight = InFlightActions()
     private(set) var restarts = RestartBackoff()
     private var announcement: ActivityAnnouncement?
+    /// When the DC will retry each resource that has failed on every node.
+    private var retries: [String: Instant] = [:]
     /// The number of requests for a new transition (`reconsider` messages) delivered since the last membership change.
     /// All members count the same messages.
     private var requestCount: UInt64 = 0
@@ -37,6 +39,7 @@ struct TransitionTracker: Sendable {
     mutating func membershipEstablished(abandoning nodes: [NodeID]) {
         for node in nodes { abandonActions(on: node) }
         announcement = nil
+        retries = [:]
     }
 
     mutating func abandonActions(on node: NodeID) { inFlight.removeAll(on: node) }
@@ -82,6 +85,13 @@ struct TransitionTracker: Sendable {
         let isCurrent = announcement.version.sameConfiguration(as: version) && announcement.requestCount == requestCount
         return isCurrent && !hasUndeliveredRequest ? .idle : .computing
     }
+
+    mutating func retriesPlanned(_ planned: [PlannedRetry], at now: Instant) {
+        retries = Dictionary(planned.map { ($0.resource, now + $0.wait) }, uniquingKeysWith: min)
+    }
+
+    /// Returns the time until the next retry, by resource.
+    func timeUntilRetries(at now: Instant) -> [String: Duration] { retries.mapValues { max($0 - now, .zero) } }
 
     // MARK: - Actions
 

@@ -13,6 +13,9 @@ extension ConstraintReader {
         }
         applyLocations()
         for resource in placement.topLevel { applyStickiness(resource) }
+        if !state.options.delayedStarts.isEmpty {
+            for resource in placement.topLevel { applyRestartBackoff(resource) }
+        }
         for node in state.nodeOrder {
             let hasFailCounts = state.nodes[node].failures.hasCounts
             for resource in placement.topLevel {
@@ -37,6 +40,19 @@ extension ConstraintReader {
         addScore(index, on: node, resource.stickiness, because: .stickiness)
     }
 
+    /// Keeps an active resource from moving to a node on which its start would have to wait.
+    private mutating func applyRestartBackoff(_ index: ResourceIndex) {
+        for child in children(of: index) { applyRestartBackoff(child) }
+        let resource = state.resources[index]
+        guard resource.isPrimitive, !resource.activeNodes.isEmpty else { return }
+        for node in state.nodeOrder
+        where !resource.activeNodes.contains(node)
+            && state.options.delayedStarts.contains(resource, on: state.nodes[node])
+        {
+            addScore(index, on: node, .minusInfinity, because: .restartBackoff)
+        }
+    }
+
     private mutating func applyFailureThreshold(_ index: ResourceIndex, _ node: NodeIndex) {
         guard children(of: index).isEmpty else {
             for child in children(of: index) { applyFailureThreshold(child, node) }
@@ -45,6 +61,7 @@ extension ConstraintReader {
         if state.requiredActions.clearsFailCount(of: index, on: node) { return }
         if let banned = thresholdReached(index, on: node) {
             addScore(banned, on: node, .minusInfinity, because: .failureThreshold)
+            shared.failureBans.append(FailureBan(resource: index, node: node))
         }
     }
 

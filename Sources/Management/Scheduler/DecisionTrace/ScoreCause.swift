@@ -20,6 +20,8 @@ package enum ScoreCause: Sendable, Hashable {
     case dependent(ColocationCause, source: Int, factor: Float)
     /// The fail count reached `migration-threshold`.
     case failureThreshold
+    /// The resource is active elsewhere, and its next start on this node is delayed by the restart backoff.
+    case restartBackoff
     /// A failed operation bans the resource, through `on-fail` or a hard or fatal error.
     case failure(Failure)
     /// The named ticket is revoked, missing or in standby.

@@ -20,6 +20,8 @@ package struct DelayedStarts: Sendable {
         cib.withChild("status") { $0[Self.attribute] = entries.joined(separator: " ") }
     }
 
+    var isEmpty: Bool { entries.isEmpty }
+
     func contains(_ resource: Resource, on node: Node) -> Bool {
         !entries.isEmpty
             && [resource.id, resource.configurationID].contains { entries.contains("\($0)@\(node.name)") }

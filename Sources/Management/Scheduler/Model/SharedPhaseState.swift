@@ -10,6 +10,8 @@ struct SharedPhaseState: Sendable {
     var scoreLines: [ReportEntry] = []
     /// The number of actions omitted from the graph because they could never run.
     var stalledCount = 0
+    /// The failures that keep resources off nodes.
+    var failureBans: [FailureBan] = []
     /// The recorder of the reasons for decisions, or `nil` if no explanation was requested.
     var ledger: LedgerRecorder?
 

@@ -12,6 +12,7 @@ extension PlanReader {
             recordedNames: Set(state.resources.elements.flatMap { [$0.id, $0.historyID].compactMap { $0 } }),
             notices: shared.notices + blockedShutdownNotices(), drawableGraph: drawableGraph, ledger: buildLedger())
         output.stalledCount = shared.stalledCount
+        output.stranded = strandedResources()
         // An unclean node also puts this input in the warning series.
         let hasUncleanNode = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }
         if hasUncleanNode || !shared.notices.isEmpty { output.series = .warning }

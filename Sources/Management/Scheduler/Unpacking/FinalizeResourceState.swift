@@ -86,7 +86,9 @@ extension ClusterReader {
         case .block:
             placement[index].flags.remove(.managed)
             placement[index].flags.insert(.blocked)
-        case .ban: addScore(index, on: node, .minusInfinity, because: .failure(.banned))
+        case .ban:
+            addScore(index, on: node, .minusInfinity, because: .failure(.banned))
+            shared.failureBans.append(FailureBan(resource: index, node: node))
         case .stop: placement[index].nextRole = .stopped
         case .restart:
             if knownActive {

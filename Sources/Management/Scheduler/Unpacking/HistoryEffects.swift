@@ -42,7 +42,7 @@ extension ClusterReader {
         case .notInstalled:
             let response = failureResponse(of: entry, reading)
             if response == .ignore { reading.response = .ban }
-            addScore(ancestor, on: reading.node, .minusInfinity, because: .failure(.hardError))
+            ban(ancestor, after: reading, .hardError)
             applyFailure(entry, response, &reading)
             return
         case .notConnected:
@@ -65,9 +65,9 @@ extension ClusterReader {
         }
         applyFailure(entry, response, &reading)
         if entry.execution == .hardError {
-            addScore(ancestor, on: reading.node, .minusInfinity, because: .failure(.hardError))
+            ban(ancestor, after: reading, .hardError)
         } else if entry.execution == .fatalError {
-            addScore(ancestor, on: nil, .minusInfinity, because: .failure(.fatalError))
+            ban(ancestor, after: reading, .fatalError)
         }
     }
 
@@ -230,7 +230,18 @@ extension ClusterReader {
         if failRole != .started, placement[index].nextRole < failRole {
             placement[index].nextRole = failRole
         }
-        if failRole == .stopped { banEverywhere(index) }
+        if failRole == .stopped {
+            banEverywhere(index)
+            shared.failureBans.append(FailureBan(resource: index, node: reading.node, extent: .untilCleanup))
+        }
+    }
+
+    /// Bans a resource or its clone from the node on which it failed, or from all nodes after a fatal error.
+    private mutating func ban(_ banned: ResourceIndex, after reading: HistoryUnpackState, _ kind: ScoreCause.Failure) {
+        let isFatal = kind == .fatalError
+        addScore(banned, on: isFatal ? nil : reading.node, .minusInfinity, because: .failure(kind))
+        shared.failureBans.append(
+            FailureBan(resource: reading.resource, node: reading.node, extent: isFatal ? .allNodes : .node))
     }
 
     private func roleAfterFailure(_ index: ResourceIndex, _ operation: String, _ response: FailureResponse) -> Role {
@@ -269,7 +280,7 @@ extension ClusterReader {
         let banned =
             state.resources[reading.resource].flags.contains(.unique)
             ? reading.resource : state.resources[reading.resource].root
-        addScore(banned, on: reading.node, .minusInfinity, because: .failure(.maskedProbe))
+        ban(banned, after: reading, .maskedProbe)
     }
 
     // MARK: - Pending

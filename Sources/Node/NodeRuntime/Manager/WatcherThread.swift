@@ -21,8 +21,8 @@ struct WatcherThread {
     init(directory: NodeDirectory, log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
         let worker = try LoopWorker<Message>()
         mailbox = worker.mailbox
-        let watcher = ResourceWatcher(
-            loop: worker.loop, warn: { log.warning($0) }, trigger: { manager.post(.resourceChanged($0)) })
+        let upgrades = PackageUpgradeWatcher(loop: worker.loop) { manager.post(.resourceChanged($0)) }
+        let watcher = ResourceWatcher(loop: worker.loop, warn: { log.warning($0) }, trigger: upgrades.pass)
         worker.setReceiver { message in
             switch message {
             case .watch(let watch): watcher.watch(watch)

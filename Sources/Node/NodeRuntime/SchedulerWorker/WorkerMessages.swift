@@ -7,12 +7,6 @@ internal import XMLTree
 // The worker's reply. Both sides are the same executable, so the format is private and may change in any version.
 
 extension ComputedSchedule {
-    init(_ output: SchedulerOutput) {
-        self.init(
-            graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines,
-            warnings: output.notices.map { ($0.severity == .error ? "error: " : "") + $0.message })
-    }
-
     var xml: XMLElement {
         var root = XMLElement("schedule")
         if let recheckAt {
@@ -21,6 +15,14 @@ extension ComputedSchedule {
         }
         root.children = summary.map { XMLElement("summary", ["text": $0]) }
         root.children += warnings.map { XMLElement("warning", ["text": $0]) }
+        for resource in stranded {
+            var element = XMLElement("stranded", ["id": resource.id])
+            element.children = resource.bans.map {
+                XMLElement(
+                    "ban", ["node": $0.node, "time": String($0.failedAt.seconds), "stopped": String($0.isStopped)])
+            }
+            root.children.append(element)
+        }
         root.children.append(graph.xml)
         return root
     }
@@ -38,5 +40,13 @@ extension ComputedSchedule {
             graph: try TransitionGraph(xml: graph), recheckAt: recheckAt,
             summary: root.children("summary").compactMap { $0["text"] },
             warnings: root.children("warning").compactMap { $0["text"] })
+        stranded = root.children("stranded").map { resource in
+            let bans = resource.children.map { ban in
+                StrandedResource.Ban(
+                    node: ban["node"] ?? "", failedAt: WallTime(seconds: ban["time"].flatMap { Int64($0) } ?? 0),
+                    isStopped: ban["stopped"] == "true")
+            }
+            return StrandedResource(id: resource.id ?? "", bans: bans)
+        }
     }
 }

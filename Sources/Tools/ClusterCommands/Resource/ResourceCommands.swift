@@ -27,6 +27,7 @@ package let resourceLevel = CommandLevel(
         Command(
             "restart", "Restart resources", usage: ["RESOURCE …"], words: [.resource],
             run: restartResources),
+        reloadCommand,
         Command("promote", "Promote instances of a clone", usage: ["CLONE …"], words: [.resource]) {
             try setTargetRole("Promoted", $0, $1)
         },
@@ -72,6 +73,7 @@ package let resourceLevel = CommandLevel(
         Command(
             "maintenance", "Turn maintenance mode on or off for a resource", usage: ["RESOURCE [on|off]"],
             words: [.resource, .choice(["on", "off"])], run: setMaintenance),
+        runUnmanagedCommand,
         Command(
             "failcount", "Show, set or delete a resource's fail count on a node",
             usage: ["RESOURCE show NODE", "RESOURCE set NODE VALUE [OPERATION [SECONDS]]", "RESOURCE delete NODE"],
@@ -157,7 +159,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
 }
 
 /// Throws, with the reason, if a resource that should have started is not running after the cluster has settled.
-private func requireRunning(_ ids: [String], _ session: Session) throws(CommandFailure) {
+func requireRunning(_ ids: [String], _ session: Session) throws(CommandFailure) {
     let document = try session.connection().document()
     let status = try session.status(of: document)
     for id in ids.flatMap(ConfigurationDraft(document).expandTag)

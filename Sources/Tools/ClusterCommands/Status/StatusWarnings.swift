@@ -37,7 +37,7 @@ package struct StatusWarnings {
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
         lines += duplicateHostWarnings(activity, programName: programName)
-        lines += backoffWarnings(present.status, activity)
+        lines += retryWarnings(activity) + backoffWarnings(present.status, activity)
         lines += LinkCondition.warnings(activity, session)
         if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
@@ -168,6 +168,14 @@ package struct StatusWarnings {
         return
             "Clocks differ: \(list(clocks, last: "and")). Log timestamps will not match, "
             + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
+    }
+
+    /// Returns a warning for each of the first few resources that have failed on every node.
+    private func retryWarnings(_ activity: NodeStatus) -> [String] {
+        activity.retries.sorted { $0.key < $1.key }.prefix(5).map { id, wait in
+            "\(id) has failed on every node that can run it. The next attempt is in \(wait.components.seconds + 1) s. "
+                + "To try again now, run: \(programName) resource cleanup \(id.prefix { $0 != ":" })"
+        }
     }
 
     /// Returns a warning for each delayed restart, unless the resource has moved to another node or is disabled.

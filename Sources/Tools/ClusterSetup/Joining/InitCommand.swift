@@ -108,7 +108,9 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     // failures.
     try session.edit { draft throws(CommandFailure) in
         try draft.add(
-            try parseStatement(["rsc_defaults", "rsc-options:", "resource-stickiness=1", "migration-threshold=3"]))
+            try parseStatement([
+                "rsc_defaults", "rsc-options:", "resource-stickiness=1", "migration-threshold=3", "failure-timeout=1h",
+            ]))
     }
     guard !arguments.has("quiet") else { return }
     let places = addresses.map { "\($0.address) (\($0.interface))" }.joined(separator: " and ")

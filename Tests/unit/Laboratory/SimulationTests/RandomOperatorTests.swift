@@ -21,11 +21,12 @@ import Testing
         ],
         "It has no bearing on where resources run.": [
             "configure: save alert role acl_target acl_group user schema upgrade", "cib: upgrade",
-            "resource: trace untrace secret", "history: confirm", "web: enable disable serve", "cluster: rename",
+            "resource: trace untrace secret reload", "history: confirm", "web: enable disable serve", "cluster: rename",
         ],
         "It turns fencing off, or bypasses the cluster.": [
             "configure: erase", "cib: erase", "maintenance: action", "cluster: run copy", "corosync: edit set",
         ],
+        "It only combines commands that the operator gives.": ["resource: run-unmanaged"],
         "The checker knows each service by its ID.": ["configure: rename"],
         "The simulated transport has no addresses or keys.": ["keygen", "cluster: address key", "corosync: link"],
         "It needs what is not simulated: Pacemaker, containers, a second fence device, AMF, or a new cluster.": [

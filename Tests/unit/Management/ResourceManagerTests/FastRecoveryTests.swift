@@ -88,7 +88,7 @@ import XMLTree
         let restart = try #require(cluster[2].status.delayedRestarts.first)
         #expect(restart.resource == "web" && restart.node == "n1" && restart.failures == 5)
         #expect(restart.wait.components.seconds == 3)
-        #expect(failCount(cluster) == "5")
+        #expect(failCount(cluster) == "1")
         #expect(cluster[1].status.activity == .idle, "commands that wait for the cluster are not held up")
         cluster.request(1, .cleanup(resource: "web", node: nil))
         cluster.run(.milliseconds(200))
@@ -97,8 +97,8 @@ import XMLTree
 
     @Test func restartDelayIsSkippedWhenTheResourceReachesItsMigrationThreshold() throws {
         let cluster = try pairWithWeb()
-        try setDefault("migration-threshold", "4", in: cluster)
-        #expect(restartTimes(cluster, count: 4) == [0, 0, 1, 0])
+        try setDefault("migration-threshold", "2", in: cluster)
+        #expect(restartTimes(cluster, count: 7) == [0, 0, 1, 2, 4, 8, 0])
         #expect(cluster.nodes[1].active == ["web"])
     }
 

@@ -1,0 +1,140 @@
+package import ClusterTypes
+import XMLTree
+
+/// A resource that should run, but has no node left because of its own failures. The controller retries it.
+///
+/// - Source: docs/explanation/recovery.md, "Retries".
+package struct StrandedResource: Sendable, Equatable {
+    /// A failure that bans the resource, and that can be cleared without disturbing a running resource.
+    package struct Ban: Sendable, Equatable {
+        package var node: String
+        /// When the operation failed, by that node's clock.
+        package var failedAt: WallTime
+        /// Whether the resource has been stopped there. Until then, the failure must stay in the history.
+        package var isStopped: Bool
+
+        package init(node: String, failedAt: WallTime, isStopped: Bool) {
+            self.node = node
+            self.failedAt = failedAt
+            self.isStopped = isStopped
+        }
+    }
+
+    /// The primitive's ID, without an instance number unless it is part of a globally unique clone.
+    package var id: String
+    /// Never empty.
+    package var bans: [Ban]
+
+    package init(id: String, bans: [Ban]) {
+        self.id = id
+        self.bans = bans
+    }
+}
+
+/// Records that the failure of a primitive on a node keeps it from running.
+struct FailureBan: Sendable {
+    enum Extent: Sendable {
+        case node
+        /// The agent reported a configuration error.
+        case allNodes
+        /// The administrator chose `on-fail=stop`.
+        case untilCleanup
+    }
+
+    var resource: ResourceIndex
+    var node: NodeIndex
+    var extent = Extent.node
+}
+
+extension PlanReader {
+    /// Returns the stranded resources, sorted by ID.
+    func strandedResources() -> [StrandedResource] {
+        guard !shared.failureBans.isEmpty, !state.options.stopAllResources,
+            state.options.isQuorate || state.options.quorumPolicy == .ignore
+        else { return [] }
+        let failures = Dictionary(grouping: state.failedOperations) { name(of: $0.resource) }
+        let bans = Dictionary(grouping: shared.failureBans) { name(of: $0.resource) }
+        return bans.sorted { $0.key < $1.key }.compactMap { id, bans in
+            let instances = instances(like: bans[0].resource)
+            guard !bans.contains(where: { $0.extent == .untilCleanup }), instances.allSatisfy(mayBeRetried),
+                isOutOfService(instances)
+            else { return nil }
+            let banned = state.nodeOrder.filter { node in bans.contains { $0.node == node } }
+            let quiet = quietNodes(among: banned, for: bans[0].resource)
+            let nodes = banned.filter { node in
+                quiet.contains(node) || bans.contains { $0.node == node && $0.extent == .allNodes }
+            }
+            // A fail count without a failed operation was set by an administrator, in order to ban the node.
+            let retried = nodes.compactMap { node -> StrandedResource.Ban? in
+                let name = state.nodes[node].name
+                let times = (failures[id] ?? []).filter { $0.nodeName == name }.map {
+                    HistoryEntry.time($0.element, "last-rc-change") ?? 0
+                }
+                let isStopped = !instances.contains { state.resources[$0].activeNodes.contains(node) }
+                return times.max().map { .init(node: name, failedAt: WallTime(seconds: $0), isStopped: isStopped) }
+            }
+            return retried.isEmpty ? nil : StrandedResource(id: id, bans: retried)
+        }
+    }
+
+    private func name(of index: ResourceIndex) -> String {
+        let resource = state.resources[index]
+        return resource.flags.contains(.unique) ? resource.id : resource.configurationID
+    }
+
+    /// Returns all instances of a primitive in an anonymous clone, and otherwise only the primitive itself.
+    private func instances(like index: ResourceIndex) -> [ResourceIndex] {
+        let (root, id) = (state.resources[index].root, name(of: index))
+        return state.resources[root].isAnonymousClone ? primitives(in: root).filter { name(of: $0) == id } : [index]
+    }
+
+    private func primitives(in index: ResourceIndex) -> [ResourceIndex] {
+        state.resources[index].isPrimitive ? [index] : children(of: index).flatMap(primitives)
+    }
+
+    private func mayBeRetried(_ index: ResourceIndex) -> Bool {
+        let resource = state.resources[index]
+        // The failure of a connection is the reason why its remote node must be fenced.
+        if resource.flags.contains(.remoteConnection), let remote = state.node(named: resource.id),
+            placement[remote].flags.contains(.unclean)
+        {
+            return false
+        }
+        return placement[index].isManaged && state.targetRole(of: index) != .stopped
+            && Bool(flagText: resource.meta["auto-retry"] ?? "") != false
+    }
+
+    /// A clone that runs somewhere still provides its service. Starting another instance could restart its dependents.
+    private func isOutOfService(_ instances: [ResourceIndex]) -> Bool {
+        let placed = instances.filter { placement[$0].assignedNode != nil }
+        guard let first = placed.first else {
+            return !instances.allSatisfy { state.resources[$0].flags.contains(.removed) }
+        }
+        return state.resources[state.resources[first].root].flags.contains(.promotable)
+            && state.targetRole(of: first) == nil && !placed.contains { placement[$0].nextRole == .promoted }
+    }
+
+    /// Returns the nodes on which a resource can be tried without pulling or pushing a resource that it is colocated
+    /// with. Otherwise every retry of a broken group member would move the healthy members before it.
+    private func quietNodes(among nodes: [NodeIndex], for index: ResourceIndex) -> [NodeIndex] {
+        var nodes = nodes.filter(placement.isAvailable)
+        for position in colocationsAsDependent(index) {
+            let colocation = placement.colocations[position]
+            guard colocation.dependentRole != .promoted, colocation.isMandatory || hasInfluence(colocation) else {
+                continue
+            }
+            let locations = primitives(in: colocation.primary).filter {
+                colocation.primaryRole != .promoted || placement[$0].nextRole == .promoted
+            }.compactMap { primary in
+                placement[primary].assignedNode.map { colocationAttributeValue($0, colocation.nodeAttribute, primary) }
+            }
+            if locations.isEmpty, !colocation.score.isInfinite { continue }
+            let suitable = nodes.filter { node in
+                let location = colocationAttributeValue(node, colocation.nodeAttribute, index)
+                return locations.contains { isSameLocation($0, location) } == (colocation.score > .zero)
+            }
+            if colocation.isMandatory || !suitable.isEmpty { nodes = suitable }
+        }
+        return nodes
+    }
+}

@@ -1,0 +1,65 @@
+"""Recovery is patient while someone else is at work, and never gives up. See docs/explanation/recovery.md."""
+import time
+
+from harness.lab import SERVICE_ADDRESS, eventually
+
+# The unit refuses to start while a package's files are missing, and counts its reloads.
+APPLICATION = """[Service]
+ExecStartPre=/usr/bin/test ! -e /run/unpacking
+ExecStart=/bin/sleep 600
+ExecReload=/bin/sh -c "test ! -e /run/typo && echo reloaded >>/run/reloads"
+"""
+# This holds dpkg's lock while it runs a command, as apt does.
+WITH_PACKAGE_LOCK = """python3 -c 'import fcntl, subprocess, sys
+lock = open("/var/lib/dpkg/lock-frontend", "w")
+fcntl.lockf(lock, fcntl.LOCK_EX)
+subprocess.run(sys.argv[1], shell=True, check=True)'"""
+
+
+def has_address(host):
+    return SERVICE_ADDRESS in host.sh("ip -oneline address")
+
+
+def failures(host):
+    return [failure.get("op_key") for failure in host.status().findall("failures/failure")]
+
+
+def test_address_survives_network_restarts_and_a_long_outage_on_both_nodes(pair):
+    n1, n2 = pair.hosts
+    pair.configure(f"primitive vip IPaddr2 params ip={SERVICE_ADDRESS} op monitor interval=60s\nlocation home vip 10: n1")
+    n1.sh("ip address flush dev eth1; ip link set eth1 down; sleep 2; ip link set eth1 up; sleep 1; ip address add 10.77.1.1/24 dev eth1")
+    eventually(lambda: has_address(n1), "the address to return")
+    assert "vip_start_0" not in failures(n1)
+
+    for host in (n2, n1):
+        host.sh("ip address flush dev eth1; ip link set eth1 down")
+    eventually(lambda: "vip has failed on every node" in " ".join(n2.run("crm", "status").stdout.split()), "the retry to be announced")
+    n2.sh("ip address add 10.77.1.2/24 dev eth1; ip link set eth1 up")
+    eventually(lambda: has_address(n2), "the retry")
+    assert pair.fenced() == []
+
+
+def test_upgrade_reload_and_unmanaged_command_leave_the_service_on_its_node(pair):
+    n1, n2 = pair.hosts
+    for host in pair.hosts:
+        host.add_unit("app.service", APPLICATION)
+    pair.configure("primitive app systemd:app op monitor interval=60s\nlocation home app 10: n1")
+
+    assert n2.sh("crm resource reload app").strip() == "Reloaded app on n1"
+    assert n1.sh("cat /run/reloads; touch /run/typo").split() == ["reloaded"]
+    refused = n2.run("crm", "resource", "reload", "app")
+    assert refused.returncode != 0 and "cannot reload app on n1" in refused.stderr
+
+    result = n1.run("crm", "resource", "run-unmanaged", "app", "sh", "-c", "crm_mon -1; systemctl stop app; exit 3")
+    assert result.returncode == 3 and "maintenance" in result.stdout
+    eventually(lambda: n1.is_active("app"), "the cluster to start the service")
+    n1.sh("crm resource run-unmanaged app systemctl restart app")
+    assert "maintenance" not in n1.sh("crm configure show app")
+    assert failures(n1) == []
+
+    # The upgrade takes longer than the cluster waits after a stop by hand.
+    time.sleep(1)
+    n1.sh(f"{WITH_PACKAGE_LOCK} 'touch /run/unpacking; systemctl stop app; sleep 13; rm /run/unpacking'")
+    eventually(lambda: n1.is_active("app"), "the cluster to start the upgraded service")
+    assert "app_start_0" not in failures(n1)
+    assert not n2.is_active("app")
