@@ -34,8 +34,8 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
-	long-operator test-clean test-machines test-recorded test-low-priority previous-release lint unit \
-	simulate fuzz integration try chaos operate compare-scenarios bench reference install uninstall package docs clean
+	long-operator long-week test-clean test-machines test-recorded test-low-priority previous-release lint unit \
+	simulate fuzz integration try chaos operate week compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -71,7 +71,7 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority
 	@echo "make test: nothing failed"
 
-PARTS ?= simulator checkers integration chaos operator
+PARTS ?= simulator checkers integration chaos operator week
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
@@ -100,6 +100,9 @@ long-chaos:
 
 long-operator:
 	@$(MAKE) --no-print-directory operate MINUTES=15
+
+long-week:
+	@Tests/week/run --seed $(FIRST_SEED)
 
 test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
 	@tools/packages machines
@@ -181,6 +184,10 @@ operate: programs ## let a random operator work on real clusters for MINUTES (5)
 operate-%:
 	@Tests/chaos/operate --fencing $* --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
 
+week: programs ## put real services through a week of routine administration; also SEED=, EVENTS=, ONLY=KIND,...
+	@tools/packages test
+	@Tests/week/run $(if $(SEED),--seed $(SEED)) $(if $(EVENTS),--events $(EVENTS)) $(if $(ONLY),--kinds $(ONLY))
+
 compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and show the differences; ONLY=NAME
 	@tools/packages test
 	@Tests/scenarios/run --both $(ONLY)
@@ -189,6 +196,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/outages/run
+	@Benchmarks/week/run --events 40
 	@Benchmarks/witness/run
 	@Benchmarks/resources/run
 	@Benchmarks/tools/run

@@ -83,19 +83,23 @@ def add_options(parser):
     parser.add_argument("--build", action="append", default=[], metavar="NAME=DIRECTORY", help="also measure another build of Lockstep")
 
 
+def builds(options):
+    """Returns the directory of each build of Lockstep that is to be measured."""
+    return {} if options.only == "pacemaker" else dict([("lockstep", BINARIES), *(build.split("=", 1) for build in options.build)])
+
+
 def run_benchmark(options, benchmark, programs=None, parts=("node",)):
     """Calls `benchmark(options, layers)` in a sandbox, with a layer for each side to measure. The first side is the reference.
 
     `programs` maps C sources below Benchmarks to their paths on the nodes. `parts` are those of packaging/install.
     """
-    builds = {} if options.only == "pacemaker" else dict([("lockstep", BINARIES), *(build.split("=", 1) for build in options.build)])
-    has_pacemaker = options.only != "lockstep"
+    lockstep_builds, has_pacemaker = builds(options), options.only != "lockstep"
     require("cc", *["corosync", "pacemakerd", "crm_resource"] * has_pacemaker, status=0)
     with tempfile.TemporaryDirectory(prefix="lockstep-bench.") as workspace:
-        layers = {name: Layer(f"{workspace}/{name}") for name in [*builds, *["pacemaker"] * has_pacemaker]}
+        layers = {name: Layer(f"{workspace}/{name}") for name in [*lockstep_builds, *["pacemaker"] * has_pacemaker]}
         for name, layer in layers.items():
-            if name in builds:
-                layer.install_lockstep(*parts, binaries=builds[name])
+            if name in lockstep_builds:
+                layer.install_lockstep(*parts, binaries=lockstep_builds[name])
             layer.add(f"{REPOSITORY}/Benchmarks/fence_instant", "/usr/sbin/fence_lockstep_bench")
             for source, target in (programs or {}).items():
                 layer.compile(f"{REPOSITORY}/Benchmarks/{source}", target)

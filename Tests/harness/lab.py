@@ -120,7 +120,7 @@ class Lab:
         self.network.create()
         for link in (CLUSTER, MANAGEMENT):
             self.network.set_cable("client", False, link)
-        self._client = Node("client", f"{directory}/client", self.network)
+        self.client_node = Node("client", f"{directory}/client", self.network)
         machines = [Host(name, directory, self.network, layer) for name in numbers]
         self.hosts, self.outsiders = machines[:count], machines[count:]
         for host in machines:
@@ -162,9 +162,9 @@ class Lab:
         """Returns the names of the hosts whose BMC has been told to cut the power."""
         return [host.name for host in self.hosts if host.bmc and "off" in host.bmc.commands]
 
-    def start_client(self, port=80):
+    def start_client(self, port=80, address=SERVICE_ADDRESS, **options):
         """Returns a `Client` that requests the service address over the clients' network."""
-        return Client(self._client, SERVICE_ADDRESS, port)
+        return Client(self.client_node, address, port, **options)
 
     def save_journals(self, directory):
         for host in self.hosts:

@@ -20,15 +20,18 @@ class Layer:
         """Installs the given parts of packaging/install under /usr."""
         run(f"{REPOSITORY}/packaging/install", *parts, env=os.environ | {"DESTDIR": self.path, "PREFIX": "/usr", "LOCKSTEP_BIN": binaries})
 
-    def prepare_for_systemd(self):
+    def prepare_for_systemd(self, keeps_pacemaker=False):
         """Makes the host look like a new installation without Corosync and Pacemaker, on which only the journal and D-Bus start at boot.
 
-        Call it after `install_lockstep`.
+        Call it after `install_lockstep`, or with `keeps_pacemaker` for hosts that are to run Corosync and Pacemaker instead.
         """
-        # The units were installed in /lib, which is a link to /usr/lib.
-        run("cp", "-a", f"{self.path}/lib", f"{self.path}/usr/")
+        if not keeps_pacemaker:
+            # The units were installed in /lib, which is a link to /usr/lib.
+            run("cp", "-a", f"{self.path}/lib", f"{self.path}/usr/")
+            for unit in ("corosync", "pacemaker"):
+                self.hide(f"/usr/lib/systemd/system/{unit}.service")
         for pattern in ("/etc/systemd/system/*", "/usr/lib/systemd/system/*.wants", "/usr/lib/systemd/system/*.requires",
-                        "/usr/lib/systemd/system-generators/*", "/usr/lib/systemd/system/corosync.service", "/usr/lib/systemd/system/pacemaker.service",
+                        "/usr/lib/systemd/system-generators/*",
                         "/etc/init.d/corosync", "/etc/init.d/pacemaker", "/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/lockstep",
                         "/etc/pacemaker/authkey", "/etc/fstab", "/usr/sbin/policy-rc.d"):
             for path in glob.glob(pattern):
@@ -56,6 +59,11 @@ class Layer:
         """Hides a file of the host with an overlayfs whiteout, unless the layer replaces that file."""
         if os.path.lexists(path) and not os.path.lexists(self.path + path):
             os.mknod(self._prepare(path), stat.S_IFCHR, 0)
+
+    def empty(self, directory):
+        """Hides everything that the host has in a directory."""
+        os.makedirs(self.path + directory)
+        os.setxattr(self.path + directory, "trusted.overlay.opaque", b"y")
 
     def _prepare(self, target):
         os.makedirs(os.path.dirname(self.path + target), exist_ok=True)

@@ -1,4 +1,5 @@
 """Runs a test in private namespaces, so that it cannot affect the host and leaves nothing behind, however it ends."""
+import contextlib
 import ctypes
 import glob
 import os
@@ -57,6 +58,18 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
         os.close(host_network)
         if group:
             cgroup.remove_tree(group)
+
+
+@contextlib.contextmanager
+def inside_network(path):
+    """Moves the calling thread into a network namespace for the duration of a `with` block. A socket that it creates there stays there."""
+    with open("/proc/thread-self/ns/net", "rb") as own, open(path, "rb") as other:
+        if LIBC.setns(other.fileno(), CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), f"cannot enter {path}")
+        try:
+            yield
+        finally:
+            LIBC.setns(own.fileno(), CLONE_NEWNET)
 
 
 def _dying_with_parent(work):
