@@ -632,6 +632,15 @@ components:
           type: array
           items: { type: string }
           description: The nodes as which a second host has tried to join within the last hour
+        late_nodes:
+          type: array
+          description: The nodes that have been absent since a cold start or since quorum returned, and are not fenced yet
+          items:
+            type: object
+            required: [node, wait_ms]
+            properties:
+              node: { type: string }
+              wait_ms: { type: integer, description: The time that the node has left to join }
         shutdown_waits_for:
           type: string
           enum: [lock-holders, left-running-note, other-nodes]

@@ -20,7 +20,7 @@ time_of() {
     begin=$(date +%s%N)
     "$@"
     until more_rings 1 "$before"; do
-        [ $((($(date +%s%N) - begin) / 1000000)) -lt 5000 ] || fail "node 1 notices nothing: $*"
+        [ $((($(date +%s%N) - begin) / 1000000)) -lt 20000 ] || fail "node 1 notices nothing: $*"
         sleep 0.005
     done
     echo $((($(date +%s%N) - begin) / 1000000))
@@ -33,7 +33,7 @@ joined=0
 await_pair() {
     wait_for 20 "one ring" more_rings "1 2" "$joined"
     joined=$(rings "1 2")
-    # Young links are borne with for ten seconds, and yet a node that says nothing any more costs no more than the token timeout.
+    # Young links are borne with for ten seconds, and yet a node that says nothing any more costs no more than token and consensus.
     sleep 2
 }
 

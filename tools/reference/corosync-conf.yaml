@@ -16,7 +16,7 @@ totem:
     crypto_model: automatic | The cryptographic library. The packets are the same with either.
     keyfile: /etc/corosync/authkey | The file that contains the cluster key
     key: none | The cluster key itself, instead of `keyfile`
-    token: 3000 ms | The token timeout. A node that is silent for this long is treated as failed.
+    token: 3000 ms | The token timeout. If a node is silent for this long, the others begin to form a new membership.
     token_coefficient: 650 ms | The time added to the token timeout for each node beyond the second
     token_warning: 75 % | The share of the token timeout after which a late token is logged; 0 disables the warning
     token_retransmit: derived from `token` | The milliseconds after which the token is sent again
@@ -26,7 +26,7 @@ totem:
     seqno_unchanged_const: 30 | The token rotations without a message after which the ring counts as idle
     join: 50 ms | The time between join messages while a membership forms
     send_join: 0 ms | The maximum random delay before a join message
-    consensus: 1.2 × the token timeout | The milliseconds for which the nodes try to agree on a membership before they start another round
+    consensus: 1.2 × the token timeout | The milliseconds for which the nodes try to agree on a membership. A node that stays silent for this long is treated as failed.
     merge: 200 ms | The time between the messages that discover other partitions
     downcheck: 1000 ms | The time between checks of a failed network interface
     fail_recv_const: 2500 | The token rotations for which a node may lack a message before a new ring is formed

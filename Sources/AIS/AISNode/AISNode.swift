@@ -145,7 +145,7 @@ package struct AISNode: Sendable {
 
     private mutating func setTime(_ now: Instant, _ wallTime: WallTime) {
         self.now = now
-        self.wallTime = wallTime.seconds &* 1_000_000_000 &+ Int64(wallTime.nanoseconds)
+        self.wallTime = (Duration.seconds(wallTime.seconds) + .nanoseconds(wallTime.nanoseconds)).nanoseconds
     }
 
     private mutating func handle(_ event: MessagingEvent) {

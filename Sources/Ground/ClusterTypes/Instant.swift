@@ -10,12 +10,15 @@ package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible 
     package static func < (left: Instant, right: Instant) -> Bool { left.nanoseconds < right.nanoseconds }
 
     package static func + (instant: Instant, duration: Duration) -> Instant {
-        Instant(nanoseconds: instant.nanoseconds &+ duration.nanoseconds)
+        // Saturates, because a deadline centuries away must not wrap into the past and be due at once.
+        let (sum, overflow) = instant.nanoseconds.addingReportingOverflow(duration.nanoseconds)
+        return Instant(nanoseconds: overflow ? (instant.nanoseconds < 0 ? .min : .max) : sum)
     }
 
     /// Returns the time from `earlier` to `later`, which is negative if they are swapped.
     package static func - (later: Instant, earlier: Instant) -> Duration {
-        .nanoseconds(later.nanoseconds &- earlier.nanoseconds)
+        let (difference, overflow) = later.nanoseconds.subtractingReportingOverflow(earlier.nanoseconds)
+        return .nanoseconds(overflow ? (later < earlier ? Int64.min : .max) : difference)
     }
 
     /// The instant in milliseconds since the origin, with three decimal places.

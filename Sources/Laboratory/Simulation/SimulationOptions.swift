@@ -53,6 +53,9 @@ package struct SimulationOptions: Sendable {
     package init(seed: UInt64) { self.seed = seed }
 
     var reliesOnWatchdogs: Bool { hasWatchdogs || hasWitness }
+
+    /// Whether every other node drops an unreachable member right after the token timeout, as release 1.0.0 does.
+    var hasImpatientNodes: Bool { seed % 4 == 3 }
 }
 
 /// The result and statistics of a simulation.

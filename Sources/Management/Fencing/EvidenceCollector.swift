@@ -7,6 +7,9 @@ internal import ClusterTypes
 /// that controls the wrong outlet, or the hypervisor that a virtual machine has left, would turn every short delay into
 /// a node failure.
 ///
+/// A collector can instead ask about a node that is late in joining, which ends the wait for that node. Its devices need
+/// no verification, because they would be trusted to fence the node after that wait anyway.
+///
 /// Queries have the lowest priority. They are rate-limited, never occupy a device's queue, and are killed as soon as
 /// their device is needed for anything else or any node is being fenced.
 struct EvidenceCollector: Sendable {
@@ -56,10 +59,18 @@ struct EvidenceCollector: Sendable {
     private var listenAt: Instant?
     private var budget = TokenBucket(capacity: 6, refill: .seconds(15))
     private var armedFor: Instant?
+    /// The node that has not joined, if this collector asks about one instead of a member.
+    private(set) var lateNode: String?
 
     init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
         self.generator = generator
+    }
+
+    /// Creates a collector that asks about a late node, every few seconds until its power is off.
+    init(lateNode: String, settings: FencerSettings) {
+        self.init(settings: settings, generator: SeededGenerator(seed: 0))
+        (self.lateNode, node, repeatDelay) = (lateNode, lateNode, .seconds(1))
     }
 
     // MARK: - Events. The caller must call `advance` after each of them.
@@ -122,6 +133,7 @@ struct EvidenceCollector: Sendable {
     }
 
     private mutating func conclude(_ evidence: FailureEvidence, at now: Instant) -> [Effect] {
+        if let lateNode, node.take() != nil { return [.lateNodeIsOff(lateNode)] }
         guard let suspicion else { return [] }
         return [.failureProved(suspicion, evidence)] + suspect(nil, at: now)
     }
@@ -130,7 +142,8 @@ struct EvidenceCollector: Sendable {
 
     /// Kills the queries that are in the way, starts those that are due, and sets the timer for the next one.
     mutating func advance(_ activity: Activity, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
-        guard let node, context.configuration.seeksEvidence, !activity.isFencing, context.incarnation(of: node) != nil
+        guard let node, context.configuration.seeksEvidence, !activity.isFencing,
+            lateNode != nil || context.incarnation(of: node) != nil
         else { return cancel { _ in true } }
         var effects = cancel { activity.busyDevices.contains($0.device) }
         let sources = EvidenceSources(target: node, localNode: settings.nodeName, context)
@@ -154,11 +167,14 @@ struct EvidenceCollector: Sendable {
         }
         guard let wakeUp = wakeUps.min(), wakeUp != armedFor else { return effects }
         armedFor = wakeUp
-        return effects + [.arm(.evidence, after: wakeUp - context.now)]
+        return effects + [.arm(lateNode.map { .lateNode($0) } ?? .evidence, after: wakeUp - context.now)]
     }
 
     /// Returns the devices to query next, which may be none, and the earliest time for doing so.
     private func nextQuery(_ sources: EvidenceSources) -> (Query.Purpose, [String], earliest: Instant) {
+        if lateNode != nil {
+            return (.powerStatus, sources.powerLevels.first ?? [], max(nextQueryAt, budget.availableAt))
+        }
         let verified = sources.powerLevels.first { $0.allSatisfy { verifications[$0]?.reportedOn == true } }
         if suspicion != nil { return (.powerStatus, verified ?? [], max(nextQueryAt, budget.availableAt)) }
         let candidates = (verified ?? Array(sources.powerLevels.joined())).map {

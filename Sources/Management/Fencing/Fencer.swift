@@ -48,6 +48,9 @@ package struct Fencer: Sendable {
         case successorChanged(String?)
         /// That member is now suspected or, if the value is `nil`, no longer suspected.
         case suspicionChanged(Suspicion?)
+        /// The absent nodes that are not fenced yet because they may still join. Their fence devices are asked whether
+        /// they are off.
+        case lateNodesChanged([String])
     }
 
     package enum Effect: Sendable, Equatable {
@@ -68,6 +71,8 @@ package struct Fencer: Sendable {
         case reportCheck(DeviceCheck, complaint: String?)
         /// Fence devices have confirmed that a suspected node is down. The node must still be fenced.
         case failureProved(Suspicion, FailureEvidence)
+        /// Fence devices report that a late node is off. The node must still be fenced.
+        case lateNodeIsOff(String)
         case log(LogLevel, String)
     }
 
@@ -80,6 +85,8 @@ package struct Fencer: Sendable {
         case delay(task: UInt64)
         /// A query about the member that this node watches is due.
         case evidence
+        /// A query about this late node is due.
+        case lateNode(String)
     }
 
     private let settings: FencerSettings
@@ -91,6 +98,7 @@ package struct Fencer: Sendable {
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
     private var evidence: EvidenceCollector
+    private var lateNodes: [EvidenceCollector] = []
     private var resets = WatchdogWaits()
     private var runIDs = RunIDSource()
     /// What each node may still hold. The fencer records membership changes and fencing, and its owner the rest.
@@ -118,7 +126,10 @@ package struct Fencer: Sendable {
         let activity = EvidenceCollector.Activity(
             isFencing: !targets.isEmpty || runner.isFencing, busyDevices: runner.busyDevices)
         // A query that is in the way must be killed before another agent starts.
-        return evidence.advance(activity, context(now, wallTime), &runIDs) + effects
+        let context = context(now, wallTime)
+        var queries = evidence.advance(activity, context, &runIDs)
+        for index in lateNodes.indices { queries += lateNodes[index].advance(activity, context, &runIDs) }
+        return queries + effects
     }
 
     private mutating func handle(_ event: Event, _ now: Instant, _ wallTime: WallTime) -> [Effect] {
@@ -164,6 +175,10 @@ package struct Fencer: Sendable {
         case .timerFired(.evidence):
             evidence.timerFired()
             return []
+        case .timerFired(.lateNode(let name)):
+            for index in lateNodes.indices where lateNodes[index].lateNode == name { lateNodes[index].timerFired() }
+            return []
+        case .lateNodesChanged(let names): return askAbout(lateNodes: names, at: now)
         case .successorChanged(let name): return evidence.watch(name, at: now)
         case .suspicionChanged(let suspicion): return evidence.suspect(suspicion, at: now)
         case .retryMaySucceed:
@@ -202,6 +217,17 @@ package struct Fencer: Sendable {
         return coordinator.membersChanged(controller: controller, context) + runner.membersChanged(context)
     }
 
+    private mutating func askAbout(lateNodes names: [String], at now: Instant) -> [Effect] {
+        var effects: [Effect] = []
+        for index in lateNodes.indices where !names.contains(where: { $0 == lateNodes[index].lateNode }) {
+            effects += lateNodes[index].watch(nil, at: now)
+        }
+        lateNodes = names.map { name in
+            lateNodes.first { $0.lateNode == name } ?? EvidenceCollector(lateNode: name, settings: settings)
+        }
+        return effects
+    }
+
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
         if let proof { holdings.release(outcome.target, by: proof) }
@@ -216,6 +242,9 @@ package struct Fencer: Sendable {
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
         if let effects = evidence.agentFinished(run, outcome, at: now) { return effects }
+        for index in lateNodes.indices {
+            if let effects = lateNodes[index].agentFinished(run, outcome, at: now) { return effects }
+        }
         guard let agent = metadata.store(outcome, of: run) else {
             return runner.agentFinished(run, outcome, context(now, wallTime), &runIDs)
         }

@@ -24,6 +24,9 @@ enum ComponentEffect {
     case fencer(Fencer.Event)
     case fencingConcluded(FencingOutcome)
     case failureProved(Suspicion, FailureEvidence)
+    case lateNodeIsOff(String)
+    /// A member has answered again after more than the token timeout, just in time for the next ring.
+    case networkReturned
     /// An event for the executor of a remote node, or for this node's executor if `remote` is `nil`.
     case executor(OperationExecutor.Event, remote: String? = nil)
     case connection(RemoteConnection.Event, remote: String)

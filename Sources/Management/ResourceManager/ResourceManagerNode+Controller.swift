@@ -15,7 +15,7 @@ extension ResourceManagerNode {
             isSettled: isSettledDC && !quorum.awaitsWitness,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
             memberCount: membership.members.count, restraint: restraint,
-            fencingTargets: fencing.fencer.targets)
+            fencingTargets: fencing.fencer.targets, lateNodes: fencing.awaitedNodes(in: cluster))
         var effects: [Controller.Effect] = []
         controller.receive(event, in: context, into: &effects)
         for effect in effects { perform(effect) }

@@ -91,6 +91,7 @@ extension ResourceManagerNode {
         let previous = quorum.view
         perform(quorum.update(in: cluster))
         guard let view = quorum.view, view != previous else { return }
+        fencing.lateNodes.quorumChanged(from: previous, to: view, in: cluster)
         if view.witness != previous?.witness { tellReplica(.othersAreDown(isOnlyCIB)) }
         tellReplica(.quorumChanged(view))
         beginServingIfQuorate()
@@ -149,6 +150,14 @@ extension ResourceManagerNode {
 
     mutating func tellFencer(_ event: Fencer.Event) {
         perform(fencing.tellFencer(event, at: now, wallTime: wallTime))
+    }
+
+    mutating func lateNodeIsOff(_ name: String) {
+        perform(fencing.lateNodes.poweredOff(name, in: cluster))
+        guard !membership.isStartWaitOver, fencing.awaitedNodes(in: cluster).isEmpty else { return }
+        emit(.cancel(.startWait))
+        membership.endStartWait()
+        actAsDC()
     }
 
     mutating func awaitWatchdogsForLocks() {

@@ -40,6 +40,8 @@ extension ResourceManagerNode {
         status.delayedRestarts = transitions.restarts.delayedRestarts(at: now)
         status.unreleasedWork = isSettled ? HoldingRules(cluster).unreleasedWork : []
         status.duplicateNodes = membership.recentDuplicates(at: now).map { cluster.name(of: $0) }
+        let remaining = fencing.lateNodes.end(in: cluster) - now
+        status.lateNodes = fencing.awaitedNodes(in: cluster).map { .init(node: $0, wait: remaining) }
         status.shutdownObstacle = lifecycle.shutdown.obstacle
         status.spareVotes = quorum.spareVotes
         return status
@@ -61,6 +63,7 @@ extension ResourceManagerNode {
             status.witness?.problems[node] = nil
         }
         status.diskFailures.removeAll { access[$0.node] == .none }
+        status.lateNodes.removeAll { access[$0.node] == .none }
         status.duplicateNodes.removeAll { access[$0] == .none }
         status.unreleasedWork.removeAll {
             access[$0.node] == .none || !access.hiddenResources.isDisjoint(with: $0.resources)

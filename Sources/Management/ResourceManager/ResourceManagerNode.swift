@@ -65,6 +65,9 @@ package struct ResourceManagerNode: Sendable {
         self.now = now
         self.wallTime = wallTime
         handle(event)
+        if fencing.lateNodes.isActive {
+            perform(fencing.updateLateNodes(ring: quorum.view?.members ?? [], in: cluster))
+        }
         if quorum.view?.witness != nil { sendWitnessHints() }
         if lifecycle.phase == .leaving { advanceShutdown() }
         if fencing.hasApplications, settings.watchdog != nil { awaitWatchdogsForLocks() }
@@ -166,8 +169,9 @@ package struct ResourceManagerNode: Sendable {
         switch timer {
         case .startWait:
             membership.endStartWait()
-            report(.info, "some configured nodes did not join within dc-deadtime; continuing without them")
+            report(.info, "some configured nodes have not joined yet; continuing without them")
             actAsDC()
+        case .lateNodes: fencing.lateNodes.timerFired()
         case .recheck, .retry, .pause, .transitionDelay, .restartBackoff: control(.timerFired(timer))
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
@@ -202,6 +206,8 @@ package struct ResourceManagerNode: Sendable {
             case .fencer(let event): tellFencer(event)
             case .fencingConcluded(let outcome): fencingConcluded(outcome)
             case .failureProved(let suspicion, let evidence): perform(detection.proved(suspicion, by: evidence))
+            case .networkReturned: fencing.lateNodes.networkReturned(at: now)
+            case .lateNodeIsOff(let name): lateNodeIsOff(name)
             case .executor(let event, let remote): tellExecutor(of: remote, event)
             case .connection(let event, let remote): tellConnection(to: remote, event)
             case .alert(let event): if !alerts.isEmpty { perform(alerts.notify(of: event, in: cluster)) }

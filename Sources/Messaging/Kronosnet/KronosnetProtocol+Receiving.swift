@@ -62,6 +62,10 @@ extension KronosnetProtocol {
             let path = path(of: index)
             peers[index.peer].links[index.link].path.answered(size: Int(size), path, now: now)
             search(index, now: now, into: &effects)
+        case .exitNotice(let node, let lap):
+            guard let peer = places[node], peers[peer].replays.admitsExitNotice(lap: lap) else { return nil }
+            effects.append(.daemonExited(NodeID(UInt32(node))))
+            return nil
         }
         return deadline(ofPeer: sender, now: now)
     }

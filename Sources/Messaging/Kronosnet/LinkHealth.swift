@@ -7,6 +7,7 @@ internal import ClusterTypes
 ///   - sends pings when they are due, not on a 200 ms tick;
 ///   - does not count time during which this node was paused as the peer's silence;
 ///   - pings immediately after an ICMP error;
+///   - sends the pings that bring a link up without pauses, if no other link works;
 ///   - gives a new link a longer timeout only while no other link works;
 ///   - keeps a link up without pongs for up to `lossyPingTimeout` (if set), as long as other traffic arrives.
 struct LinkHealth: Equatable {
@@ -36,10 +37,11 @@ struct LinkHealth: Equatable {
     /// The deadline for a pong after an ICMP error. Such errors can be forged, so the link goes down only if a ping is
     /// not answered by this time. It is `nil` if no error is being verified.
     private var pongDeadline: Instant?
-    /// The number of extra pings that may still be sent ahead of schedule. They speed up cluster startup, which would
-    /// otherwise take three ping intervals. Until the link first comes up, an extra ping is sent as soon as a packet
-    /// arrives from the peer, and after each pong.
-    private var eagerPings = 10
+    /// The number of extra pings that may still be sent ahead of schedule. They speed up cluster startup and the end
+    /// of a network outage, which would otherwise take three ping intervals. Until the link comes up, an extra ping is
+    /// sent as soon as a packet arrives from the peer, and after each pong.
+    private var eagerPings = Self.eagerPingLimit
+    private static let eagerPingLimit = 10
     private var isEager = false
 
     enum Change: Equatable { case cameUp, wentDown }
@@ -116,6 +118,8 @@ struct LinkHealth: Equatable {
 
     mutating func fail(now: Instant) -> Change? {
         (lastPong, lastPacket, answers, pongDeadline, initialTimeoutSince) = (nil, nil, 0, nil, now)
+        // A link that flaps must prove itself slowly, but only while another one can carry the traffic.
+        if !hasBackupLink { eagerPings = Self.eagerPingLimit }
         guard isConnected else { return nil }
         isConnected = false
         connectedSince = nil

@@ -5,7 +5,7 @@ internal import ClusterTypes
 /// - Source: the packed structures in onwire.h of kronosnet 1.25. Node and sequence numbers are in network byte order.
 ///   Fields that the peer only echoes (a ping's timestamp and a probe's size) are in the sender's byte order.
 /// - Deviation: data packets and pongs carry the sender's lap (see ``ReplayFilter``) in bytes that libknet does not
-///   read.
+///   read. The exit notice is Lockstep's own packet type, which libknet ignores.
 package enum WireFormat {
     static let version: UInt8 = 1
     /// The length of the header that starts every packet: version, type, node and two unused bytes.
@@ -14,6 +14,7 @@ package enum WireFormat {
     package static let dataHeaderLength = 14
     package static let pingLength = 26
     static let probeHeaderLength = 9
+    static let exitNoticeLength = 9
     /// The length of the longest header, which libknet subtracts when it computes the payload size.
     static let longestHeader = 26
     /// The maximum payload of a reassembled packet, in bytes: KNET_MAX_PACKET_SIZE.
@@ -33,6 +34,7 @@ package enum WireFormat {
         case pong = 0x82
         case pathProbe = 0x83
         case pathReply = 0x84
+        case exitNotice = 0xCC
     }
 }
 
@@ -81,6 +83,8 @@ enum Packet: Equatable {
     /// A path MTU probe, which the receiver acknowledges with `pathReply`.
     case pathProbe(node: UInt16, link: UInt8, size: UInt16)
     case pathReply(node: UInt16, link: UInt8, size: UInt16)
+    /// The daemon that had this anti-replay counter (see ``ReplayFilter``) has exited.
+    case exitNotice(node: UInt16, lap: UInt16)
 
     /// The fields of a ping, which the pong echoes.
     struct Ping: Equatable {
@@ -129,6 +133,9 @@ enum Packet: Equatable {
                 kind == .pathProbe
                 ? .pathProbe(node: node, link: bytes[6], size: size)
                 : .pathReply(node: node, link: bytes[6], size: size)
+        case .exitNotice:
+            guard bytes.count >= WireFormat.exitNoticeLength else { throw .tooShort }
+            self = .exitNotice(node: node, lap: UInt16(bytes[7]) << 8 | UInt16(bytes[8]))
         }
     }
 
@@ -152,6 +159,11 @@ enum Packet: Equatable {
             return Self.bytes(node, link, size, .pathProbe, length: max(length, WireFormat.probeHeaderLength))
         case .pathReply(let node, let link, let size):
             return Self.bytes(node, link, size, .pathReply, length: WireFormat.probeHeaderLength)
+        case .exitNotice(let node, let lap):
+            // Byte 6 stays zero, because libknet reads it as a link number before it looks at the type.
+            var bytes = Self.start(.exitNotice, node, length: WireFormat.exitNoticeLength)
+            (bytes[7], bytes[8]) = (UInt8(lap >> 8), UInt8(lap & 0xFF))
+            return bytes
         }
     }
 

@@ -174,8 +174,6 @@ final class DatagramSocket {
         /// The path MTU if `code` is `EMSGSIZE`; 0 if unknown.
         var limit: Int
         var destination: SocketAddress
-        /// The host that sent the ICMP message.
-        var reporter: SocketAddress
     }
 
     /// Returns the errors queued on the socket since the last call.
@@ -186,7 +184,7 @@ final class DatagramSocket {
             errors.append(
                 NetworkError(
                     code: error.code, isLocal: error.is_local != 0, limit: Int(error.limit),
-                    destination: SocketAddress(error.destination), reporter: SocketAddress(error.reporter)))
+                    destination: SocketAddress(error.destination)))
         }
         return errors
     }

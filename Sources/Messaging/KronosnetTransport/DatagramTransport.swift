@@ -24,7 +24,6 @@ package final class DatagramTransport: PacketTransport {
     private let shared: DatagramSocket?
     private let arrivals = ReceiveBuffers()
     private var complaints = LogRateLimiter()
-    private var refusedLinks: PortUnreachableDetector
     private var traffic: [NodeID: Traffic] = [:]
 
     private struct Traffic {
@@ -47,7 +46,6 @@ package final class DatagramTransport: PacketTransport {
         self.settings = settings
         self.loop = loop
         receiver = Receiver(receive)
-        refusedLinks = PortUnreachableDetector(settings.peers)
         own = try DatagramSocket(address)
         own.allowFragments()
         if let group = settings.datagrams?.shared {
@@ -68,7 +66,8 @@ package final class DatagramTransport: PacketTransport {
 
     private func watch(_ socket: DatagramSocket, for readiness: Readiness) throws(SystemCallFailure) {
         try loop.watch(socket.descriptor, for: readiness) { [unowned self] ready in
-            if ready.isHungUp { takeErrors(of: socket) }
+            // ICMP errors prove nothing, because a firewall can send them too.
+            if ready.isHungUp { _ = socket.takeErrors() }
             if ready.canWrite {
                 socket.sendWaiting()
                 if !socket.isWaiting { try? watch(socket, for: .readable) }
@@ -127,18 +126,6 @@ package final class DatagramTransport: PacketTransport {
         }
     }
 
-    /// Reads the socket's ICMP errors. A "port unreachable" error is reported as `daemonMissing`, but only if the peer
-    /// itself sent it rather than a router or firewall.
-    private func takeErrors(of socket: DatagramSocket) {
-        for error in socket.takeErrors() where error.code == ECONNREFUSED {
-            if error.reporter.addressBytes == error.destination.addressBytes, let host = error.destination.host,
-                let node = refusedLinks.refused(host, port: error.destination.endpoint.port, at: .now())
-            {
-                receiver.pass(.daemonMissing(node))
-            }
-        }
-    }
-
     // MARK: Changes
 
     package func reconfigure(_ changed: TransportSettings) -> [TransportFailure] {
@@ -150,7 +137,6 @@ package final class DatagramTransport: PacketTransport {
             changed.ownAddresses = settings.ownAddresses
         }
         settings = changed
-        refusedLinks = PortUnreachableDetector(changed.peers)
         return failures
     }
 

@@ -15,16 +15,7 @@ extension KronosnetTransport {
             switch error.code {
             case EMSGSIZE where error.isLocal: limit = error.limit
             case EMSGSIZE: pathMTUExceeded(error, now)
-            case ECONNREFUSED:
-                engine.refused(error.destination.endpoint, now: now, into: &effects)
-                // Trust only errors from the node itself: a firewall on the path cannot know whether the daemon is
-                // listening.
-                if error.reporter.addressBytes == error.destination.addressBytes, let host = error.destination.host,
-                    let node = refusedLinks.refused(host, port: error.destination.endpoint.port, at: now)
-                {
-                    receiver.pass(.daemonMissing(node))
-                }
-            case EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ENONET:
+            case ECONNREFUSED, EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ENONET:
                 engine.refused(error.destination.endpoint, now: now, into: &effects)
             default: break
             }

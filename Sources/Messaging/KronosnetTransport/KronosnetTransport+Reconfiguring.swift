@@ -29,7 +29,6 @@ extension KronosnetTransport {
             engine.reconfigure(next, now: .now(), into: &effects)
             settings = changed
         } catch { failures.append(error) }
-        refusedLinks = PortUnreachableDetector(settings.peers)
         updateRoutes()
         closeUnused()
         for socket in sockets.values { socket.mark(settings.dscp) }
@@ -47,7 +46,6 @@ extension KronosnetTransport {
         guard changed != settings, let next = try? changed.protocolSettings(keyring.cryptoOverhead) else { return }
         engine.reconfigure(next, now: .now(), into: &effects)
         settings = changed
-        refusedLinks = PortUnreachableDetector(settings.peers)
         updateRoutes()
         closeUnused()
     }
@@ -62,6 +60,7 @@ extension KronosnetTransport {
 
     package func changeKeys(phase: UInt32) throws(TransportFailure) {
         keyring.change(phase: phase)
+        exitNoticeLap = nil
         engine.changeCryptoOverhead(keyring.cryptoOverhead, now: .now(), into: &effects)
         perform()
         scheduleWakeUp()

@@ -28,7 +28,8 @@ package final class KronosnetTransport: PacketTransport {
     /// dropped.
     var listedAddresses: Set<Endpoint> = []
     var complaints = LogRateLimiter()
-    var refusedLinks: PortUnreachableDetector
+    /// The anti-replay counter in the last exit notice; `nil` if the links or the key have changed since.
+    var exitNoticeLap: UInt16?
     private let fragments = FragmentBuffer()
     private let arrivals = ReceiveBuffers()
     private let opened = UnsafeMutableRawBufferPointer.allocate(byteCount: 65536, alignment: 64)
@@ -54,7 +55,6 @@ package final class KronosnetTransport: PacketTransport {
         self.settings = settings
         self.loop = loop
         receiver = Receiver(receive)
-        refusedLinks = PortUnreachableDetector(settings.peers)
         keyring = try Keyring(settings.protection)
         engine = KronosnetProtocol(
             try settings.protocolSettings(keyring.cryptoOverhead), lap: .random(in: .min ... .max), now: .now())
@@ -100,12 +100,24 @@ package final class KronosnetTransport: PacketTransport {
             }
         }
         listedAddresses = Set(settings.peers.flatMap(\.links).map(\.remote.endpoint.host))
+        exitNoticeLap = nil
+    }
+
+    /// Prepares a new exit notice if the last one is out of date.
+    private func renewExitNotice() {
+        guard exitNoticeLap != engine.lap, let packet = engine.exitNotice,
+            let sealed = fragments.seal(packet, by: keyring.active)
+        else { return }
+        exitNoticeLap = engine.lap
+        let links = routes.joined().map { ExitNotice.Route(local: $0.socket.local, remote: $0.remote) }
+        receiver.pass(.exitNoticeChanged(ExitNotice(packet: Array(sealed), routes: links)))
     }
 
     // MARK: Sending
 
     package func send(_ packet: [UInt8], to node: NodeID?) {
         guard packet.count >= PacketTarget.end, packet.count <= TransportSettings.packetLimit else { return }
+        renewExitNotice()
         let now = Instant.now()
         let dispatch = engine.dispatch(
             of: packet.count, to: node, isUrgent: PacketTarget.isMembershipPacket(packet), now: now, into: &effects)
@@ -263,6 +275,7 @@ package final class KronosnetTransport: PacketTransport {
             receiver.pass(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: receiver.pass(.linkChanged)
         case .probeAnswered(let node): receiver.pass(.probeAnswered(node))
+        case .daemonExited(let node): receiver.pass(.daemonMissing(node))
         case .oldLinksUnneeded(let node): removeOldLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
         case .report(let text): receiver.pass(.reported(.info, text))
@@ -291,6 +304,7 @@ package final class KronosnetTransport: PacketTransport {
         }
         receiver.pass(.packetsPaused)
         guard receiver.isOpen else { return }
+        renewExitNotice()
         engine.advance(now: .now(), into: &effects)
         perform()
         scheduleWakeUp()

@@ -78,10 +78,11 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
     package func checkIsFree() throws(TransportFailure) { try check(bytes) }
 
     /// Checks that the address belongs to this host, regardless of whether its port is in use.
-    package func checkIsLocal() throws(TransportFailure) {
-        var anyPort = bytes
-        anyPort.replaceSubrange(2..<4, with: [0, 0])
-        try check(anyPort)
+    package func checkIsLocal() throws(TransportFailure) { try check(withAnyPort.bytes) }
+
+    /// The same address with port 0, for which the kernel chooses a free port.
+    var withAnyPort: SocketAddress {
+        SocketAddress(bytes: Array(bytes.prefix(2)) + [0, 0] + bytes.dropFirst(4), description: description)
     }
 
     /// Whether an interface on this host currently has the address.

@@ -26,10 +26,6 @@ final class KronosnetLog {
     struct Line {
         var severity: LogLevel
         var text: String
-        /// The host that reported "connection refused", if this line is such a report.
-        var refusedHost: String?
-        /// Whether the line is from the UDP subsystem, whose debug messages are enabled only to obtain `refusedHost`.
-        var isFromUDPSubsystem = false
     }
 
     /// Returns all lines logged since the last call.
@@ -40,26 +36,10 @@ final class KronosnetLog {
         while read(readEnd, &message, size) == size {
             let text = withUnsafeBytes(of: message.msg) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
             let subsystem = knet_log_get_subsystem_name(message.subsystem).map { String(cString: $0) } ?? "?"
-            var line = Line(
-                severity: severity(message), text: explanation(of: text) ?? "kronosnet \(subsystem): \(text)")
-            line.isFromUDPSubsystem = Int32(message.subsystem) == KNET_SUB_TRANSP_UDP
-            line.refusedHost = Self.refusedHost(in: text)
-            lines.append(line)
+            lines.append(
+                Line(severity: severity(message), text: explanation(of: text) ?? "kronosnet \(subsystem): \(text)"))
         }
         return lines
-    }
-
-    /// Returns the host whose daemon is not listening, if `text` is libknet's log line for an ICMP "connection refused"
-    /// error. libknet reports these errors only in its log.
-    ///
-    /// The line names both the sender of the error and the destination of the refused packet. If they differ, the
-    /// result is `nil`, because a router or firewall cannot know whether the daemon is listening.
-    static func refusedHost(in text: String) -> String? {
-        let start = "Received ICMP error from "
-        guard text.hasPrefix(start), text.contains(": Connection refused "), let host = text.split(separator: " ").last,
-            text.dropFirst(start.count).hasPrefix("\(host): ")
-        else { return nil }
-        return String(host)
     }
 
     /// Returns a more helpful text for libknet's "Unable to decrypt packet" message, which names the settings to check.

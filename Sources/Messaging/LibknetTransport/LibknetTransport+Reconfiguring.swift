@@ -43,7 +43,6 @@ extension LibknetTransport {
             attempt { () throws(TransportFailure) in try handle.stage(changed.protection) }
         }
         settings = changed
-        refusedLinks = PortUnreachableDetector(settings.peers)
         return failures
     }
 

@@ -21,7 +21,6 @@ package final class LibknetTransport: PacketTransport {
     private let relay: CallbackRelay
     let handle: KronosnetHandle
     private var complaints = LogRateLimiter()
-    var refusedLinks: PortUnreachableDetector
     private var buffer = [UInt8](repeating: 0, count: TransportSettings.packetLimit)
 
     /// Opens all links and starts sending and receiving.
@@ -34,7 +33,6 @@ package final class LibknetTransport: PacketTransport {
         let settings = settings.withLossyPingTimeouts
         self.settings = settings
         self.loop = loop
-        refusedLinks = PortUnreachableDetector(settings.peers)
         let receiver = Receiver(receive)
         self.receiver = receiver
         log = try KronosnetLog()
@@ -114,17 +112,8 @@ package final class LibknetTransport: PacketTransport {
 
     private func readLog() {
         let now = Instant.now()
-        for line in log.takeAll() {
-            if let node = line.refusedHost.flatMap({ refusedLinks.refused($0, at: now) }) {
-                receiver.pass(.daemonMissing(node))
-            }
-            let isWanted =
-                switch line.severity {
-                case .error: complaints.admits(line.text, at: now)
-                case .debug: settings.isVerbose || !line.isFromUDPSubsystem
-                case .warning, .notice, .info: true
-                }
-            if isWanted { receiver.pass(.reported(line.severity, line.text)) }
+        for line in log.takeAll() where line.severity != .error || complaints.admits(line.text, at: now) {
+            receiver.pass(.reported(line.severity, line.text))
         }
     }
 

@@ -55,8 +55,6 @@ extension MessagingNode {
             versions.delivered(version, isOwn: sender == localNode)
             effects.append(.configurationVersion(version, of: sender))
         case .administration(let message):
-            // Every node receives this before any node can have changed its address.
-            if case .reload = message { expectAddressChanges(at: now) }
             effects.append(.administration(message, from: sender))
         case .foreign: break
         }

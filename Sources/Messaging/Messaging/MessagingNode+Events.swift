@@ -11,7 +11,7 @@ extension MessagingNode {
         case timerFired(Timer)
         /// A node's reachability changed. It is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A node's daemon is not running, according to ICMP "port unreachable" errors from its host.
+        /// A node's daemon is not running, according to an exit notice from its host.
         case daemonMissing(NodeID)
         /// A node has answered a `probe`.
         case probeAnswered(NodeID)

@@ -141,7 +141,6 @@ package struct MessagingNode: Sendable {
         case .administered(let message):
             send(message.encoded(source: localNode), lane: .application, at: now)
         case .reconfigured(let settings, let version):
-            expectAddressChanges(at: now)
             ring.begin(.settingsChanged(settings), at: now, into: &pending)
             guard version != versions.own else { break }
             versions.own = version
@@ -163,9 +162,6 @@ package struct MessagingNode: Sendable {
         }
         processPending(at: now, into: &effects)
     }
-
-    /// Tells the ring that nodes are reloading their configuration and may change addresses.
-    mutating func expectAddressChanges(at now: Instant) { ring.begin(.addressesMayChange, at: now, into: &pending) }
 
     /// Continues the work that `begin` deferred, by processing the next frame (a packed group of messages) or
     /// membership change. Returns false if there was nothing left.

@@ -2,6 +2,21 @@ package import ClusterConfiguration
 package import ClusterTypes
 package import Totem
 
+extension TotemTimeouts {
+    /// Shortens the wait for unreachable members, so that the survivors form a new ring before their own watchdogs
+    /// reset them. No safety argument depends on this wait.
+    package mutating func fitWatchdog(hasWitness: Bool, fencesByWatchdog: Bool) {
+        if hasWitness {
+            // The watchdog's timeout follows `token` alone, and a node can ask the witness only once it is alone.
+            unreachableWait = .zero
+        } else if fencesByWatchdog {
+            // The lease lasts for `token` plus `consensus`, and the new ring must be complete by then. Corosync loses
+            // more time than this in bringing its links back up.
+            unreachableWait = max(.zero, consensus - token / 4)
+        }
+    }
+}
+
 extension RingSettings {
     /// Corosync's default `netmtu` for udp and udpu, in bytes: the standard Ethernet MTU.
     private static let usualMTU = 1500
@@ -33,6 +48,7 @@ extension RingSettings {
             packetSizeLimit: max(1000, min(packetSizeLimit, limit ?? packetSizeLimit, 65536)))
         cancelsHoldOnRetransmit = totem.cancelsTokenHoldOnRetransmit
         if totem.consensus == nil { timeouts.linkWait = settings.timerBase * 6 / 10 }
+        timeouts.fitWatchdog(hasWitness: settings.witness != nil, fencesByWatchdog: settings.resources.fencesByWatchdog)
         timeouts.sendJoin = totem.sendJoin
         timeouts.tokenWarning =
             totem.tokenWarningPercent == 0 ? nil : timeouts.token * totem.tokenWarningPercent / 100

@@ -45,9 +45,12 @@ struct DemoNode: Sendable {
     /// Causes a failure of the node or of the resource `web` on it, and returns when it began.
     func inject(_ failure: DemoFault) -> Instant {
         let service = NodeProcesses.running(root: root, resource: "web")
-        let daemons = NodeProcesses.running(root: root).filter { !service.contains($0) }
+        // A crash of the daemon does not affect the process that reports it.
+        let daemons = NodeProcesses.running(root: root).filter { pid in
+            !service.contains(pid) && (try? File.readText("/proc/\(pid)/comm")) != "lockstep-exit\n"
+        }
         let begin = MonotonicClock.now()
-        // The sockets of a stopped process stay open. The node therefore sends nothing at all, not even ICMP errors.
+        // A stopped daemon has not exited, so the node sends nothing at all, not even an exit notice.
         if failure != .processCrash {
             for pid in daemons { Glibc.kill(pid, failure == .powerLoss ? SIGSTOP : SIGKILL) }
         }

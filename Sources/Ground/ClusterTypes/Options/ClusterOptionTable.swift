@@ -123,7 +123,7 @@ extension OptionTable {
             for: "The name of the cluster, for display and for use in rules"),
         .init(
             "dc-deadtime", .interval, "20s",
-            for: "How long a starting node waits for the other nodes"),
+            for: "How long late nodes have to join before they are fenced, after a cold start or loss of quorum"),
         .init(
             "cluster-recheck-interval", .interval, "15min",
             for: "How often the scheduler runs when nothing has changed"),

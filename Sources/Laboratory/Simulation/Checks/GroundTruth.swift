@@ -18,14 +18,15 @@ struct GroundTruth {
     }
 
     /// The shortest suspension or network disturbance that justifies declaring a node dead. It is three fifths of the
-    /// token timeout.
+    /// token timeout, plus the consensus timeout if all nodes wait for it.
     private let faultThreshold: Duration
-    /// The time allowed for the nodes to form a new Totem ring after a failure: three token timeouts.
-    var ringFormation: Duration { faultThreshold * 5 }
+    /// The time allowed for the nodes to form a new Totem ring after a failure: four token timeouts.
+    let ringFormation: Duration
     private var states: [NodeID: State]
 
-    init(nodes: [NodeID], token: Duration) {
-        faultThreshold = token * 3 / 5
+    init(nodes: [NodeID], token: Duration, isPatient: Bool) {
+        faultThreshold = token * (isPatient ? 9 : 3) / 5
+        ringFormation = token * 4
         states = Dictionary(uniqueKeysWithValues: nodes.map { ($0, State()) })
     }
 

@@ -90,7 +90,7 @@ extension SimulatedCluster {
         conditions.duplication = Double(generator.below(20)) / 100
         conditions.delay = .microseconds(50)...(.microseconds(500 + generator.below(20_000)))
         network.conditions = conditions
-        for node in nodes { groundTruth.disturbed(node.id, for: max(duration, token), at: now) }
+        for node in nodes { groundTruth.disturbed(node.id, for: max(duration, token * 2), at: now) }
         traceCluster("bad network for \(duration): \(conditions)")
         schedule(.repaired(.goodNetwork), after: duration)
     }
@@ -119,7 +119,6 @@ extension SimulatedCluster {
         for node in nodes.indices {
             nodes[node].pausedUntil = min(nodes[node].pausedUntil, now)
             nodes[node].daemonSuspendedUntil = min(nodes[node].daemonSuspendedUntil, now)
-            nodes[node].rejectsUntil = now
             start(node)
         }
         deviceIsBrokenUntil = now

@@ -80,12 +80,11 @@ extension SimulatedCluster {
     }
 
     /// Switches a node to its new network address after a configuration reload. As with Corosync and libknet, the node
-    /// rejects packets sent to its old address for some time before the other nodes learn the new one.
+    /// is unreachable at its old address for some time before the other nodes learn the new one.
     func leaveAddress(_ node: Int) {
         guard isInFaultPhase, let duration = nodes[node].addressChangeIsolation else { return }
         nodes[node].addressChangeIsolation = nil
         trace(node, "switches to its new address")
-        nodes[node].rejectsUntil = now + duration
         isolate(node, duration)
     }
 

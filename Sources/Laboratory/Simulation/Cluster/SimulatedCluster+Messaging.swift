@@ -107,11 +107,6 @@ extension SimulatedCluster {
     @discardableResult private func transmit(_ packet: [UInt8], from: Int, to: Int) -> Bool {
         outcome.packetCount += 1
         guard nodes[from].trustedLinks[to] else { return false }
-        if faultProfile.isPresent, rejectsPackets(to, from: from) {
-            let answer = SimulationEvent.packetRejected(node: from, incarnation: nodes[from].incarnation, by: to)
-            schedule(answer, after: .microseconds(200))
-            return false
-        }
         if faultInjection.hasNetworkAttacker, isInFaultPhase, adversary.chance(0.05) {
             capturedPackets.note(.init(bytes: packet, from: from, to: to))
         }
@@ -121,10 +116,17 @@ extension SimulatedCluster {
         return first != nil
     }
 
-    /// Returns whether the node answers with "port unreachable", because it has no daemon or has changed its address.
-    private func rejectsPackets(_ node: Int, from peer: Int) -> Bool {
-        if nodes[node].rejectsUntil > now { return true }
-        return !nodes[node].isUp && nodes[node].machine.isOn && network.isLinked(peer, node)
+    /// Sends the exit notices of a daemon that has died on a running host, unless the process that does so died too.
+    func sendExitNotices(of node: Int) {
+        guard nodes[node].machine.isOn, evidenceGenerator.chance(0.8) else { return }
+        for peer in nodes.indices where peer != node && nodes[peer].isUp && nodes[peer].trustedLinks[node] {
+            for time in [1, 21, 101] {
+                guard let delay = network.arrivals(from: node, to: peer, &evidenceGenerator).0 else { continue }
+                let notice = SimulationEvent.exitNoticeArrives(
+                    node: peer, incarnation: nodes[peer].incarnation, from: node, run: nodes[node].incarnation)
+                schedule(notice, after: .milliseconds(time) + delay)
+            }
+        }
     }
 
     private func traceEvent(_ node: Int, _ event: MessagingDaemon.Event) {

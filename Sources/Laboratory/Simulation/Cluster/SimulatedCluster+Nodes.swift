@@ -68,6 +68,7 @@ extension SimulatedCluster {
     func stopDaemon(_ node: Int) {
         guard nodes[node].isUp else { return }
         trace(node, "its daemon is gone")
+        sendExitNotices(of: node)
         nodes[node].messaging = nil
         nodes[node].manager = nil
         ais?.daemonStopped(node)
@@ -93,6 +94,9 @@ extension SimulatedCluster {
         var settings = RingSettings(
             node: nodes[node].id, peers: nodeList(of: node).map(\.id).filter { $0 != nodes[node].id },
             timeouts: .derived(token: token), storedRingSequence: nodes[node].storedRingSequence)
+        settings.timeouts.fitWatchdog(
+            hasWitness: witnessConfiguration(node) != nil, fencesByWatchdog: watchdogFencingTimeouts != nil)
+        if options.hasImpatientNodes, node.isMultiple(of: 2) { settings.timeouts.unreachableWait = .zero }
         settings.packetSizeLimit = 1500
         settings.firstSequence = firstSequence
         return settings

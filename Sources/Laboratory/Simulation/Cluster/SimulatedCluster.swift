@@ -131,7 +131,9 @@ final class SimulatedCluster {
             .init(
                 votes: Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), votes.votes)),
                 allowsPairs: votes.isTwoNode, breaksTies: votes.breaksTies || options.hasQuorumDevice))
-        groundTruth = GroundTruth(nodes: nodes.map(\.id), token: token)
+        groundTruth = GroundTruth(
+            nodes: nodes.map(\.id), token: token,
+            isPatient: !options.hasWitness && !options.hasWatchdogs && !options.hasImpatientNodes)
         for index in nodes.indices { nodes[index].storedRingSequence = faultInjection.firstRingSequence }
         outcome = SimulationOutcome(seed: options.seed)
         outcome.nodeCount = count
@@ -260,8 +262,10 @@ final class SimulatedCluster {
         case .clientActs(let node, let incarnation):
             guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             actAsClient(node)
-        case .packetRejected(let node, let incarnation, let peer):
-            guard isAlive(node, incarnation), !isPaused(node, event) else { return }
+        case .exitNoticeArrives(let node, let incarnation, let peer, let run):
+            // The transport drops the notice once the peer's next daemon has answered a ping.
+            let isOutdated = nodes[peer].incarnation != run && nodes[peer].trustedLinks[node]
+            guard isAlive(node, incarnation), !isOutdated, !isPaused(node, event) else { return }
             feed(node, .daemonMissing(nodes[peer].id))
         case .configurationRead(let node, let incarnation):
             guard isAlive(node, incarnation), !isPaused(node, event) else { return }

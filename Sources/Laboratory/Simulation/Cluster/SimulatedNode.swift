@@ -23,8 +23,6 @@ final class SimulatedNode {
     var pausedUntil = Instant.origin
     /// The daemon is suspended until this time.
     var daemonSuspendedUntil = Instant.origin
-    /// Until this time, the other nodes do not know the node's new address, and it rejects packets sent to the old one.
-    var rejectsUntil = Instant.origin
     /// How long the node is unreachable after it applies its new address, or `nil` if no address change is pending.
     var addressChangeIsolation: Duration?
     /// How long the node stays down after its next clean shutdown, or `nil` for a random time. After it restarts, it is

@@ -130,7 +130,8 @@ struct TransportFuzz {
             switch effect {
             case .transmit(let bytes, _, let link): carry(bytes, from: index, over: link)
             case .deliver: deliveredCount += 1
-            case .reachabilityChanged, .linkChanged, .probeAnswered, .oldLinksUnneeded, .mtuChanged, .report, .complain:
+            case .reachabilityChanged, .linkChanged, .probeAnswered, .daemonExited, .oldLinksUnneeded, .mtuChanged,
+                .report, .complain:
                 break
             }
         }

@@ -69,7 +69,7 @@ extension SimulatedCluster {
         // A false "off" can get a node that is merely slow excluded and fenced, and its accuser too, but must
         // never break safety.
         if status == 2, nodes[subject].isUp {
-            for each in [subject, node] { groundTruth.disturbed(nodes[each].id, for: max(delay, token), at: now) }
+            for each in [subject, node] { groundTruth.disturbed(nodes[each].id, for: max(delay, token * 2), at: now) }
         }
         let powerCycle = nodes[node].machine.powerCycle
         scheduleForManager(node, .agentDone(run, .query, ending: .exited(status), powerCycle: powerCycle), after: delay)

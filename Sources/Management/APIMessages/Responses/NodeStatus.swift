@@ -60,6 +60,18 @@ package struct NodeStatus: Sendable, Equatable {
         }
     }
 
+    /// A node that has been absent since a cold start or since quorum returned, and is not fenced yet.
+    package struct LateNode: Sendable, Equatable {
+        package var node: String
+        /// The time that the node has left to join.
+        package var wait: Duration
+
+        package init(node: String, wait: Duration) {
+            self.node = node
+            self.wait = wait
+        }
+    }
+
     /// The node that reported this status.
     package let localNode: NamedNode
     package var phase: Phase
@@ -79,6 +91,7 @@ package struct NodeStatus: Sendable, Equatable {
     package var unreleasedWork: [UnreleasedWork] = []
     /// The nodes as which a second host has tried to join within the last hour.
     package var duplicateNodes: [String] = []
+    package var lateNodes: [LateNode] = []
     package var shutdownObstacle: ShutdownObstacle?
     /// How many votes can leave before the others lose quorum. It is `nil` without quorum, or with a witness.
     package var spareVotes: Int?

@@ -41,6 +41,7 @@ extension NodeStatus {
             "delayed_restarts": .array(delayedRestarts.map(\.json)), "witness": witness?.json,
             "unreleased": .array(unreleasedWork.map(\.json)),
             "duplicate_nodes": .array(duplicateNodes.map(JSON.string)),
+            "late_nodes": .array(lateNodes.map(\.json)),
             "shutdown_waits_for": shutdownObstacle.map { .string($0.rawValue) },
             "spare_votes": spareVotes.map { .integer(Int64($0)) },
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
@@ -86,6 +87,7 @@ extension NodeStatus {
         witness = json["witness"].flatMap(Witness.init)
         unreleasedWork = (json["unreleased"]?.array ?? []).compactMap(UnreleasedWork.init)
         duplicateNodes = json.strings("duplicate_nodes")
+        lateNodes = (json["late_nodes"]?.array ?? []).compactMap(LateNode.init)
         shutdownObstacle = json["shutdown_waits_for"]?.string.flatMap(ShutdownObstacle.init)
         spareVotes = json["spare_votes"]?.integer.flatMap { Int(exactly: $0) }
         diskFailures = DiskFailure.all(in: json)
@@ -116,6 +118,15 @@ extension NodeStatus.Pause {
         self.init(
             node: node, kind: kind, duration: .milliseconds(json.count("duration_ms")),
             age: .seconds(json.count("seconds_ago")))
+    }
+}
+
+extension NodeStatus.LateNode {
+    fileprivate var json: JSON { .object(["node": .string(node), "wait_ms": .integer(wait.milliseconds)]) }
+
+    fileprivate init?(_ json: JSON) {
+        guard let node = json["node"]?.string else { return nil }
+        self.init(node: node, wait: .milliseconds(json.count("wait_ms")))
     }
 }
 

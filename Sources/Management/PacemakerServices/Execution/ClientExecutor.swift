@@ -265,7 +265,8 @@ struct ClientExecutor: Sendable {
             case .terminate(let id): effects.append(.work(.terminate(.device(id))))
             case .deviceOperationFinished(let id, let outcome): tellExecutor(.deviceOperationFinished(id, outcome))
             // These effects occur only for fencing, which this fencer never does.
-            case .arm, .cancel, .requestStep, .reportStep, .announce, .concluded, .reportCheck, .failureProved, .log:
+            case .arm, .cancel, .requestStep, .reportStep, .announce, .concluded, .reportCheck, .failureProved,
+                .lateNodeIsOff, .log:
                 break
             }
         }

@@ -16,7 +16,7 @@ struct ActionDispatcher: Sendable {
     /// The actions in the current transition that need not be started, because an earlier transition has already
     /// started the same operation.
     var takenOver = TakenOverActions()
-    /// Whether an action was withheld because its node is being fenced.
+    /// Whether an action was withheld because its node is being fenced, or must not be fenced yet.
     private(set) var awaitsEndOfFencing = false
     /// The pending fencing actions of the latest transition.
     private var fencings: [(request: FencingRequest.ID, action: TransitionGraph.ActionID)] = []
@@ -179,6 +179,10 @@ struct ActionDispatcher: Sendable {
         // A second request could arrive just after the first has completed. For a cluster node, the fencer would then
         // know that it is already down, but it would fence a remote node again.
         if kind != .on, context.fencingTargets.contains(target), context.document.knowsRemoteNode(target) {
+            awaitsEndOfFencing = true
+            return run.fail(action.id)
+        }
+        if kind != .on, context.lateNodes.contains(target) {
             awaitsEndOfFencing = true
             return run.fail(action.id)
         }

@@ -108,7 +108,7 @@ struct ActiveController: Sendable {
             var waits = [context.options.recheckInterval].filter { $0 > .zero }
             if let time = schedule.recheckAt {
                 let (seconds, overflow) = time.seconds.subtractingReportingOverflow(context.wallTime.seconds)
-                if !overflow { waits.append(.seconds(max(seconds + 1, 1))) }
+                if !overflow { waits.append(.seconds(max(seconds, 0)) + .seconds(1)) }
             }
             if let wait = waits.min() { effects.append(.arm(.recheck, after: wait)) }
         }

@@ -9,8 +9,8 @@ struct ClusterOptions: Equatable, Sendable {
     /// `cluster-delay`: added to an action's timeout before the controller considers the action lost.
     var clusterDelay: Duration
     var recheckInterval: Duration
-    /// `dc-deadtime`: how long a cold start waits for missing nodes; `nil` for the daemon's default.
-    var startWait: Duration?
+    /// `dc-deadtime`: how long to wait for late nodes; `nil` for the defaults in `ManagerSettings`.
+    var deadTime: Duration?
     var shutdownEscalation: Duration
     /// `transition-delay`: how long the controller waits after the last event before it runs the scheduler.
     var transitionDelay: Duration
@@ -62,7 +62,7 @@ struct ClusterOptions: Equatable, Sendable {
         func time(_ name: String) -> Duration { Duration(intervalText: text(name)) ?? .zero }
         func count(_ name: String) -> Int? { Int(text(name)).flatMap { $0 > 0 ? $0 : nil } }
         clusterDelay = time("cluster-delay")
-        startWait = values["dc-deadtime"].flatMap { Duration(intervalText: $0) }
+        deadTime = values["dc-deadtime"].flatMap { Duration(intervalText: $0) }
         recheckInterval = time("cluster-recheck-interval")
         shutdownEscalation = time("shutdown-escalation")
         transitionDelay = time("transition-delay")

@@ -79,6 +79,8 @@ struct Controller: Sendable {
         var restraint: String?
         /// The nodes that are being fenced.
         var fencingTargets: [String] = []
+        /// The absent nodes that must not be fenced yet (see `LateNodes`).
+        var lateNodes: [String] = []
     }
 
     /// All state that is valid only while this node is the DC; `nil` otherwise.

@@ -17,6 +17,7 @@ struct ClusterFencing: Sendable {
     private(set) var registered = RegisteredFencing()
     private var unsettled = DeferredFencing()
     private var lockFencing = LockFencing()
+    var lateNodes = LateNodes()
     /// Whether applications use the AIS services.
     private(set) var hasApplications = false
 
@@ -38,6 +39,7 @@ struct ClusterFencing: Sendable {
             case .concluded(let outcome): .fencingConcluded(outcome)
             case .reportCheck(let check, let complaint): .send(.deviceChecked(check, complaint: complaint))
             case .failureProved(let suspicion, let evidence): .failureProved(suspicion, evidence)
+            case .lateNodeIsOff(let name): .lateNodeIsOff(name)
             case .log(let level, let text): .log(level, text)
             case .deviceOperationFinished(let id, let outcome): .executor(.deviceOperationFinished(id, outcome))
             }
@@ -125,6 +127,16 @@ struct ClusterFencing: Sendable {
         effects.append(
             .fencer(.membersChanged(members, controller: cluster.name(of: controller), isQuorate: cluster.isQuorate)))
         return (effects, messages)
+    }
+
+    /// Returns the effects of `LateNodes.update`.
+    mutating func updateLateNodes(ring: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
+        lateNodes.update(ring: ring, fencer, in: cluster)
+    }
+
+    /// Returns the nodes that must not be fenced yet, because they may still join.
+    func awaitedNodes(in cluster: @autoclosure () -> ClusterView) -> [String] {
+        lateNodes.isActive ? lateNodes.awaited(fencer, in: cluster()) : []
     }
 
     // MARK: - What nodes may hold

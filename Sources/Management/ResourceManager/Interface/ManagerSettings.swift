@@ -22,10 +22,12 @@ package struct ManagerSettings: Sendable, Equatable {
     package var replication = ReplicationSettings(versions: ClusterMessage.versions)
     /// How long the DC waits for absent configured nodes after a cold start, before it continues without them.
     ///
-    /// The default is 1 s, and the cluster option `dc-deadtime` overrides it. A longer wait avoids fencing nodes that
-    /// boot slowly. A shorter wait starts resources sooner when a node is really down. There is no wait if all
+    /// The default is 1 s, and the cluster option `dc-deadtime` overrides it. There is no wait if all
     /// configured nodes are present.
     package var startWait: Duration
+    /// How long absent nodes are spared from fencing after a cold start or after quorum has returned. The cluster option
+    /// `dc-deadtime` overrides it.
+    package var lateNodeGrace = Duration.seconds(20)
     /// The number of the last scheduler run that this node saved to disk as DC. After a restart of the daemon,
     /// scheduler runs and transitions are numbered onward from this value.
     package var lastSchedule: UInt64

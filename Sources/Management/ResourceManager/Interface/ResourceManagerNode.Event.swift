@@ -116,6 +116,8 @@ extension ResourceManagerNode {
     package enum Timer: Hashable, Sendable {
         /// Ends the wait for configured nodes after a cold start.
         case startWait
+        /// Ends the grace period in which absent nodes are not fenced.
+        case lateNodes
         /// A new transition is due because of `cluster-recheck-interval` or a time that the scheduler specified.
         case recheck
         /// A node did not report an action's result within its timeout plus `cluster-delay`.

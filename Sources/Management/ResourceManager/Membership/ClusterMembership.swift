@@ -212,7 +212,7 @@ struct ClusterMembership: Sendable {
         }
         guard startWait == .pending else { return [] }
         startWait = .armed
-        return [.emit(.arm(.startWait, after: cluster.options.startWait ?? cluster.settings.startWait))]
+        return [.emit(.arm(.startWait, after: cluster.options.deadTime ?? cluster.settings.startWait))]
     }
 
     mutating func endStartWait() { startWait = .over }

@@ -37,7 +37,9 @@ struct FailureDetection: Sendable {
             return [.fencer(.successorChanged(successor.map { cluster.name(of: $0) }))]
         case .suspicionChanged(let suspicion): return [.fencer(.suspicionChanged(suspicion))]
         case .paused(let pause):
-            return record(pause, at: cluster.now) && cluster.protocolVersion >= 2 ? [.send(.paused(pause))] : []
+            let isNews = record(pause, at: cluster.now) && cluster.protocolVersion >= 2
+            let isOutage = pause.kind == .silence && tokenTimeout.map { pause.duration > $0 } == true
+            return (isNews ? [.send(.paused(pause))] : []) + (isOutage ? [.networkReturned] : [])
         case .witnessProblem(let problem):
             ownWitnessProblem = problem
             announcedRing = nil

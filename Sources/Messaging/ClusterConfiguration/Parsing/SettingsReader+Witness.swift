@@ -15,6 +15,11 @@ extension SettingsReader {
             fail(key, "\(key) must be an absolute path, not '\(path ?? "")'")
         }
         if let conflict = Self.conflictWithWitness(settings) { fail("", "a witness \(conflict)") }
+        if settings.totem.consensus != nil {
+            reader.report(
+                .warning, at: reader.line(of: ""),
+                "with a witness, consensus does not help the cluster to survive a network outage; raise token instead")
+        }
         guard let id, WitnessSettings.isValid(id: id) else {
             fail("id", "the witness section needs an id of 1 to 64 letters, digits, hyphens and underscores")
             return nil

@@ -6,7 +6,7 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     case leftCleanly
     /// All links to the node are down.
     case unreachable
-    /// The node's host refused a packet (ICMP port unreachable), which means that its daemon is not running.
+    /// The node's host sent an exit notice, which means that its daemon is not running.
     case daemonGone
     /// The node was suspected, and a fence device confirmed that it is down.
     case proved(FailureEvidence)

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 
-/// Tracks signs of life from the members of the current ring: when the last packet from each member arrived, and when
-/// its host last refused a packet (ICMP port unreachable).
+/// Tracks signs of life from the members of the current ring: when the last packet from each member arrived, and
+/// whether its host has since reported that the daemon has exited.
 ///
 /// While a new ring is forming, this distinguishes a dead node from a node that has not agreed on the membership yet. A
 /// dead node can then be excluded without waiting for the consensus timeout.
@@ -12,31 +12,28 @@ struct FailureDetector: Sendable, Equatable {
 
     private let members: NodeSet
     private var lastPacketAt: [Instant]
-    private var refusedAt: [Instant?]
+    private var exitedAt: [Instant?]
 
     /// Starts tracking the members of a ring that has just been installed. All of them count as seen at `now`.
     init(members: NodeSet = NodeSet(), at now: Instant = .origin) {
         self.members = members
         lastPacketAt = Array(repeating: now, count: members.count)
-        refusedAt = Array(repeating: nil, count: members.count)
+        exitedAt = Array(repeating: nil, count: members.count)
     }
 
-    /// Records a packet that originated at a node. Non-members are ignored.
+    /// Records a packet that originated at a node, which refutes an earlier exit notice. Non-members are ignored.
     mutating func recordPacket(_ node: NodeID, at now: Instant) {
-        if let index = members.index(of: node) { lastPacketAt[index] = now }
+        if let index = members.index(of: node) { (lastPacketAt[index], exitedAt[index]) = (now, nil) }
     }
 
-    /// Records that a node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not
-    /// running. Such errors can be forged, so this alone does not mark the node as failed.
-    mutating func refused(_ node: NodeID, at now: Instant) {
-        if let index = members.index(of: node) { refusedAt[index] = now }
+    /// Records an exit notice from a node's host.
+    mutating func recordExit(_ node: NodeID, at now: Instant) {
+        if let index = members.index(of: node), exitedAt[index] == nil { exitedAt[index] = now }
     }
 
     /// Returns when the last packet from a member arrived; `nil` for non-members.
     func lastPacketTime(_ node: NodeID) -> Instant? { members.index(of: node).map { lastPacketAt[$0] } }
 
-    /// Returns whether a member's host has refused a packet (ICMP port unreachable) at or after `start`.
-    func isRefused(_ node: NodeID, since start: Instant) -> Bool {
-        members.index(of: node).flatMap { refusedAt[$0] }.map { start <= $0 } ?? false
-    }
+    /// Returns when the first exit notice after a member's last packet arrived; `nil` if there was none.
+    func exitTime(_ node: NodeID) -> Instant? { members.index(of: node).flatMap { exitedAt[$0] } }
 }

@@ -10,7 +10,7 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case heartbeatMissed
     /// These nodes did not answer this node's join messages in time.
     case nodesSilent([NodeID])
-    /// The node's host refused a packet (ICMP port unreachable), which means that its daemon is not running.
+    /// The node's host sent an exit notice, which means that its daemon is not running.
     case daemonGone(NodeID)
     /// The node was suspected, and there is evidence that it is down.
     case failureProved(NodeID)

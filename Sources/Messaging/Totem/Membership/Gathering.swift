@@ -25,6 +25,8 @@ struct Gathering: Sendable, Equatable {
     private(set) var joinSenders = NodeSet()
     /// When the last packet from each node arrived while this ring was forming.
     private var lastPacketAt: [NodeID: Instant] = [:]
+    /// The nodes that answered only after this ring had been forming for a while, with how long each was silent.
+    private(set) var silences: [NodePause] = []
     /// The nodes that each sender reported as failed in its last join message.
     private var accusations: [NodeID: NodeSet] = [:]
     /// The nodes that are known to have left the current ring since it formed, for example because their daemon
@@ -64,10 +66,16 @@ struct Gathering: Sendable, Equatable {
         failed.insert(node)
     }
 
-    mutating func recordPacket(_ node: NodeID, at now: Instant) { lastPacketAt[node] = now }
+    /// Records a packet from a node.
+    ///
+    /// - Parameter silence: How long the node was silent if this is its first packet; `nil` if it has answered promptly.
+    mutating func recordPacket(_ node: NodeID, at now: Instant, silence: Duration? = nil) {
+        guard lastPacketAt.updateValue(now, forKey: node) == nil, let silence else { return }
+        silences.append(NodePause(node, .silence, silence))
+    }
 
-    /// Records that a node's host refused a packet (ICMP port unreachable) because its daemon was not running. Any
-    /// later packet from that node must come from a restarted daemon, which is no longer a member of the current ring.
+    /// Records that a node's host has sent an exit notice. Any later packet from that node
+    /// must come from a restarted daemon, which is no longer a member of the current ring.
     mutating func recordDaemonMissing(of node: NodeID) { returned.insert(node) }
 
     /// Merges the known and failed nodes that a join message lists into this node's own lists.

@@ -22,9 +22,8 @@ package struct PackedRing: Sendable {
         case multicastRequested(MessageBatch, Guarantee, Lane)
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// The node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not running.
+        /// The node's host has sent an exit notice: its daemon is not running.
         case daemonMissing(NodeID)
-        case addressesMayChange
         /// A node has answered a `probe`.
         case probeAnswered(NodeID)
         /// There is evidence that a suspected node is down.
@@ -146,8 +145,6 @@ package struct PackedRing: Sendable {
             pass(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &effects)
         case .daemonMissing(let node):
             pass(.daemonMissing(node), at: now, into: &effects)
-        case .addressesMayChange:
-            pass(.addressesMayChange, at: now, into: &effects)
         case .probeAnswered(let node):
             pass(.probeAnswered(node), at: now, into: &effects)
         case .failureProved(let suspicion, let evidence):

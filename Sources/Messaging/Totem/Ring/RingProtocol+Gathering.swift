@@ -15,8 +15,7 @@ extension RingProtocol {
         token.isHeld = false
         token.forwarded = []
         gathering.add(settings.node)
-        // Other nodes accept this node's failure reports only for members of its own ring.
-        gathering.fail(links.lost.intersection(installed.members), .unreachable)
+        gathering.fail(failedMembers.filter { departureCause(of: $0) == .unreachable }, .unreachable)
         gathering.restartAgreement(of: settings.node)
         if let join { gathering.noteAgreement(of: join) }
         effects.append(.report(.gathering(reason)))
@@ -96,7 +95,9 @@ extension RingProtocol {
             ringSequence: currentRing.sequence)
         effects.append(.broadcast(join.packet()))
         // Repeat the message more often while a single answer decides whether a node is considered dead.
-        let isDeciding = timers.isSet(.silence) && settings.peers.count <= Self.quickJoinPeerLimit
+        let isDeciding =
+            settings.peers.count <= Self.quickJoinPeerLimit
+            && nextFailureDeadline.map { $0 <= now + joinInterval * 3 } ?? false
         let interval = isDeciding ? settings.timeouts.join / 3 : joinInterval
         timers.set(.join, at: now + interval, now: now, into: &effects)
     }
@@ -114,6 +115,8 @@ extension RingProtocol {
         if gathering.isAgreed {
             gathering.restartAgreement(of: settings.node)
             timers.set(.consensus, at: now + settings.timeouts.token, now: now, into: &effects)
+        } else if !failedMembers.isEmpty {
+            silenceTimerExpired(into: &effects)  // It is due too, and knows the more precise cause.
         } else {
             gathering.fail(gathering.unreliable(silentSince: silentSince), .disagreed)
             enterGather(.consensusTimedOut, into: &effects)
@@ -144,20 +147,19 @@ extension RingProtocol {
 
     private static let quickJoinPeerLimit = 32
 
-    /// Arms the timer that marks dead members as failed during the gather phase, without waiting for the consensus
-    /// timeout.
+    /// Arms the timer that marks dead members as failed during the gather phase.
     ///
-    /// A live member answers a join message immediately. A member that does not answer within a short time is
-    /// considered dead in two cases:
+    /// A live member answers a join message immediately. A member that does not is considered dead in two cases:
     ///
-    /// - Its host has refused a packet (ICMP port unreachable).
-    /// - It has been silent for the token timeout, and the transport does not report any link to it as up.
+    /// - Its host has sent an exit notice. An ICMP error would not do, because a firewall can send the same one.
+    /// - It has been silent for the token timeout, the transport does not report any link to it as up, and it has not
+    ///   returned within `TotemTimeouts.unreachableWait`.
     ///
     /// Silence alone is not enough while a link is up, because the join message may have been sent on another link that
     /// has just failed. If the member is really dead, all its links go down.
     mutating func watchSilence(into effects: inout [Effect]) {
         guard state == .gathering else { return }
-        if let deadline = gathering.candidates.nodes.compactMap({ failureDeadline(of: $0) }).min() {
+        if let deadline = nextFailureDeadline {
             timers.set(.silence, at: max(now, deadline), now: now, into: &effects)
         } else {
             timers.clear(.silence)
@@ -166,62 +168,61 @@ extension RingProtocol {
 
     mutating func silenceTimerExpired(into effects: inout [Effect]) {
         guard state == .gathering else { return }
-        let dead = gathering.candidates.filter { failureDeadline(of: $0).map { $0 <= now } ?? false }
-        if dead.isEmpty {
-            watchSilence(into: &effects)
-            return
-        }
-        let refused = dead.filter(isRefused)
-        gathering.fail(refused, .daemonGone)
-        gathering.fail(dead.subtracting(refused), .silent)
-        enterGather(.nodesSilent(dead.nodes), into: &effects)
+        let dead = failedMembers.nodes
+        if dead.isEmpty { return watchSilence(into: &effects) }
+        for node in dead { gathering.fail(NodeSet([node]), departureCause(of: node)) }
+        let areUnreachable = dead.allSatisfy { departureCause(of: $0) == .unreachable }
+        enterGather(areUnreachable ? .nodesUnreachable(dead) : .nodesSilent(dead), into: &effects)
     }
 
-    /// Returns the time at which a member will be considered dead unless a packet from it arrives first.
+    private var nextFailureDeadline: Instant? { gathering.candidates.nodes.compactMap(failureDeadline).min() }
+
+    /// The proposed members whose failure deadline has passed.
+    private var failedMembers: NodeSet {
+        gathering.candidates.filter { failureDeadline(of: $0).map { $0 <= now } ?? false }
+    }
+
+    private func departureCause(of node: NodeID) -> DepartureCause {
+        failureDetector.exitTime(node) != nil ? .daemonGone : links.lost.contains(node) ? .unreachable : .silent
+    }
+
+    /// Returns the time at which a member will be considered dead unless it shows a sign of life first.
     ///
     /// There is no such deadline, and the result is `nil`, in these cases:
-    /// - `node` is this node, or is not a member of the current ring.
-    /// - A link to the member is up, and its host has not refused a packet.
-    /// - The token rotation time has not been measured yet, or this node is not in the gather phase.
+    /// - `node` is this node, or is not a member of the current ring. Other nodes accept this node's failure reports
+    ///   only for members of its own ring.
+    /// - A link to the member is up, and its host has not sent an exit notice.
+    /// - This node is not in the gather phase.
     private func failureDeadline(of node: NodeID) -> Instant? {
-        guard node != settings.node, let lastPacket = failureDetector.lastPacketTime(node),
-            let rotation = token.shortestRotation,
-            let gatheringSince
+        guard node != settings.node, let lastPacket = failureDetector.lastPacketTime(node), let gatheringSince
         else { return nil }
-        let answered = gatheringSince + FailureDetector.answerTime + rotation * 2
-        if isRefused(node) { return answered }
-        if settings.reportsReachability, links.reachable.contains(node) { return nil }
-        return max(answered, lastPacket + settings.timeouts.token)
-    }
-
-    private func isRefused(_ node: NodeID) -> Bool {
-        guard let gatheringSince, let lastPacket = failureDetector.lastPacketTime(node), lastPacket < gatheringSince
-        else {
-            return false
+        let answerTime = FailureDetector.answerTime + (token.shortestRotation ?? .zero) * 2
+        if let exit = failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
+        let waited = gatheringSince + settings.timeouts.unreachableWait
+        if links.lost.contains(node) { return waited }
+        if token.shortestRotation == nil || settings.reportsReachability && links.reachable.contains(node) {
+            return nil
         }
-        return failureDetector.isRefused(node, since: gatheringSince + .seconds(-1))
+        return max(waited, gatheringSince + answerTime, lastPacket + settings.timeouts.token)
     }
 
-    /// Handles a report that a member's host refused a packet (ICMP port unreachable). This node enters the gather
-    /// phase immediately, in which the member must answer a join message or be marked as failed.
+    /// Handles an exit notice from a member's host. This node enters the gather phase immediately, in which the member
+    /// must answer a join message or be marked as failed.
     mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
-        guard node != settings.node, ringMembers.contains(node), links.trustsRefusals(at: now) else { return }
-        failureDetector.refused(node, at: now)
+        guard node != settings.node, ringMembers.contains(node) else { return }
+        failureDetector.recordExit(node, at: now)
         gathering.recordDaemonMissing(of: node)
         switch state {
-        case .operational, .committing, .recovering:
-            if links.admitRefusalGather(at: now) { enterGather(.daemonGone(node), into: &effects) }
-        case .gathering:
-            watchSilence(into: &effects)
-        case .idle, .left:
-            return
+        case .operational, .committing, .recovering: enterGather(.daemonGone(node), into: &effects)
+        case .gathering: watchSilence(into: &effects)
+        case .idle, .left: return
         }
     }
 
     // MARK: Links
 
-    /// Handles a link change. A link failure alone does not end a ring, but once the token is lost, unreachable nodes
-    /// are excluded without waiting for them.
+    /// Handles a link change. A link failure alone does not end a ring, and a member may still return while the
+    /// next one is forming. Nobody waits for an unreachable node that is not a member.
     mutating func changeReachability(of node: NodeID, to isReachable: Bool, into effects: inout [Effect]) {
         guard settings.reportsReachability, node != settings.node else { return }
         guard links.change(node, isReachable: isReachable) else { return }
@@ -229,7 +230,10 @@ extension RingProtocol {
         switch state {
         case .gathering:
             if isReachable {
+                watchSilence(into: &effects)
                 sendJoin(into: &effects)
+            } else if gathering.candidates.contains(node), installed.members.contains(node) {
+                silenceTimerExpired(into: &effects)
             } else if gathering.candidates.contains(node) {
                 gathering.fail(NodeSet([node]), .unreachable)
                 enterGather(.nodesUnreachable([node]), into: &effects)

@@ -12,7 +12,7 @@ extension RingProtocol {
             if !isLoopback, header.node != NodeID(0) {
                 failureDetector.recordPacket(header.node, at: now)
                 heard(from: header.node, into: &effects)
-                if state == .gathering { gathering.recordPacket(header.node, at: now) }
+                if state == .gathering { gathering.recordPacket(header.node, at: now, silence: overdueSilence) }
             }
             switch header.kind {
             case .token:
@@ -35,6 +35,14 @@ extension RingProtocol {
         } catch {
             reject(from: source, error, into: &effects)
         }
+    }
+
+    /// How long the ring has been interrupted, if every member that was reachable should have answered by now.
+    private var overdueSilence: Duration? {
+        guard let gatheringSince, now - gatheringSince > max(joinInterval * 3, settings.timeouts.token / 4) else {
+            return nil
+        }
+        return phase.interruptedAt.map { now - $0 }
     }
 
     // MARK: Messages

@@ -91,6 +91,7 @@ extension RingProtocol {
         if !regular.joined.isEmpty {
             queues.restartFragmentedMessages(prefix: framePrefix(.agreed, payloadCapacity: 64))
         }
+        effects += gathering.silences.filter { transitional.contains($0.node) }.map { .detected(.paused($0)) }
         let departures = causes(of: left)
         becomeOperational(with: recovery.log)
         leftGracefully = NodeSet()

@@ -29,8 +29,7 @@ extension RingProtocol {
         }
     }
 
-    /// Probes the successor with a ping and a copy of the token. The copy replaces a lost token. It also makes a host
-    /// without a daemon answer with ICMP port unreachable, even if the transport cannot ping.
+    /// Probes the successor with a ping and a copy of the token. The copy replaces a lost token.
     mutating func tokenOverdueTimerExpired(into effects: inout [Effect]) {
         guard state == .operational, !token.forwarded.isEmpty else { return }
         let previous = successorMonitor.suspicion

@@ -6,8 +6,8 @@ package import ClusterTypes
 /// This is a pure state machine without access to a clock, the network or the disk. `RingPhase` describes its phases.
 ///
 /// Deviations from Corosync:
-/// - Once the token is lost, a node is considered failed without a consensus timeout if all its links are down, or if
-///   it has been silent for slightly longer than the token timeout.
+/// - A node whose daemon has exited is considered failed at once, and an unreachable one after
+///   `TotemTimeouts.unreachableWait`, however often the gather phase restarts.
 /// - A node that stops answering is suspected at once, and evidence that it is down ends the wait for the token.
 /// - A join message that matches the lists that this node has just learned counts as agreement immediately.
 /// - Each recovered message is sent by one member instead of all.
@@ -24,12 +24,9 @@ package struct RingProtocol: Sendable {
         /// Frames were added with `enqueue`.
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// The node's host refused a packet (ICMP port unreachable), which suggests that its daemon is not running.
-        /// Such errors can be forged, so the protocol only checks whether the node still answers.
+        /// The node's host has sent an exit notice: its daemon is not running. The protocol still checks whether the
+        /// node answers.
         case daemonMissing(NodeID)
-        /// The nodes are reloading their configuration and may change addresses, so `daemonMissing` is ignored for a
-        /// while.
-        case addressesMayChange
         /// A node has answered a `probe`.
         case probeAnswered(NodeID)
         /// There is evidence that a suspected node is down.
@@ -123,8 +120,6 @@ package struct RingProtocol: Sendable {
             changeReachability(of: node, to: isReachable, into: &effects)
         case (_, .daemonMissing(let node)):
             daemonMissing(node, into: &effects)
-        case (_, .addressesMayChange):
-            links.addressesMayChange(at: now)
         case (_, .probeAnswered(let node)):
             heard(from: node, into: &effects)
         case (_, .failureProved(let suspicion, let evidence)):

@@ -23,6 +23,9 @@ package struct TotemTimeouts: Sendable, Equatable {
     package var join: Duration
     /// How long to wait for a known node to agree before marking it as failed. Default 1.2 × token.
     package var consensus: Duration
+    /// How long a member whose links are down may take to return once a new ring is forming. The default is
+    /// `consensus`, so a network outage may last as long as with Corosync. Evidence of a failure ends the wait.
+    package var unreachableWait: Duration
     /// How long a starting node waits for its links to come up before it forms its first ring.
     package var linkWait: Duration
     /// The interval between merge detection messages. Default 200 ms.
@@ -49,6 +52,7 @@ package struct TotemTimeouts: Sendable, Equatable {
         self.tokenHold = tokenHold
         self.join = join
         self.consensus = consensus
+        unreachableWait = consensus
         linkWait = consensus / 2
         self.merge = merge
         self.downcheck = downcheck

@@ -161,6 +161,7 @@ extension MessagingDriver {
             return transport.reconfigure(changed)
         }
         transport.close()
+        callbacks.exitNotifier?.prepare(.empty)
         do { self.transport = try openTransport(changed) } catch { return [error] }
         return []
     }

@@ -124,6 +124,7 @@ final class MessagingDriver {
         do throws(TransportFailure) {
             transport = try openTransport(settings)
             addressWatch.watch(settings)
+            callbacks.exitNotifier?.watch(on: loop, log: log)
             // Memory is locked only now, after the transport has released what it does not need.
             if !Scheduling.lockMemory() { log.info("cannot lock the daemon's memory: mlockall is not permitted") }
             process(.clientConnected(processID: roles.processID))
@@ -170,6 +171,7 @@ final class MessagingDriver {
             process(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: process(.linkChanged)
         case .daemonMissing(let node): process(.daemonMissing(node))
+        case .exitNoticeChanged(let notice): callbacks.exitNotifier?.prepare(notice)
         case .probeAnswered(let node): process(.probeAnswered(node))
         case .packetsUnreadable(let node): callbacks.deliver(.packetsUnreadable(from: node))
         case .mtuChanged(let bytes): log.debug("packets of up to \(bytes) bytes are sent without fragmentation")
@@ -344,6 +346,7 @@ final class MessagingDriver {
         shutdown = .leaving
         loop.schedule(after: Self.flushTime) { [unowned self] in
             transport?.abandon()
+            callbacks.exitNotifier?.prepare(.empty)  // The leave message has told the other nodes.
             callbacks.stopped()
             loop.stop()
         }

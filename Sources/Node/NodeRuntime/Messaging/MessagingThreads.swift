@@ -9,6 +9,7 @@ internal import Glibc
 internal import KronosnetTransport
 internal import LocalServices
 internal import Messaging
+internal import SystemAccess
 
 /// Starts the threads of a node's messaging layer: either the built-in one with its disk and watchdog threads, or a
 /// Corosync client.
@@ -50,6 +51,13 @@ final class MessagingThreads {
         return { mailbox.post($0) }
     }
 
+    private func startExitNotifier() -> ExitNotifier? {
+        do { return try ExitNotifier() } catch {
+            log.warning("cannot start the process that reports a crash: \(error). \(ExitNotifier.consequence)")
+            return nil
+        }
+    }
+
     /// Starts the built-in messaging layer.
     func startBuiltIn(
         _ transport: TransportSettings, _ own: Mailbox<Node.Message>,
@@ -71,7 +79,8 @@ final class MessagingThreads {
                 watchdog: try startWatchdog(messaging), storeWitnessMemory: { ringDisk.post(.witness($0, $1)) },
                 startWitnessThreads: { [log, directory = settings.directory] in
                     try WitnessThreads(directory: directory, log: log, messaging: messaging)
-                }, stopped: { own.post(.messagingStopped) }))
+                }, exitNotifier: transport.datagrams == nil ? startExitNotifier() : nil,
+                stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },
             sendAIS: { messaging.post(.requests($0)) },

@@ -11,6 +11,8 @@ package struct DaemonOptions: Sendable, Equatable {
         case help(String)
         /// Run as the scheduler worker. Only the daemon itself uses this mode.
         case schedulerWorker
+        /// Wait for the daemon to exit, and tell the other nodes. Only the daemon itself uses this mode.
+        case exitNotifier
     }
 
     package var mode = Mode.run
@@ -39,6 +41,10 @@ package struct DaemonOptions: Sendable, Equatable {
             worker = WorkerFiles(arguments: arguments.dropFirst())
             return
         }
+        if arguments == [Self.exitNotifierArgument] {
+            mode = .exitNotifier
+            return
+        }
         do {
             // ArgumentParser would take the next argument as the value of `--root=`.
             if let empty = arguments.first(where: ["--root=", "--node=", "--config="].contains) {
@@ -58,6 +64,8 @@ package struct DaemonOptions: Sendable, Equatable {
 
     /// The argument that makes the program a scheduler worker.
     package static let schedulerWorkerArgument = "scheduler-worker"
+    /// The argument that makes the program an exit notifier.
+    static let exitNotifierArgument = "exit-notifier"
 }
 
 /// The options and the help of `lockstepd`. The manual page and the reference are generated from this help.

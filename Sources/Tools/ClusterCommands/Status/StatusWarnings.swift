@@ -112,6 +112,10 @@ package struct StatusWarnings {
                     + "\(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") powered off, run: \(commands)"
             )
         }
+        obstacles += activity.lateNodes.map { late in
+            "Waiting up to \(late.wait.components.seconds + 1) s for \(late.node) to join before it is fenced (dc-deadtime). If you "
+                + "have confirmed that it is powered off, run: \(programName) node clearstate \(late.node)"
+        }
         if activity.isQuorate { obstacles += unreleasedWorkWarnings(nodes, activity, programName: programName) }
         if activity.lacksDeviceVotes {
             obstacles.append(
@@ -197,7 +201,7 @@ package struct StatusWarnings {
         let suggestion = (longest.duration.milliseconds / 500 + 1) * 1000
         return
             "\(longest.node) \(event) for \(longest.duration.milliseconds) ms, \(approximateDuration(longest.age.components.seconds)) ago. "
-            + "A node that is silent for \(timeout.milliseconds) ms (the token timeout) is treated as failed. Check \(cause), or "
+            + "A node that is silent for \(timeout.milliseconds) ms (the token timeout) may be treated as failed. Check \(cause), or "
             + "run: \(programName) corosync set totem.token \(suggestion) && \(programName) corosync push && \(programName) corosync reload"
     }
 

@@ -12,7 +12,8 @@ func unreleasedWorkWarnings(_ nodes: [NodeCondition], _ activity: NodeStatus, pr
         case .notFenced:
             // The cluster is about to fence the node, unless it is idle. With startup-fencing=false, it does not wait.
             guard activity.activity == .idle, nodes.contains(where: { $0.name == work.node && $0.isUnclean }),
-                !activity.fencing.contains(where: { $0.target == work.node })
+                !activity.fencing.contains(where: { $0.target == work.node }),
+                !activity.lateNodes.contains(where: { $0.node == work.node })
             else {
                 return nil
             }

@@ -20,6 +20,14 @@ import Testing
         #expect(Instant(nanoseconds: 1_005_000).description == "1.005")
     }
 
+    @Test func deadlineCenturiesAwayStaysInTheFuture() {
+        let now = Instant.origin + .seconds(1000)
+        let deadline = now + .seconds(8000 * 365 * 86400 as Int64)
+        #expect(now < deadline && deadline <= deadline + .seconds(1))
+        #expect(deadline - (now + .seconds(-2000)) > .seconds(200 * 365 * 86400 as Int64))
+        #expect(Instant(nanoseconds: -5) + .seconds(Int64.min) < now)
+    }
+
     @Test func hugeDurationSaturatesWhenConvertedToNanoseconds() {
         #expect(Duration.seconds(Int64.max).nanoseconds == .max)
     }

@@ -132,7 +132,7 @@ struct Site {
         case .concluded(let outcome): learned[node, default: []].append(outcome)
         case .deviceOperationFinished(let asker, let outcome): operations[asker] = outcome
         case .reportCheck(_, let complaint): checks.append(complaint ?? "")
-        case .failureProved, .log: break
+        case .failureProved, .lateNodeIsOff, .log: break
         }
     }
 

@@ -115,7 +115,8 @@ struct SimulatedWire {
                     carry(bytes, from: index, over: link, silent: silent)
                 }
             case .deliver(let packet): delivered[index].append(packet)
-            case .reachabilityChanged, .linkChanged, .oldLinksUnneeded, .mtuChanged, .report, .complain, .probeAnswered:
+            case .reachabilityChanged, .daemonExited, .linkChanged, .oldLinksUnneeded, .mtuChanged, .report, .complain,
+                .probeAnswered:
                 events[index].append(effect)
             }
         }

@@ -39,27 +39,21 @@ import Testing
     @Test(.timeLimit(.minutes(1)))
     func udpuTransportDeliversSmallAndLargePackets() throws {
         var (one, two): ([[UInt8]], [[UInt8]]) = ([], [])
-        var missing: [NodeID] = []
         let port = 20_000 + Int(getpid()) % 20_000
         let first = try transport(node: 1, port: port) { event in
             if case .packetReceived(let packet) = event { one.append(packet) }
-            if case .daemonMissing(let node) = event { missing.append(node) }
         }
-        var second: DatagramTransport? = try transport(node: 2, port: port) { event in
+        let second = try transport(node: 2, port: port) { event in
             if case .packetReceived(let packet) = event { two.append(packet) }
         }
         defer { first.close() }
         let large = (0..<20_000).map { UInt8(truncatingIfNeeded: $0 / 7) }
         first.send([1, 2, 3], to: NodeID(2))
         first.send(large, to: nil)
-        second?.send([4], to: NodeID(1))
+        second.send([4], to: NodeID(1))
         run { two.count == 2 && one.count == 1 }
         #expect(two == [[1, 2, 3], large])
         #expect(one == [[4]])
-        second?.close()
-        second = nil
-        first.send([5], to: NodeID(2))
-        run { !missing.isEmpty }
-        #expect(missing == [NodeID(2)])
+        second.close()
     }
 }

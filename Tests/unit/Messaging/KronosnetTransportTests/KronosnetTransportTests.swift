@@ -87,12 +87,14 @@ import Testing
         var packets: [[UInt8]] = []
         var reachable: [NodeID: Bool] = [:]
         var withoutDaemon: Set<NodeID> = []
+        var exitNotice = ExitNotice.empty
         var unreadable: Set<NodeID> = []
         func take(_ event: TransportEvent) {
             switch event {
             case .packetReceived(let packet): packets.append(Array(packet.dropFirst(13)))
             case .reachabilityChanged(let node, let isReachable): reachable[node] = isReachable
             case .daemonMissing(let node): withoutDaemon.insert(node)
+            case .exitNoticeChanged(let notice): exitNotice = notice
             case .packetsUnreadable(let node): unreadable.insert(node)
             case .packetsPaused, .linkChanged, .mtuChanged, .reported, .probeAnswered: break
             }
@@ -152,13 +154,15 @@ import Testing
         #expect(one.packets == [[3]])
 
         second.close()
-        let end = Instant.now()
         loop.schedule(after: .milliseconds(20)) { first.send(packet([4]), to: NodeID(2)) }
-        run { one.withoutDaemon == [NodeID(2)] }
-        #expect(one.withoutDaemon == [NodeID(2)])
-        #expect(.now() - end < .milliseconds(1000), "the token's timeout would have been first")
         run { one.reachable[NodeID(2)] == false }
         #expect(one.reachable[NodeID(2)] == false)
+        #expect(one.withoutDaemon.isEmpty, "a firewall could have sent the same ICMP errors")
+        try ExitNotice(bytes: two.exitNotice.bytes).send()
+        if kinds == (.ours, .ours) {
+            run { !one.withoutDaemon.isEmpty }
+            #expect(one.withoutDaemon == [NodeID(2)])
+        }
         // Libknet reports the node first, and notes the link's state a little later.
         run { first.observeLinks().map(\.isConnected) == [false] }
         #expect(first.observeLinks().map(\.isConnected) == [false])

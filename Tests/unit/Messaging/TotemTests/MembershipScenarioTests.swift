@@ -58,7 +58,7 @@ import Totem
         network.crash(NodeID(4))
         network.run(for: .milliseconds(5))
         for _ in 0..<5 {
-            network.refuse(NodeID(4))
+            network.sendExitNotice(NodeID(4))
             network.run(for: .milliseconds(30))
         }
         let time = network.run(for: .seconds(5)) { $0.hasConverged }
@@ -77,16 +77,29 @@ import Totem
         for id in [Self.one, Self.three] { #expect(network.departures(of: id).map(\.node) == [Self.two]) }
     }
 
-    @Test func memberChangingAddressOnReloadIsNotDeclaredDead() {
-        var network = converged(3)
-        network.reload()
-        network.split([[Self.two]])
-        network.refuse(Self.two)
-        network.run(for: .milliseconds(400))
-        network.heal()
+    /// Corosync gives up on a node only after the token timeout (1 s here) and the consensus timeout (1.2 s).
+    @Test(arguments: [2, 3, 5], [true, false])
+    func outageShorterThanTokenPlusConsensusDropsNoMember(count: Int, reportsReachability: Bool) {
+        for isTotal in [false, true] {
+            var network = RingNetwork(nodeCount: count, seed: 5) { $0.reportsReachability = reportsReachability }
+            network.startAll()
+            network.run(for: .seconds(5))
+            network.split(isTotal ? network.ids.map { [$0] } : [[Self.two]])
+            network.run(for: .milliseconds(1950))
+            network.heal()
+            network.run(for: .seconds(3))
+            network.expectConverged()
+            #expect(network.ids.allSatisfy { network.departures(of: $0).isEmpty })
+        }
+    }
+
+    @Test func withAWitnessUnreachablePeerIsDroppedAtTheTokenTimeout() {
+        var network = RingNetwork(nodeCount: 2, seed: 5) { $0.timeouts.unreachableWait = .zero }
+        network.startAll()
         network.run(for: .seconds(3))
-        network.expectConverged()
-        #expect(network.departures(of: Self.one).isEmpty)
+        network.crash(Self.two)
+        let time = network.run(for: .seconds(5)) { $0.hasConverged }
+        #expect(time >= .milliseconds(990) && time <= .milliseconds(1100), "took \(time)")
     }
 
     @Test func lateStartingNodeJoinsSoonAfterItsLinksComeUp() {
@@ -101,34 +114,34 @@ import Totem
     @Test(
         arguments: [2, 3, 8, 16],
         [0, 20, 40, 60])
-    func crashedNodeIsDroppedWithin100MillisecondsAfterTokenTimeout(count: Int, moment: Int) {
+    func crashedNodeIsDroppedSoonAfterTheConsensusTimeout(count: Int, moment: Int) {
         var network = converged(count)
         network.run(for: .milliseconds(moment))
         network.crash(Self.two)
         let time = network.run(for: .seconds(5)) { $0.hasConverged }
         network.expectConverged()
-        #expect(time >= .milliseconds(990) && time <= .milliseconds(1100), "took \(time)")
+        #expect(time >= .milliseconds(2190) && time <= .milliseconds(2300), "took \(time)")
         let departure = network.departures(of: Self.one).last
         #expect(departure?.node == Self.two)
     }
 
     @Test(arguments: [2, 3, 8])
-    func crashedNodeIsDroppedSoonAfterTokenTimeoutEvenIfTheTransportReportsNoLinkStatus(count: Int) {
+    func crashedNodeIsDroppedSoonAfterTheConsensusTimeoutEvenIfTheTransportReportsNoLinkStatus(count: Int) {
         var network = RingNetwork(nodeCount: count, seed: 5) { $0.reportsReachability = false }
         network.startAll()
         network.run(for: .seconds(5)) { $0.hasConverged }
         network.crash(Self.two)
         let time = network.run(for: .seconds(8)) { $0.hasConverged }
         network.expectConverged()
-        #expect(time >= .milliseconds(990) && time <= .milliseconds(1150), "took \(time)")
+        #expect(time >= .milliseconds(2190) && time <= .milliseconds(2350), "took \(time)")
     }
 
     @Test(arguments: [2, 5])
-    func memberWhoseHostReportsPortUnreachableIsDroppedImmediately(count: Int) {
+    func memberWhoseHostSendsAnExitNoticeIsDroppedImmediately(count: Int) {
         var network = converged(count)
         network.crash(Self.two)
         network.run(for: .milliseconds(5))
-        network.refuse(Self.two)
+        network.sendExitNotice(Self.two)
         let time = network.run(for: .seconds(5)) { $0.hasConverged }
         #expect(time <= .milliseconds(100), "took \(time)")
         // With more nodes, another one's conclusion may be learned first.
@@ -137,10 +150,10 @@ import Totem
         if count == 2 { #expect(departure?.cause == .daemonGone) }
     }
 
-    @Test func forgedPortUnreachableOnlyCausesNewRingWithTheSameMembers() {
+    @Test func replayedExitNoticeOnlyCausesNewRingWithTheSameMembers() {
         var network = converged(3)
         let before = network.ring(Self.one)?.ring
-        network.refuse(Self.two)
+        network.sendExitNotice(Self.two)
         network.run(for: .seconds(2))
         network.expectConverged()
         #expect(network.ring(Self.one)?.ring != before)
@@ -171,11 +184,11 @@ import Totem
         }
     }
 
-    @Test func nodePausedBeyondTokenTimeoutIsDroppedAndLaterRejoins() {
+    @Test func nodePausedBeyondTheConsensusTimeoutIsDroppedAndLaterRejoins() {
         var network = converged(3)
-        network.pause(Self.two, for: .milliseconds(2500))
-        let time = network.run(for: .seconds(2)) { $0.ring(Self.one)?.members == [Self.one, Self.three] }
-        #expect(time >= .milliseconds(990) && time <= .milliseconds(1100), "took \(time)")
+        network.pause(Self.two, for: .milliseconds(3500))
+        let time = network.run(for: .seconds(3)) { $0.ring(Self.one)?.members == [Self.one, Self.three] }
+        #expect(time >= .milliseconds(2190) && time <= .milliseconds(2300), "took \(time)")
         network.run(for: .seconds(5)) { $0.hasConverged }
         network.expectConverged()
     }

@@ -51,6 +51,8 @@ final class TestCluster {
     var fenceBehavior: (String) -> (code: Int32, duration: Duration) = { _ in (0, .milliseconds(20)) }
     /// How a fence agent answers questions, such as for its list.
     var fenceAnswer: Int32 = 0
+    /// Whether late nodes have the default grace period. Most tests want them fenced at once.
+    var sparesLateNodes = false
     /// What nodes that are started want of their standby.
     var startsInStandby: Bool?
     /// Of the machines that have not two, by their numbers.
@@ -144,6 +146,7 @@ final class TestCluster {
                 return .init(id: node.id, name: isUnknown ? "10.0.0.\(node.id)" : "n\(node.id)")
             }, clusterName: "test", seed: 1)
         settings.startWait = .seconds(1)
+        if !sparesLateNodes { settings.lateNodeGrace = .zero }
         settings.watchdog = watchdog
         settings.host = hosts[number]
         settings.executor.interruptedActions = interruptedActions

@@ -45,8 +45,6 @@ struct RingNetwork {
         var ring: PackedRing
         var incarnation = 0
         var isAlive = true
-        /// The host is up but the daemon is not, so each packet is answered with "port unreachable".
-        var isRefusing = false
         /// Survives a crash.
         var storedSequence: UInt64 = 0
         var armed: [UInt64] = Array(repeating: 0, count: RingTimer.allCases.count)
@@ -90,7 +88,6 @@ struct RingNetwork {
         node.ring = PackedRing(settings: settings)
         node.incarnation += 1
         node.isAlive = true
-        node.isRefusing = false
         node.barriers = []
         node.seenUp = []
         node.armed = Array(repeating: 0, count: RingTimer.allCases.count)
@@ -108,8 +105,10 @@ struct RingNetwork {
     }
 
     mutating func crashDaemon(_ id: NodeID) {
-        nodes[id]?.isRefusing = true
         crash(id)
+        for other in ids where other != id {
+            for time in [1, 21, 101] { schedule(.event(.daemonMissing(id)), on: other, after: .milliseconds(time)) }
+        }
     }
 
     mutating func leave(_ id: NodeID) {
@@ -151,11 +150,10 @@ struct RingNetwork {
         for other in ids where other != id { apply(.reachabilityChanged(id, isReachable: false), to: other) }
     }
 
-    /// The machine of a node tells all others that no daemon listens there.
-    mutating func refuse(_ id: NodeID) { for other in ids where other != id { apply(.daemonMissing(id), to: other) } }
-
-    /// All nodes read their configuration again.
-    mutating func reload() { for id in ids { apply(.addressesMayChange, to: id) } }
+    /// The host of a node tells all others that its daemon has exited.
+    mutating func sendExitNotice(_ id: NodeID) {
+        for other in ids where other != id { apply(.daemonMissing(id), to: other) }
+    }
 
     /// All members that left a node's rings, with the causes.
     func departures(of id: NodeID) -> [Departure] {
@@ -313,9 +311,6 @@ struct RingNetwork {
 
     private mutating func transmit(_ packet: [UInt8], from id: NodeID, to target: NodeID) {
         packetCount += 1
-        if nodes[target]?.isRefusing == true {
-            schedule(.event(.daemonMissing(target)), on: id, after: faults.latency.upperBound * 2)
-        }
         guard canHear(id, target), !generator.chance(faults.loss) else { return }
         let copies = generator.chance(faults.duplication) ? 2 : 1
         for _ in 0..<copies {
