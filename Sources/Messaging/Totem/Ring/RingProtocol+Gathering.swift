@@ -14,6 +14,7 @@ extension RingProtocol {
         enter(.gathering(since: since, linkDeadline: linkDeadline, interruptedAt: interruptedAt))
         token.isHeld = false
         token.forwarded = []
+        gathering.startedAt = gathering.startedAt ?? now
         gathering.add(settings.node)
         gathering.fail(failedMembers.filter { departureCause(of: $0) == .unreachable }, .unreachable)
         gathering.restartAgreement(of: settings.node)
@@ -198,7 +199,7 @@ extension RingProtocol {
         else { return nil }
         let answerTime = FailureDetector.answerTime + (token.shortestRotation ?? .zero) * 2
         if let exit = failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
-        let waited = gatheringSince + settings.timeouts.unreachableWait
+        let waited = (gathering.startedAt ?? gatheringSince) + settings.timeouts.unreachableWait
         if links.lost.contains(node) { return waited }
         if token.shortestRotation == nil || settings.reportsReachability && links.reachable.contains(node) {
             return nil

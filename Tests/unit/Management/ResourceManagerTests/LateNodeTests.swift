@@ -59,11 +59,11 @@ import XMLTree
     @Test func nodeThatIsMissingWhenQuorumReturnsHasAGracePeriod() throws {
         let cluster = try fencedCluster(3) { $0.sparesLateNodes = true }
         cluster.run(.seconds(30))
-        cluster.cut(2)
+        cluster.crash(2)
         cluster.crash(3)
         cluster.run(.seconds(30))
         let before = victims(cluster)
-        cluster.healPartition()
+        cluster.start(2)
         cluster.run(.seconds(15))
         #expect(victims(cluster) == before)
         cluster.run(.seconds(6))
