@@ -228,7 +228,10 @@ let package = Package(
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["SchemaCoverage/CIBs", "Samples"]),
-                library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
+                library("SystemdUnits", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess", "SystemdBus"]),
+                tests("SystemdUnits", ["Agents", "ClusterTypes", "SystemdBus"]),
+                library(
+                    "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess", "SystemdUnits"]),
                 tests(
                     "AgentRunner",
                     ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "SystemAccess", "XMLTree"]),
@@ -236,7 +239,7 @@ let package = Package(
                     "ResourceWatching",
                     [
                         "Agents", "CLinux", "ClusterTypes", "EventLoop", "NetworkAddresses", "SystemAccess",
-                        "SystemdBus",
+                        "SystemdBus", "SystemdUnits",
                     ]),
                 tests("ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 library(
@@ -398,7 +401,7 @@ let package = Package(
                         "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterStore",
                         "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC",
                         "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
-                        "ToolReports", "XMLTree",
+                        "SystemdUnits", "ToolReports", "XMLTree",
                     ]),
                 library(
                     "ClusterCommands",

@@ -84,6 +84,7 @@ nav:
           - reference/simulate.md
       - Settings and interfaces:
           - reference/cluster-options.md
+          - reference/systemd-resources.md
           - reference/corosync-conf.md
           - reference/metrics.md
           - reference/http-api.md

@@ -586,6 +586,17 @@ components:
               invariant_violations: { type: integer, description: The number of violations since the daemon started }
               daemon_crash_time: { type: integer, description: "When the daemon last crashed, in seconds since 1970" }
               scheduler_crash_time: { type: integer, description: "When the scheduler last crashed, in seconds since 1970" }
+        unit_problems:
+          type: object
+          description: The systemd units of resources that are missing or start at boot, by node name
+          additionalProperties:
+            type: array
+            items:
+              type: object
+              properties:
+                resource: { type: string }
+                unit: { type: string }
+                kind: { enum: [missing, enabled, generated_for_boot] }
         pacemaker_nodes:
           type: array
           items: { type: string }

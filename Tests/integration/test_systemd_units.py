@@ -10,6 +10,19 @@ def failed_operations(host):
     return {(failure.get("task"), failure.get("node")) for failure in host.status().iterfind("failures/failure")}
 
 
+def warnings(host):
+    return " ".join(host.run("crm", "status").stdout.split())
+
+
+def setting(host, unit, name):
+    return host.run("systemctl", "show", "--value", "-p", name, unit).stdout.strip()
+
+
+def add_unit(lab, name, text):
+    for host in lab.hosts:
+        host.add_unit(name, text)
+
+
 @pytest.mark.parametrize("unit", ["ngnix", "broken", "sleeper@", "@sleeper"], ids=["missing", "invalid", "template", "invalid-name"])
 def test_unit_that_cannot_be_loaded_stays_stopped_without_fencing(pair, unit):
     for host in pair.hosts:
@@ -47,3 +60,87 @@ def test_active_unit_that_refuses_to_be_stopped_gets_its_node_fenced(pair):
     pair.configure("primitive web systemd:stubborn\nlocation home web 10: n2")
     pair.hosts[0].sh("crm resource stop web")
     eventually(lambda: pair.fenced() == ["n2"], "n2 to be fenced")
+
+
+def test_units_that_keep_dying_move_to_the_other_node(pair):
+    n1, n2 = pair.hosts
+    add_unit(pair, "early.service", '[Service]\nExecStart=/bin/sh -c "sleep 0.2; test %H = n2 && exec sleep infinity"\n')
+    add_unit(pair, "looping.service", '[Service]\nExecStart=/bin/sh -c "test ! -e /run/broken && exec sleep infinity"\n')
+    # This file takes precedence over the cluster's drop-in.
+    n1.sh(r"""mkdir /etc/systemd/system/looping.service.d; cd /etc/systemd/system/looping.service.d
+        printf '[Service]\nRestart=always\nRestartSec=5\n' >override.conf; systemctl daemon-reload; systemctl start looping""")
+    pair.configure("""
+        primitive early systemd:early op monitor interval=1h meta migration-threshold=INFINITY
+        primitive looping systemd:looping op monitor interval=1h meta migration-threshold=1
+        location early-home early 10: n1
+        location looping-home looping 10: n1""")
+    n1.sh("touch /run/broken; systemctl kill --signal=KILL looping")
+    eventually(lambda: pair.locations("early") == pair.locations("looping") == ["n2"], "both to move")
+    assert "early.service exited with status 1" in warnings(n2)
+    assert pair.fenced() == []
+
+
+def test_restarts_of_units_and_of_systemd_are_no_failures(pair):
+    n1 = pair.hosts[0]
+    add_unit(pair, "names.service", SLEEPER + "ExecStartPre=/bin/sleep 2\n")
+    add_unit(pair, "files.service", "[Unit]\nAfter=names.service\n" + SLEEPER)
+    pair.configure("primitive files systemd:files op monitor interval=200ms\nlocation home files 10: n1")
+    n1.sh("systemctl restart names files; for round in 1 2 3 4 5; do systemctl daemon-reexec; sleep 0.3; done; systemctl restart dbus")
+    assert failed_operations(n1) == set()
+    # The unit is still watched.
+    pair.configure("primitive files systemd:files op monitor interval=1h")
+    n1.sh("systemctl kill --signal=KILL files")
+    eventually(lambda: failed_operations(n1) == {("monitor", "n1")}, "the crash to be noticed")
+
+
+def test_second_copy_is_stopped_and_the_first_is_left_alone(pair):
+    n1, n2 = pair.hosts
+    add_unit(pair, "app.service", SLEEPER + "Restart=always\n[Install]\nWantedBy=multi-user.target\n")
+    n1.sh("systemctl start app")
+    pair.configure("primitive app systemd:app op monitor interval=1h\nlocation home app 10: n1")
+    eventually(lambda: setting(n1, "app", "Restart") == "no", "the adopted unit to get the drop-in")
+    first = setting(n1, "app", "MainPID")
+    n2.run("systemctl", "start", "app")
+    eventually(lambda: not n2.is_active("app"), "the copy that was started by hand to be stopped")
+
+    n2.sh("systemctl enable app")
+    eventually(lambda: "app.service is enabled at boot on n2" in warnings(n1), "a warning on the other node")
+    n2.sh("crm cluster stop; systemctl start app; crm cluster start")
+    eventually(lambda: not n2.is_active("app"), "the copy that the probe finds to be stopped")
+
+    n1.sh("crm --wait maintenance on app")
+    eventually(lambda: setting(n1, "app", "Restart") == "always", "systemd to take over the restarts")
+    n2.sh("crm_resource --wait; systemctl start app; sleep 1; systemctl is-active app; crm maintenance off app")
+    eventually(lambda: not n2.is_active("app"), "the copy to be stopped after maintenance")
+    assert (setting(n1, "app", "MainPID"), failed_operations(n1), pair.locations("app")) == (first, set(), ["n1"])
+
+
+@pytest.mark.long
+def test_stop_may_take_as_long_as_the_unit_allows(pair):
+    add_unit(pair, "slow.service", SLEEPER + "ExecStop=/bin/sleep 105\nTimeoutStopSec=120\n")
+    pair.configure("primitive slow systemd:slow\nlocation home slow 10: n2")
+    pair.hosts[0].sh("crm resource move slow n1")
+    eventually(lambda: pair.locations("slow") == ["n1"], "the move", seconds=180)
+    assert pair.fenced() == []
+
+
+def test_commands_describe_and_check_units(pair):
+    n1, n2 = pair.hosts
+    n1.add_unit("tunnel@.service", "[Unit]\nDescription=Tunnel to %i\n" + SLEEPER)
+    n1.add_unit("nightly.timer", "[Timer]\nOnCalendar=daily\n")
+    n1.sh("mkdir -p /usr/local/lib/systemd/system; cp /etc/systemd/system/tunnel@.service /usr/local/lib/systemd/system/own.service")
+    assert {"tunnel@", "nightly.timer", "own"} <= set(n1.run("crm", "ra", "list", "systemd").stdout.split())
+    # Other users than root reach systemd through the D-Bus daemon.
+    for user in (None, "nobody"):
+        assert "Tunnel to office" in n1.run("crm", "ra", "info", "systemd:tunnel@office", user=user).stdout
+    n1.sh("for unit in systemd:own.service service:own systemd:nightly.timer systemd:dbus.socket; do crm_resource --show-metadata $unit; done")
+    n1.sh("! crm ra info systemd:absent")
+    force = "crm_resource --class systemd --agent own --force-"
+    n1.sh(f"{force}start; systemctl is-active own; {force}check; {force}stop")
+    n1.sh(f"{force}check", status=7)
+
+    said = " ".join(n1.sh("crm configure primitive own systemd:own op stop timeout=20s 2>&1").split())
+    assert "own has no monitor" in said and "stop timeout of 20s is shorter than the 90s" in said
+    assert 'Did you mean "own"' in " ".join(n1.sh("crm configure primitive typo systemd:owm 2>&1").split())
+    eventually(lambda: "own cannot run on n2" in warnings(n1), "a warning about the other node")
+    assert "own has no monitor" in warnings(n2)

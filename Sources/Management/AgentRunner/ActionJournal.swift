@@ -44,16 +44,29 @@ package struct ActionJournal: Sendable {
     ) -> Result<SpawnedProcess, SpawnFailure> {
         guard let action = invocation.resourceAction else { return spawn(invocation) }
         var marked = invocation
-        let mark = String(UInt64.random(in: .min ... .max), radix: 16)
+        let mark = Self.newMark()
         marked.environment.append(.init(Self.variable, mark))
-        let file = try? File(path(of: action), flags: O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
-        let deadline = (Instant.now() + invocation.timeout).nanoseconds
-        try? file?.write(Array("\(boot)\n\(action.operation)\n\(mark)\n\(deadline)\n".utf8))
+        let file = createEntry(action, mark: mark, timeout: invocation.timeout)
         let result = spawn(marked)
         if case .success(let child) = result, let status = ProcessStatus(child.process) {
             try? file?.write(Array("\(status.id)\n\(status.startTime)\n".utf8))
         }
         return result
+    }
+
+    /// Notes an action that systemd carries out, and that therefore has no process.
+    func began(_ invocation: AgentInvocation) {
+        guard let action = invocation.resourceAction else { return }
+        _ = createEntry(action, mark: Self.newMark(), timeout: invocation.timeout)
+    }
+
+    private static func newMark() -> String { String(UInt64.random(in: .min ... .max), radix: 16) }
+
+    private func createEntry(_ action: AgentInvocation.ResourceAction, mark: String, timeout: Duration) -> File? {
+        let file = try? File(path(of: action), flags: O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
+        let deadline = (Instant.now() + timeout).nanoseconds
+        try? file?.write(Array("\(boot)\n\(action.operation)\n\(mark)\n\(deadline)\n".utf8))
+        return file
     }
 
     func finished(_ invocation: AgentInvocation) {

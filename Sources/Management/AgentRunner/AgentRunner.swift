@@ -1,8 +1,9 @@
 package import Agents
 internal import CLinux
 package import EventLoop
+internal import SystemdUnits
 
-/// Runs agents as child processes and monitors them on an event loop.
+/// Runs agents as child processes and monitors them on an event loop. Operations on systemd units need no process.
 ///
 /// The completion handler is called exactly once for each agent run, and never before `run` has returned. Use a runner
 /// only on the thread of its event loop.
@@ -12,6 +13,7 @@ package final class AgentRunner<Key: Hashable> {
     private let spawner: Spawner?
     private let journal: ActionJournal?
     private var processes: [Key: AgentProcess] = [:]
+    private let units: UnitRunner<Key>
 
     /// Creates a runner that monitors its agents on `loop`.
     ///
@@ -25,13 +27,14 @@ package final class AgentRunner<Key: Hashable> {
         completion: @escaping (Key, AgentOutcome) -> Void
     ) {
         spawner = startsInBackground ? Spawner(loop: loop) : nil
+        units = UnitRunner(loop: loop)
         self.loop = loop
         self.journal = journal
         self.completion = completion
     }
 
     /// The number of runs that have not completed yet.
-    package var runningCount: Int { processes.count }
+    package var runningCount: Int { processes.count + units.runningCount }
 
     /// The process IDs of the runs that have not completed yet. No other code may reap these children.
     package var processIDs: [Int32] { processes.values.compactMap(\.processID) }
@@ -39,6 +42,13 @@ package final class AgentRunner<Key: Hashable> {
     /// Starts a run. `key` must not belong to a run that is still in progress.
     package func run(_ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil) {
         precondition(processes[key] == nil, "a run with this key is still in progress")
+        if let operation = invocation.unitOperation {
+            journal?.began(invocation)
+            return units.run(key, operation, timeout: invocation.timeout) { [weak self] outcome in
+                self?.journal?.finished(invocation)
+                self?.completion(key, outcome)
+            }
+        }
         let process = AgentProcess(SpawnJob(invocation, prepare: prepare, journal: journal), loop: loop) {
             [weak self] outcome in
             self?.journal?.finished(invocation)
@@ -50,12 +60,16 @@ package final class AgentRunner<Key: Hashable> {
 
     /// Aborts a run: sends SIGTERM to its process group, and SIGKILL after the grace period. The outcome is still
     /// delivered.
-    package func terminate(_ key: Key) { processes[key]?.terminate(as: .terminated) }
+    package func terminate(_ key: Key) {
+        processes[key]?.terminate(as: .terminated)
+        units.terminate(key)
+    }
 
     /// Kills every process group at once, without delivering outcomes. Used when the daemon exits.
     package func killAll() {
         for process in processes.values { process.abandon() }
         processes.removeAll()
+        units.abandonAll()
     }
 
     private func finish(_ key: Key, _ outcome: AgentOutcome) {

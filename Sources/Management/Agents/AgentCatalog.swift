@@ -61,7 +61,8 @@ package struct AgentCatalog: Sendable, Equatable {
 
     /// Returns the sorted agent types of a standard, optionally for one provider only.
     package func types(of standard: AgentStandard, provider: String? = nil) -> [String] {
-        agents.filter { $0.standard == standard && (provider == nil || $0.provider == provider) }.map(\.type)
+        if standard == .service { return Set(types(of: .systemd) + types(of: .lsb)).sorted() }
+        return agents.filter { $0.standard == standard && (provider == nil || $0.provider == provider) }.map(\.type)
     }
 
     /// Returns the OCF agents of a type from all providers, to resolve a bare name such as `IPaddr2`.

@@ -5,7 +5,6 @@ package struct AgentDirectories: Sendable, Equatable {
     /// The directories that contain fence agents.
     package var fenceDirectories: [String]
     package var initScriptDirectory: String
-    package var systemctlPaths: [String]
     /// The resource class (`systemd` or `lsb`) that the `service` class stands for on this host.
     package var serviceStandard: AgentStandard
     /// The value of `OCF_ROOT` for agents.
@@ -24,7 +23,6 @@ package struct AgentDirectories: Sendable, Equatable {
         ocfDirectories = (ownDirectory.map { [$0] } ?? []) + [ocfRoot + "/resource.d"]
         self.fenceDirectories = (ownDirectory.map { [$0 + "/fence"] } ?? []) + fenceDirectories
         initScriptDirectory = "/etc/init.d"
-        systemctlPaths = ["/usr/bin/systemctl", "/bin/systemctl"]
         self.serviceStandard = serviceStandard
     }
 }

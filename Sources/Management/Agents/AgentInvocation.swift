@@ -60,6 +60,8 @@ package struct AgentInvocation: Sendable, Equatable {
     package var runsWithoutSecrets = false
     /// The action that this run performs, if it must not be forgotten when the daemon dies in the middle of it.
     package var resourceAction: ResourceAction?
+    /// What to ask of systemd instead of running a program. Only `timeout` and `resourceAction` apply to it.
+    package var unitOperation: UnitOperation?
 
     package init(
         executables: [String], arguments: [String] = [], environment: [Variable] = [], standardInput: [UInt8] = [],

@@ -17,7 +17,9 @@ struct InterruptedResources: Sendable {
     }
 
     /// Returns the result to report for an operation, given what its agent said.
-    mutating func review(_ verdict: OutcomeTranslation, of request: OperationRequest) -> OutcomeTranslation {
+    mutating func review(_ verdict: OutcomeTranslation, of request: OperationRequest, isUnit: Bool)
+        -> OutcomeTranslation
+    {
         guard !unstopped.isEmpty, let interrupted = unstopped[request.resource] else { return verdict }
         let reason = "lockstepd ended during the \(interrupted.action.operation) action"
         let isFirst = unprobed.remove(request.resource) != nil
@@ -28,7 +30,7 @@ struct InterruptedResources: Sendable {
             unstopped[request.resource] = nil
             // Stopping a systemd unit cancels its start job, but other helpers make no such promise.
             let mayContinue =
-                interrupted.isRecent && request.agent.standard != .systemd
+                interrupted.isRecent && !isUnit
                 && !["stop", "demote"].contains(interrupted.action.operation)
             return mayContinue && canBeFenced
                 ? .init(.done, .genericError, "\(reason), which may still continue") : verdict

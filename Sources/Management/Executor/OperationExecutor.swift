@@ -210,7 +210,7 @@ package struct OperationExecutor: Sendable {
                 let standard = OperationInvocation(settings: settings).resolved(operation.request.agent.standard)
                 let verdict = interrupted.review(
                     known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard),
-                    of: operation.request)
+                    of: operation.request, isUnit: standard == .systemd)
                 effects = conclude(
                     &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
                     lastRun: times.wallTime, moment)
@@ -306,6 +306,11 @@ extension OperationExecutor {
 
     /// Returns an agent's metadata, which is available only after one of its operations has run on this node.
     package func metadata(of agent: AgentReference) -> AgentMetadata? { metadata[agent] }
+
+    /// Returns the full name of an agent's systemd unit, or `nil` if the agent is not a unit on this node.
+    package func unit(of agent: AgentReference) -> String? {
+        agent.isWellFormed ? OperationInvocation(settings: settings).unit(of: agent) : nil
+    }
 
     /// Returns what to watch for a resource, or `nil` if it has no monitor that an event could trigger, or does not run
     /// on this node's operating system.

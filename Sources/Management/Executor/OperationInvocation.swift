@@ -30,7 +30,7 @@ struct OperationInvocation {
     }
 
     /// Returns the full name of an agent's systemd unit, or `nil` if the agent is not a unit.
-    func unit(of agent: AgentReference) -> String? { resolved(agent.standard) == .systemd ? unitName(agent.type) : nil }
+    func unit(of agent: AgentReference) -> String? { resolved(agent.standard) == .systemd ? agent.unitName : nil }
 
     /// Returns the invocation that prints an OCF agent's metadata, or `nil` for other classes and for invalid agent
     /// names.
@@ -90,32 +90,22 @@ struct OperationInvocation {
     }
 
     private func systemd(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {
-        let unit = unitName(request.agent.type)
-        let programs = settings.directories.systemctlPaths
-        let call: (executables: [String], arguments: [String])
+        let kind: UnitOperation.Kind
         switch request.operation {
-        case "start": call = (["/bin/sh"], ["-c", ClusterControlledUnit.start, unit] + programs)
-        case "stop": call = (["/bin/sh"], ["-c", ClusterControlledUnit.stop, unit] + programs)
-        case "monitor": call = (programs, ["--no-pager", "is-active", unit])
+        case "start": kind = .start
+        case "stop": kind = .stop
+        case "monitor": kind = request.interval > .zero ? .monitor : request.stopsUnit ? .stoppingProbe : .probe
         default: return .failure(unknown(request))
         }
-        return .success(
-            AgentInvocation(
-                executables: call.executables, arguments: call.arguments,
-                environment: AgentEnvironment(settings: settings).all, timeout: request.timeout))
+        var invocation = AgentInvocation(executables: [], timeout: request.timeout)
+        invocation.unitOperation = UnitOperation(
+            kind, unit: request.agent.unitName, usesUnitTimeout: request.usesUnitTimeout)
+        return .success(invocation)
     }
 
     private func unknown(_ request: OperationRequest) -> Refusal {
         Refusal(
             .notSupported, .unimplemented,
             "\(request.agent.standard.rawValue) resources do not support the \(request.operation) action")
-    }
-
-    /// Returns the full unit name, adding `.service` if the name has no unit type suffix.
-    private func unitName(_ type: String) -> String {
-        let kinds = [
-            ".service", ".socket", ".mount", ".automount", ".timer", ".path", ".target", ".device", ".swap", ".slice",
-        ]
-        return kinds.contains { type.hasSuffix($0) } ? type : type + ".service"
     }
 }

@@ -16,6 +16,8 @@ package struct OperationRequest: Sendable, Equatable {
     /// When the resource was locked to this node by `shutdown-lock`, in seconds since the epoch, or `nil` if it is not
     /// locked.
     package var shutdownLock: Int64?
+    /// Whether a probe of a systemd unit stops the unit first. The node that runs the probe sets this.
+    package var stopsUnit = false
 
     package init(
         resource: String, agent: AgentReference, operation: String, attributes: [XMLElement.Attribute],
@@ -26,6 +28,18 @@ package struct OperationRequest: Sendable, Equatable {
         self.operation = operation
         self.attributes = attributes
         self.transitionKey = transitionKey
+    }
+
+    /// Creates a probe of a systemd resource, with the parameters of an earlier request. It is not recorded as pending.
+    package init(unitProbeLike other: OperationRequest, transitionKey: String) {
+        let meta: [XMLElement.Attribute] = [
+            .init("CRM_meta_timeout", String(UnitOperation.defaultTimeout.milliseconds)),
+            .init(Self.unitTimeoutFlag, "true"), .init("CRM_meta_record_pending", "false"),
+        ]
+        self.init(
+            resource: other.resource, agent: other.agent, operation: "monitor",
+            attributes: other.attributes.filter { !$0.name.hasPrefix("CRM_meta_") } + meta, transitionKey: transitionKey
+        )
     }
 
     /// The value of a parameter or `CRM_meta_*` attribute, or `nil` if it is not set.
@@ -48,6 +62,15 @@ package struct OperationRequest: Sendable, Equatable {
         guard let value = duration("CRM_meta_timeout"), value > .zero else { return .seconds(20) }
         return value
     }
+
+    private static let unitTimeoutFlag =
+        "CRM_meta_" + String(UnitOperation.unitTimeoutFlag.map { $0 == "-" ? "_" : $0 })
+
+    /// Whether a systemd unit's own timeouts extend `timeout`, because the CIB sets none.
+    var usesUnitTimeout: Bool { self[Self.unitTimeoutFlag] == "true" }
+
+    /// How long the operation may run on its node. It exceeds `timeout` if the unit's own timeouts apply.
+    package var longestTimeout: Duration { usesUnitTimeout ? max(timeout, UnitOperation.longestTimeout) : timeout }
 
     /// The delay before the first run.
     package var startDelay: Duration { duration("CRM_meta_start_delay") ?? .zero }

@@ -19,15 +19,14 @@ struct OutcomeTranslation {
     /// - Parameter standard: The agent's resource class, with `service` already resolved to `lsb` or `systemd`.
     init(_ outcome: AgentOutcome, of request: OperationRequest, standard: AgentStandard) {
         switch outcome.ending {
-        case .exited(ClusterControlledUnit.noSuchUnit) where standard == .systemd && request.operation == "stop":
-            // There is nothing to stop, and a failed stop would get the node fenced.
-            self.init(.done, .ok)
         case .exited(let status):
             self.init(
-                .done, Self.code(ofExit: status, output: outcome.output, request.operation, standard),
+                .done, Self.code(ofExit: status, request.operation, standard),
                 Self.words(in: outcome, of: request, standard))
         case .signaled(let signal):
             self.init(.error, .genericError, "the agent was killed by signal \(signal)")
+        case .timedOut where standard == .systemd && !outcome.errorOutput.isEmpty:
+            self.init(.timedOut, .genericError, outcome.errorOutput)
         case .timedOut:
             self.init(.timedOut, .genericError, "did not complete within \(Self.words(for: request.timeout))")
         case .terminated:
@@ -45,12 +44,10 @@ struct OutcomeTranslation {
 
     /// Translates an exit status into an OCF exit code.
     ///
-    /// - Source: LSB 5.0, "Init Script Actions" (`status` has its own codes); systemctl(1), "EXIT STATUS".
-    private static func code(
-        ofExit status: Int32, output: String, _ operation: String, _ standard: AgentStandard
-    ) -> ResultCode {
+    /// - Source: LSB 5.0, "Init Script Actions" (`status` has its own codes).
+    private static func code(ofExit status: Int32, _ operation: String, _ standard: AgentStandard) -> ResultCode {
         switch standard {
-        case .ocf, .stonith, .service: ResultCode(rawValue: status)
+        case .ocf, .stonith, .service, .systemd: ResultCode(rawValue: status)
         case .lsb where operation == "monitor":
             switch status {
             case 0: .ok
@@ -58,16 +55,6 @@ struct OutcomeTranslation {
             default: .genericError
             }
         case .lsb: (0...7).contains(status) ? ResultCode(rawValue: status) : .genericError
-        case .systemd where operation == "monitor":
-            // Units that are still starting or stopping count as running.
-            ["active", "activating", "reloading", "deactivating"].contains(firstWord(output)) ? .ok : .notRunning
-        case .systemd:
-            switch status {
-            case 0: .ok
-            case 4: .insufficientPrivileges
-            case ClusterControlledUnit.noSuchUnit: .notInstalled
-            default: .genericError
-            }
         }
     }
 
@@ -83,10 +70,6 @@ struct OutcomeTranslation {
         case .ocf, .stonith: return outcome.lastErrorLine ?? ""
         case .lsb, .service: return ""
         }
-    }
-
-    private static func firstWord(_ text: String) -> String {
-        text.split(whereSeparator: \.isWhitespace).first.map(String.init) ?? ""
     }
 
     private static func words(for duration: Duration) -> String {

@@ -2,6 +2,7 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Scheduler
 import TransitionGraph
 import XMLTree
 
@@ -34,6 +35,7 @@ extension ResourceManagerNode {
             quorum.annotate(&snapshot, options: configuration.options)
             HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
+            if operations.units.areConfigured { UnitTimeouts.request(in: &snapshot) }
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
         case .execute(let order): perform(transitions.sendAction(order, from: settings.node))

@@ -105,6 +105,7 @@ extension ResourceManagerNode {
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
         case .clock(let time): health.setClock(time, of: sender.node, at: now)
         case .defects(let defects): health.setDefects(defects, of: sender.node)
+        case .unitProblems(let problems): health.setUnitProblems(problems, of: sender.node)
         case .enabledAtBoot(let isEnabled): health.setEnabledAtBoot(isEnabled, on: sender.node)
         case .paused(let pause): detection.record(pause, at: now)
         case .witnessProblem(let problem): detection.setWitnessProblem(problem, of: sender.node)

@@ -32,6 +32,7 @@ extension ResourceManagerNode {
         status.diskFailures = diskFailures
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.defects = health.defects(in: cluster)
+        for (node, problems) in health.unitProblems { status.unitProblems[cluster.name(of: node)] = problems }
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
         status.witness = quorum.view?.witness.map {
@@ -55,6 +56,9 @@ extension ResourceManagerNode {
         status.fencing.removeAll { access[$0.target] == .none }
         status.disabledAtBoot.removeAll { access[$0] == .none }
         status.defects = status.defects.filter { access[$0.key] != .none }
+        status.unitProblems = status.unitProblems.filter { access[$0.key] != .none }.mapValues { problems in
+            problems.filter { !access.hiddenResources.contains($0.resource) }
+        }
         status.pauses.removeAll { access[$0.node] == .none }
         status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
         for (node, _) in status.witness?.problems ?? [:] where access[node] == .none {

@@ -141,6 +141,9 @@ package struct ResourceManagerNode: Sendable {
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
         case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
+        case .unitsRead(let conditions):
+            perform(operations.units.conditionsRead(conditions, in: cluster))
+            perform(health.unitProblemsRead(operations.units.problems(conditions), in: cluster))
         case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
         case .applicationsConnected: fencing.applicationsConnected()
         case .shutdownRequested: beginShutdown()

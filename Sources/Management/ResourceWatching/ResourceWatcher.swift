@@ -26,10 +26,15 @@ package final class ResourceWatcher {
     private lazy var processes = ProcessWatcher(loop: loop, warn: warn) { [unowned self] in
         report($0, $1, isMajor: $2)
     }
-    private lazy var units = UnitWatcher(loop: loop, warn: warn) { [unowned self] in report($0, $1) }
+    private lazy var units = UnitWatcher(
+        loop: loop, report: { [unowned self] in report($0.resource, $0.reason, activity: $0.activity) },
+        reportConditions: { [unowned self] in reportUnits($0) })
     private lazy var tables = [KernelTable.network, .mounts].map { table in
         KernelTableWatcher(table, loop: loop, warn: warn) { [unowned self] in report($0, $1) }
     }
+
+    /// Receives the conditions of the units from `configureUnit`, by name.
+    package var reportUnits: ([String: UnitCondition]) -> Void = { _ in }
 
     /// Creates a watcher with no resources.
     ///
@@ -62,16 +67,19 @@ package final class ResourceWatcher {
         for table in tables { table.unwatch(resource) }
     }
 
-    private func report(_ resource: String, _ reason: String, isMajor: Bool = true) {
+    /// Sets the drop-in of a systemd unit, and reports the unit's condition from then on. `nil` ends both.
+    package func configureUnit(_ unit: String, _ control: UnitControl?) { units.configure(unit, control) }
+
+    private func report(_ resource: String, _ reason: String, isMajor: Bool = true, activity: OutsideActivity? = nil) {
         guard var throttle = throttles[resource], throttle.delayed == nil else { return }
         let (now, bucket) = (Instant.now(), isMajor ? \Throttle.major : \.minor)
         if throttle[keyPath: bucket].availableAt <= now {
             throttle[keyPath: bucket].take(at: now)
-            trigger(ResourceEvent(resource, reason: reason))
+            trigger(ResourceEvent(resource, reason: reason, activity: activity))
         } else if isMajor {
             throttle.delayed = loop.schedule(at: throttle.major.availableAt) { [unowned self] in
                 throttles[resource]?.delayed = nil
-                report(resource, reason)
+                report(resource, reason, activity: activity)
             }
         }
         throttles[resource] = throttle

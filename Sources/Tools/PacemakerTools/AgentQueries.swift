@@ -89,24 +89,5 @@ func metadata(ofAgent name: String, _ session: Session) throws(CommandFailure) -
     if let text = session.agents.metadataText(of: agent), !trimmed(text).isEmpty {
         return trimmed(standard == .stonith ? fencingMetadata(text) : text)
     }
-    let services: [AgentStandard] = standard == .service ? [.systemd, .lsb] : [standard]
-    let isService = standard != .ocf && standard != .stonith
-    guard isService,
-        services.contains(where: { session.agents.catalog.types(of: $0).contains(agent.type) })
-    else { throw .noSuchObject("Metadata query for \(name) failed: No such device or address") }
-    return """
-        <?xml version="1.0"?>
-        <resource-agent name="\(agent.type)" version="0.1">
-          <version>1.1</version>
-          <longdesc lang="en">The system service \(agent.type)</longdesc>
-          <shortdesc lang="en">\(agent.type)</shortdesc>
-          <parameters/>
-          <actions>
-            <action name="start" timeout="100s"/>
-            <action name="stop" timeout="100s"/>
-            <action name="monitor" timeout="100s" interval="60s"/>
-            <action name="meta-data" timeout="5s"/>
-          </actions>
-        </resource-agent>
-        """
+    throw .noSuchObject("Metadata query for \(name) failed: No such device or address")
 }

@@ -62,9 +62,9 @@ private struct ForcedOperation {
             variables.append(("OCF_TRACE_RA", "1"))
             variables.append(("OCF_TRACE_FILE", "/dev/stderr"))
         }
-        guard agent.standard == .ocf else {
+        guard [.ocf, .systemd].contains(agent.standard) || agent.standard == .service && isUnderSystemd else {
             throw CommandFailure(
-                .unimplemented, "only OCF agents can be run directly, and \(agent) is not one")
+                .unimplemented, "only OCF agents and systemd units can be run directly, and \(agent) is neither")
         }
         guard let answer = session.agents.operate(agent, action, variables: variables) else {
             if resource == nil { throw CommandFailure.usage("\(agent) is not a known resource") }

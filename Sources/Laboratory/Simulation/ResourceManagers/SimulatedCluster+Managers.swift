@@ -144,6 +144,7 @@ extension SimulatedCluster {
             if nodes[node].manager?.openRuns.remove(run) != nil {
                 scheduleForManager(node, .input(.agentFinished(run, AgentOutcome(.terminated))))
             }
+        case .configureUnit: break  // No simulated resource is a systemd unit.
         case .watchResource, .unwatchResource: break  // `breakResource` reports events for all resources.
         case .computeSchedule(let id, let snapshot, let time):
             nodes[node].manager?.wantedSchedule = id
@@ -234,7 +235,7 @@ extension SimulatedCluster {
             trace(node, "manager's quorum is \(view.isQuorate) in \(view.members)")
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
-            .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead,
+            .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead, .unitsRead,
             .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let event): trace(node, "\(event.resource): \(event.reason)")

@@ -102,7 +102,7 @@ struct ActionDispatcher: Sendable {
             return reject(action, of: &run, because: "its node or agent class is unknown", into: &effects)
         }
         effects.append(.execute(order))
-        let deadline = order.request.timeout + order.request.startDelay + context.options.clusterDelay
+        let deadline = order.request.longestTimeout + order.request.startDelay + context.options.clusterDelay
         effects.append(.arm(.action(key: order.request.transitionKey), after: deadline))
     }
 

@@ -26,7 +26,7 @@ struct InFlightActions: Sendable {
         var place: OperationTarget { OperationTarget(member: node, remote: remote) }
         var transitionKey: String { request.transitionKey }
         var resource: String { request.resource }
-        var timeout: Duration { request.timeout }
+        var timeout: Duration { request.longestTimeout }
         var recurs: Bool { request.interval > .zero }
         /// Whether the action is a probe (a one-time monitor).
         var isProbe: Bool { key.operation == "monitor" && !recurs }

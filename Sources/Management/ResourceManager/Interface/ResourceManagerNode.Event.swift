@@ -48,6 +48,8 @@ extension ResourceManagerNode {
         case loadMeasured(Double)
         /// Whether systemd starts the daemon at boot. It is reported every few seconds, and never without systemd.
         case bootSettingRead(isEnabled: Bool)
+        /// The conditions of the units from `.configureUnit`, by name. It is repeated every few seconds.
+        case unitsRead([String: UnitCondition])
         /// The crashes and invariant violations of this node so far. It is repeated every few seconds.
         case defectsRead(NodeDefects)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then
@@ -79,6 +81,9 @@ extension ResourceManagerNode {
         /// Starts watching a resource that runs on this node. Events arrive as `.resourceChanged`.
         case watchResource(ResourceWatch)
         case unwatchResource(String)
+        /// Sets the drop-in of a configured systemd unit, whose condition then arrives in `.unitsRead`. `nil` means
+        /// that the unit is no longer configured.
+        case configureUnit(String, UnitControl?)
         /// Performs a socket operation, such as opening the connection, for a Pacemaker Remote node. Changes in the
         /// socket's state arrive as `.remoteConnectionChanged` events.
         case remoteConnection(RemoteSocketRequest)

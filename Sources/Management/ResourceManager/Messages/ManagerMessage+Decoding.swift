@@ -65,6 +65,12 @@ extension ManagerMessage {
                 NodeDefects(
                     invariantViolations: Int(count), daemonCrashTime: daemon > 0 ? daemon : nil,
                     schedulerCrashTime: scheduler > 0 ? scheduler : nil))
+        case .unitProblems:
+            return .unitProblems(
+                try reader.readList { (reader) throws(DecodingFailure) in
+                    UnitProblem(
+                        resource: try reader.readText(), unit: try reader.readText(), kind: try reader.readText())
+                })
         case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)

@@ -58,6 +58,11 @@ extension ManagerMessage {
             writer.write(Kind.defects.rawValue)
             writer.write(UInt32(clamping: defects.invariantViolations))
             for time in [defects.daemonCrashTime, defects.schedulerCrashTime] { writer.write(time ?? 0) }
+        case .unitProblems(let problems):
+            writer.write(Kind.unitProblems.rawValue)
+            writer.writeList(problems) { writer, problem in
+                for text in [problem.resource, problem.unit, problem.kind] { writer.write(text) }
+            }
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -119,7 +124,7 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
-        case paused, witnessProblem, enabledAtBoot, departing, defects
+        case paused, witnessProblem, enabledAtBoot, departing, defects, unitProblems
     }
 }
 

@@ -36,6 +36,8 @@ enum ManagerMessage: Sendable, Equatable {
     case enabledAtBoot(Bool)
     /// The sender's crashes and invariant violations. Each new view assumes none. Since protocol version 4.
     case defects(NodeDefects)
+    /// The problems of the sender's systemd units. Each new view assumes none. Since protocol version 4.
+    case unitProblems([UnitProblem])
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
     /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is

@@ -11,6 +11,7 @@ struct OperationRunner: Sendable {
     private var executor: OperationExecutor
     private var history = LocalHistory()
     private var watched = WatchedResources()
+    private(set) var units = UnitResources()
 
     init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
 
@@ -20,6 +21,9 @@ struct OperationRunner: Sendable {
         _ event: OperationExecutor.Event, canBeFenced: Bool, at now: Instant, wallTime: WallTime
     ) -> [OperationExecutor.Effect] {
         executor.setCanBeFenced(canBeFenced)
+        if case .executionRequested(let request) = event {
+            units.operationRequested(request, unit: executor.unit(of: request.agent))
+        }
         return executor.receive(event, at: now, wallTime: wallTime)
     }
 
@@ -36,7 +40,7 @@ struct OperationRunner: Sendable {
     }
 
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
-        watched.configurationChanged(in: cluster)
+        watched.configurationChanged(in: cluster) + units.configurationChanged(in: cluster)
     }
 
     /// Converts a request from an operation executor into agent runs, CIB changes and result messages.
@@ -66,6 +70,8 @@ struct OperationRunner: Sendable {
         case .cancel(let timer): return [.emit(.cancel(.executor(timer, remote: remote)))]
         case .began(let result): return record(result, at: place, in: cluster)
         case .finished(let result):
+            let (unitEffects, isReported) = remote == nil ? units.operationFinished(result, in: cluster) : ([], true)
+            guard isReported else { return unitEffects }
             if remote == nil { watched.operationFinished(result, at: cluster.now) }
             var report = ActionReport(result, at: place)
             // Recording the fail count with the result saves recovery a trip around the ring. A DC that only knows
@@ -74,6 +80,7 @@ struct OperationRunner: Sendable {
             let failCount =
                 report.isCounted ? FailCountUpdates.changes(for: report, inFlight: inFlight, in: cluster) : []
             return record(result, with: failCount, at: place, in: cluster) + send(report, of: result, in: cluster)
+                + unitEffects
         case .abandoned(let request):
             // Without a report, the DC would wait and then treat the action as failed.
             if cluster.phase == .departing { return [] }

@@ -63,6 +63,7 @@ extension SchedulerContext {
         {
             meta["timeout"] = timeout
         }
+        state.options.unitTimeouts.apply(to: &meta, standard: context.agent?.standard, isRecurring: interval > 0)
         let timeout = TextValue.milliseconds(meta["timeout"]).flatMap { $0 > 0 ? $0 : nil } ?? 20_000
         meta["timeout"] = String(min(timeout, Int64(Int32.max)))
         validateOnFail(resource, name, definition, &meta)

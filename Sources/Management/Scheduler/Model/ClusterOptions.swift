@@ -20,6 +20,7 @@ struct HealthScores: Sendable {
 struct ClusterOptions: Sendable {
     var isQuorate = false
     var delayedStarts = DelayedStarts([])
+    var unitTimeouts = UnitTimeouts()
     var quorumPolicy = QuorumPolicy.stop
     var isSymmetric = true
     var isFencingEnabled = true

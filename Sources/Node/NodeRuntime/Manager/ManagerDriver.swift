@@ -26,6 +26,7 @@ final class ManagerDriver {
         case resourceChanged(ResourceEvent)
         case bootSettingRead(isEnabled: Bool)
         case defectsRead(NodeDefects)
+        case unitsRead([String: UnitCondition])
         case secretsRead([Secret])
         case remoteConnection(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
@@ -133,6 +134,7 @@ final class ManagerDriver {
             process(.agentFinished(run, outcome))
         case .resourceChanged(let event): process(.resourceChanged(event))
         case .bootSettingRead(let isEnabled): process(.bootSettingRead(isEnabled: isEnabled))
+        case .unitsRead(let conditions): process(.unitsRead(conditions))
         case .defectsRead(let defects): process(.defectsRead(defects))
         case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteConnection(let change): process(.remoteConnectionChanged(change))
@@ -235,6 +237,7 @@ final class ManagerDriver {
             callbacks.agents.post(.run(run, invocation))
         case .terminateAgent(let run): callbacks.agents.post(.terminate(run))
         case .watchResource(let watch): callbacks.watcher.post(.watch(watch))
+        case .configureUnit(let unit, let control): callbacks.watcher.post(.configureUnit(unit, control))
         case .unwatchResource(let resource): callbacks.watcher.post(.unwatch(resource))
         case .remoteConnection(let request): callbacks.remoteConnection(request)
         case .remoteClientMessage(let message, let remote):

@@ -12,6 +12,7 @@ struct WatcherThread {
     enum Message: Sendable {
         case watch(ResourceWatch)
         case unwatch(String)
+        case configureUnit(String, UnitControl?)
     }
 
     let mailbox: Mailbox<Message>
@@ -23,9 +24,11 @@ struct WatcherThread {
         mailbox = worker.mailbox
         let watcher = ResourceWatcher(
             loop: worker.loop, warn: { log.warning($0) }, trigger: { manager.post(.resourceChanged($0)) })
+        watcher.reportUnits = { manager.post(.unitsRead($0)) }
         worker.setReceiver { message in
             switch message {
             case .watch(let watch): watcher.watch(watch)
+            case .configureUnit(let unit, let control): watcher.configureUnit(unit, control)
             case .unwatch(let resource): watcher.unwatch(resource)
             }
         }

@@ -42,6 +42,7 @@ package struct StatusWarnings {
         if let pause = pauseWarning(activity) { lines.append(pause) }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let boot = bootWarning(activity) { lines.append(boot) }
+        lines += unitWarnings(present, activity, programName: programName)
         lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {

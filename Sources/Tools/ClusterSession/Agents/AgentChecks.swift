@@ -81,6 +81,11 @@ extension Session {
             let before = draft.base.configuration.child("resources")?.firstDescendant(id: id)
             guard before != element else { return }
             let template = element["template"].flatMap(draft.resource)
+            if element.name == "primitive", let agent = AgentReference(of: template ?? element) {
+                for warning in unitWarnings(of: element, template: template, agent, in: draft) {
+                    once(warning, console.warning)
+                }
+            }
             // systemd units and init scripts have no parameters to check.
             guard let agent = AgentReference(of: template ?? element),
                 agent.standard == .ocf || agent.standard == .stonith

@@ -1,4 +1,5 @@
 package import Agents
+package import SystemdUnits
 
 /// Looks up and runs agents: the installed ones, or a fixed list in tests.
 package protocol AgentSource: AnyObject {
@@ -8,6 +9,8 @@ package protocol AgentSource: AnyObject {
     func metadata(of agent: AgentReference) -> AgentMetadata?
     /// Returns the agent's metadata as raw XML.
     func metadataText(of agent: AgentReference) -> String?
+    /// Returns what systemd says about an agent's unit, or `nil` if the agent is not a unit or systemd cannot be asked.
+    func unit(of agent: AgentReference) -> UnitState?
     /// Returns whether the agent supports `trace_ra`, or `nil` if it is not installed.
     func writesTraces(_ agent: AgentReference) -> Bool?
     /// Runs a read-only action of an OCF or fence agent locally: `validate-all`, or `monitor` for a fence device.
@@ -21,6 +24,10 @@ package protocol AgentSource: AnyObject {
     func operate(
         _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
     ) -> ProgramOutput?
+}
+
+extension AgentSource {
+    package func unit(of agent: AgentReference) -> UnitState? { nil }
 }
 
 /// The output and exit status of a finished program.

@@ -3,6 +3,7 @@ internal import ClusterConfiguration
 internal import CommandLineSupport
 internal import Glibc
 internal import SystemAccess
+package import SystemdUnits
 
 /// The agents installed on this node. Their metadata is obtained by running them.
 package final class InstalledAgents: AgentSource {
@@ -55,13 +56,10 @@ package final class InstalledAgents: AgentSource {
         }
         let connection = AgentCatalog.Listing(directory: "pacemaker", names: [AgentReference.remoteConnection.type])
         let fences = directories.fenceDirectories.map { AgentCatalog.Listing(directory: $0, names: programs(in: $0)) }
-        let units = ["/lib/systemd/system", "/etc/systemd/system"].flatMap(directoryEntries).filter {
-            $0.hasSuffix(".service") && !$0.hasSuffix("@.service")
-        }
         return AgentCatalog(
             providers: providers + [connection], fenceDirectories: fences, plugins: fencePlugins,
             initScripts: programs(in: directories.initScriptDirectory),
-            units: units)
+            units: LocalUnits.files)
     }
 
     /// The cluster-glue fence plugins: external programs, and libraries loaded by the `stonith` program.
@@ -86,7 +84,24 @@ package final class InstalledAgents: AgentSource {
         }
     }
 
+    /// Returns the class that runs an agent on this host. As in the daemon, `service` is `systemd` if that is running.
+    private func resolved(_ standard: AgentStandard) -> AgentStandard {
+        standard != .service ? standard : isUnderSystemd ? .systemd : .lsb
+    }
+
+    package func unit(of agent: AgentReference) -> UnitState? {
+        resolved(agent.standard) == .systemd && agent.isWellFormed ? LocalUnits.state(of: agent.unitName) : nil
+    }
+
     package func metadataText(of agent: AgentReference) -> String? {
+        if [.systemd, .lsb, .service].contains(agent.standard) {
+            guard agent.isWellFormed else { return nil }
+            let state = unit(of: agent).flatMap { $0.exists ? $0 : nil }
+            let isUnit = agent.standard != .lsb && (state != nil || LocalUnits.hasFile(for: agent.unitName))
+            let isScript =
+                agent.standard != .systemd && access("\(directories.initScriptDirectory)/\(agent.type)", X_OK) == 0
+            return isUnit || isScript ? serviceMetadata(of: agent, isUnit: isUnit, state) : nil
+        }
         guard let path = path(of: agent) else { return agent == .remoteConnection ? remoteConnectionMetadata : nil }
         let plugin = agent.fenceProgram?.plugin.map { ["--plugin=" + $0] } ?? []
         let arguments = agent.standard == .stonith ? ["-o", "metadata"] + plugin : ["meta-data"]
@@ -119,15 +134,16 @@ package final class InstalledAgents: AgentSource {
     ) -> ProgramOutput? {
         let timeout = variables.first { $0.name == "OCF_RESKEY_CRM_meta_timeout" }.flatMap { Int64($0.value) }
         let values = variables.map { "\($0.name)=\($0.value)" }
-        // Init scripts and systemd units call the monitor action "status".
+        // Init scripts call the monitor action "status".
         let verb = operation == "monitor" ? "status" : operation
         let command: (path: String, words: [String])
-        switch agent.standard {
+        switch resolved(agent.standard) {
         case .ocf:
             guard let path = path(of: agent) else { return nil }
             command = (path, [operation])
         case .lsb where agent.isWellFormed: command = ("\(directories.initScriptDirectory)/\(agent.type)", [verb])
-        case .systemd where agent.isWellFormed: command = ("/bin/systemctl", [verb, agent.type])
+        case .systemd where agent.isWellFormed:
+            return operateUnit(agent.unitName, operation, timeout: .milliseconds(timeout ?? 20_000))
         default: return nil
         }
         return runProgram(

@@ -114,6 +114,9 @@ struct MigrationNode: ProcedureNode {
             for file in /run/systemd/system/*.d/50-\(stack.other.rawValue).conf; do
                 [ -e "$file" ] || continue
                 sed s/\(stack.other.managerUnit)/\(stack.managerUnit)/ "$file" >"${file%/*}/50-\(stack.rawValue).conf"
+                # Lockstep leaves this setting out in maintenance mode.
+                case $file in *.service.d/*) grep -q ^Restart= "$file" ||
+                    { echo '[Service]'; echo Restart=no; } >>"${file%/*}/50-\(stack.rawValue).conf" ;; esac
                 rm "$file"
             done
             lockstep-unit-names \(stack == .lockstep ? "on" : "off")

@@ -237,46 +237,19 @@ func request(
         }
     }
 
-    @Test func systemdMonitorTreatsActiveAndActivatingUnitsAsRunning() throws {
+    @Test(arguments: [AgentReference(.systemd, "nginx"), AgentReference(.service, "nginx.service")])
+    func systemdOperationsAreHandedToSystemd(agent: AgentReference) throws {
         var bench = ExecutorHarness()
-        let unit = AgentReference(.systemd, "nginx")
-        for (output, expected) in [
-            ("active\n", ResultCode.ok), ("activating\n", .ok), ("failed\n", .notRunning), ("", .notRunning),
-        ] {
-            bench.send(.executionRequested(request("monitor", agent: unit)))
+        for (operation, kind) in [("monitor", UnitOperation.Kind.probe), ("start", .start), ("stop", .stop)] {
+            bench.send(.executionRequested(request(operation, agent: agent)))
             guard case .run(let id, let call)? = bench.effects.last else { return #expect(Bool(false)) }
-            #expect(call.arguments == ["--no-pager", "is-active", "nginx.service"])
-            bench.send(.agentFinished(id, AgentOutcome(.exited(output == "active\n" ? 0 : 3), output: output)))
-            #expect(bench.results.map(\.code) == [expected])
+            #expect(call.unitOperation == UnitOperation(kind, unit: "nginx.service"))
+            #expect((call.resourceAction != nil) == (kind != .probe))
+            bench.send(.agentFinished(id, AgentOutcome(.exited(5), errorOutput: "why")))
+            #expect(bench.results.map(\.code) == [.notInstalled] && bench.results.map(\.exitReason) == ["why"])
         }
-        bench.send(.executionRequested(request("promote", agent: unit)))
+        bench.send(.executionRequested(request("promote", agent: agent)))
         #expect(bench.results.map(\.code) == [.unimplemented])
-    }
-
-    @Test(arguments: [("start", 5, ResultCode.notInstalled), ("stop", 5, .ok), ("stop", 1, .genericError)])
-    func missingSystemdUnitFailsToStartButStopsSuccessfully(operation: String, exit: Int32, code: ResultCode) {
-        var bench = ExecutorHarness()
-        bench.send(.executionRequested(request(operation, agent: AgentReference(.systemd, "ngnix"))))
-        guard case .run(let id, _)? = bench.effects.last else { return #expect(Bool(false)) }
-        bench.send(.agentFinished(id, AgentOutcome(.exited(exit))))
-        #expect(bench.results.map(\.code) == [code])
-    }
-
-    /// systemd must leave the unit alone while the machine shuts down, until the cluster has stopped it.
-    @Test func systemdUnitIsOrderedBeforeLockstepdWhileTheResourceIsStarted() throws {
-        var bench = ExecutorHarness()
-        let unit = AgentReference(.systemd, "nginx")
-        for (operation, words) in [("start", "Before=lockstepd.service"), ("stop", "rm -f")] {
-            bench.send(.executionRequested(request(operation, agent: unit)))
-            guard case .run(let id, let call)? = bench.effects.last else { return #expect(Bool(false)) }
-            #expect(call.executables == ["/bin/sh"] && call.arguments.first == "-c")
-            #expect(call.arguments.dropFirst(2).first == "nginx.service")
-            let script = call.arguments[1]
-            #expect(
-                script.contains(words) && script.contains("daemon-reload")
-                    && script.contains("start \"$0\"") == (operation == "start"))
-            bench.send(.agentFinished(id, AgentOutcome(.exited(0))))
-        }
     }
 
     @Test func fenceDeviceStopDoesNotWaitForItsRunningMonitor() throws {

@@ -27,6 +27,7 @@ enum MessageSamples {
         return [
             .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"])),
             .defects(NodeDefects(invariantViolations: 1, daemonCrashTime: 2)),
+            .unitProblems([UnitProblem(resource: "web", unit: "nginx.service", kind: "missing")]),
         ]
     }
 

@@ -1,0 +1,195 @@
+internal import APIMessages
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import Scheduler
+import XMLTree
+
+/// Follows this node's systemd resources, including those that should be stopped here.
+///
+/// It decides which drop-in each unit needs, and what to do about a unit that is active although the cluster has not
+/// started it. If the resource is healthy on another node, this node stops its own copy, because the scheduler would
+/// restart both. Otherwise it records a probe, and the scheduler decides.
+///
+/// - Source: docs/reference/systemd-resources.md.
+struct UnitResources: Sendable {
+    private struct Entry {
+        var unit: String
+        /// The last request that does not recur.
+        var request: OperationRequest
+        /// Whether `request` is still waiting for its result.
+        var isBusy = true
+        /// Whether the last result has shown the unit to be stopped, or `nil` before the first result.
+        var isStopped: Bool?
+    }
+
+    /// The transition key of the probes that no transition has asked for.
+    private static let ownKey = "0:-1:7:00000000-0000-0000-0000-000000000000"
+
+    /// By the resource's ID in the operation history.
+    private var entries: [String: Entry] = [:]
+    /// The IDs of all primitives, or none if no resource is a unit.
+    private var configured: Set<String> = []
+    private var unmanaged: Set<String> = []
+    private var controls: [String: UnitControl] = [:]
+
+    /// Whether any configured resource is of the `systemd` or `service` class.
+    var areConfigured: Bool { !configured.isEmpty }
+
+    private static func primitive(of resource: String) -> String { String(resource.prefix { $0 != ":" }) }
+
+    // MARK: - Drop-ins
+
+    mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
+        var (ids, hasUnits, mayBeUnmanaged) = (Set<String>(), false, false)
+        let configuration = cluster.configuration.plain.configuration
+        configuration.child("resources")?.forEachDescendant { element in
+            if element.name == "primitive", let id = element.id { ids.insert(id) }
+            if element["class"] == "systemd" || element["class"] == "service" { hasUnits = true }
+        }
+        (configured, unmanaged) = (hasUnits ? ids : [], [])
+        if hasUnits {
+            configuration.forEachDescendant {
+                if let name = $0["name"], name == "is-managed" || name.hasPrefix("maintenance") {
+                    mayBeUnmanaged = true
+                }
+            }
+        }
+        // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
+        if mayBeUnmanaged {
+            let status = readClusterStatus(cluster.schedulerInput)
+            let isInMaintenance = status.nodes.contains { $0.name == cluster.settings.nodeName && $0.isInMaintenance }
+            unmanaged =
+                isInMaintenance ? ids : ids.subtracting(status.instances.filter(\.isManaged).map(\.configuredID))
+        }
+        entries = entries.filter { configured.contains(Self.primitive(of: $0.key)) }
+        return updateControls()
+    }
+
+    private mutating func updateControls() -> [ComponentEffect] {
+        var wanted: [String: UnitControl] = [:]
+        for (resource, entry) in entries {
+            guard let isStopped = entry.isStopped, wanted[entry.unit] != .managed else { continue }
+            if isStopped {
+                wanted[entry.unit] = wanted[entry.unit] ?? .released
+            } else {
+                wanted[entry.unit] = unmanaged.contains(Self.primitive(of: resource)) ? .ordered : .managed
+            }
+        }
+        defer { controls = wanted }
+        return Set(wanted.keys).union(controls.keys).filter { wanted[$0] != controls[$0] }.sorted().map {
+            .emit(.configureUnit($0, wanted[$0]))
+        }
+    }
+
+    // MARK: - Operations
+
+    /// Notes a request. `unit` is `nil` if the resource is not a unit on this node.
+    mutating func operationRequested(_ request: OperationRequest, unit: String?) {
+        guard request.interval == .zero else { return }
+        guard let unit, configured.contains(Self.primitive(of: request.resource)) else {
+            entries[request.resource] = nil
+            return
+        }
+        let known = entries[request.resource].flatMap { $0.unit == unit ? $0.isStopped : nil }
+        entries[request.resource] = Entry(unit: unit, request: request, isStopped: known)
+    }
+
+    /// Notes a result, and returns whether to record it in the history and report it.
+    mutating func operationFinished(
+        _ result: OperationResult, in cluster: ClusterView
+    ) -> (effects: [ComponentEffect], isReported: Bool) {
+        var request = result.request
+        let isStopped = result.status == .done && result.code == (request.operation == "stop" ? .ok : .notRunning)
+        let isReported = request.transitionKey != Self.ownKey || result.status == .done && !isStopped
+        guard let entry = entries[request.resource] else { return ([], isReported) }
+        let isLatest = request.interval == .zero && request.transitionKey == entry.request.transitionKey
+        if isLatest, result.judgement.isProbe, result.status == .done, !isStopped, !request.stopsUnit,
+            request.transitionKey != Self.ownKey, mayRunElsewhere(request, in: cluster),
+            response(to: request.resource, isProbed: true, in: cluster) == .stop
+        {
+            request.stopsUnit = true
+            return ([.executor(.executionRequested(request))], false)
+        }
+        if isLatest { entries[request.resource]?.isBusy = false }
+        if isReported || isStopped { entries[request.resource]?.isStopped = isStopped }
+        var effects = entries[request.resource]?.isStopped == entry.isStopped ? [] : updateControls()
+        if request.stopsUnit, !result.output.isEmpty {
+            let text =
+                "stopped \(entry.unit), which was started outside the cluster while \(request.resource) runs on "
+                + "another node. To work on it by hand, first run: crm maintenance on \(request.resource)"
+            effects.append(.log(.warning, text))
+        }
+        return (effects, isReported)
+    }
+
+    // MARK: - Units that should be stopped
+
+    /// Probes the units that are active although their resource is stopped on this node.
+    func conditionsRead(_ conditions: [String: UnitCondition], in cluster: ClusterView) -> [ComponentEffect] {
+        guard cluster.isSettled, cluster.phase == .running else { return [] }
+        let strays = entries.filter { $1.isStopped == true && !$1.isBusy && conditions[$1.unit]?.isActive == true }
+        return strays.sorted { $0.key < $1.key }.compactMap { resource, entry in
+            guard let response = response(to: resource, isProbed: false, in: cluster) else { return nil }
+            var probe = OperationRequest(
+                unitProbeLike: entry.request, transitionKey: Self.ownKey)
+            probe.stopsUnit = response == .stop
+            return .executor(.executionRequested(probe))
+        }
+    }
+
+    /// Returns the problems of this node's units, sorted by resource.
+    func problems(_ conditions: [String: UnitCondition]) -> [UnitProblem] {
+        var found: [String: UnitProblem] = [:]
+        for (resource, entry) in entries {
+            guard let kind = conditions[entry.unit]?.problem else { continue }
+            let id = Self.primitive(of: resource)
+            found[id] = UnitProblem(resource: id, unit: entry.unit, kind: kind.rawValue)
+        }
+        return found.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    private enum Response { case stop, report }
+
+    /// A cheap test that spares most probes the evaluation of the whole CIB.
+    private func mayRunElsewhere(_ request: OperationRequest, in cluster: ClusterView) -> Bool {
+        request["CRM_meta_clone"] == nil
+            && cluster.members.contains { member in
+                member.node != cluster.settings.node
+                    && cluster.document.nodeState(of: member.node).map {
+                        resourcesThatMayBeActive(in: $0).contains(request.resource)
+                    } == true
+            }
+    }
+
+    /// Returns what to do about an active unit that the history does not account for, or `nil` for nothing.
+    ///
+    /// - Parameter isProbed: Whether a probe has found it, rather than an event.
+    private func response(to resource: String, isProbed: Bool, in cluster: ClusterView) -> Response? {
+        let (status, id) = (readClusterStatus(cluster.schedulerInput), Self.primitive(of: resource))
+        let own = cluster.settings.nodeName
+        let instances = status.instances.filter { $0.configuredID == id }
+        guard let instance = instances.first, case .primitive(let agent) = instance.kind,
+            instances.contains(where: \.isManaged),
+            !instances.contains(where: { $0.places.contains { $0.node == own } }),
+            status.nodes.contains(where: { $0.name == own && $0.isOnline && !$0.isInMaintenance }),
+            isProbed || instance.meta["monitor-on-event"].flatMap({ Bool(flagText: $0) }) != false
+        else { return nil }
+        // The unit may be running for another resource, or another instance of a globally unique clone.
+        let unit = entries[resource]?.unit
+        let isShared = status.instances.contains { other in
+            guard case .primitive(let name) = other.kind, ["systemd", "service"].contains(name.standard) else {
+                return false
+            }
+            return AgentReference(.systemd, name.type ?? "").unitName == unit
+                && (other.configuredID != id || other.isUnique && other.id != instance.id)
+        }
+        if isShared || AgentReference(.systemd, agent.type ?? "").unitName != unit { return nil }
+        let isHealthy =
+            instance.places.count == 1 && instance.places.allSatisfy { $0.isOnline && !$0.isUnclean }
+            && !instance.hasFailed
+        let policy = instance.meta["multiple-active"]?.lowercased() ?? "stop_unexpected"
+        return instance.id == id && isHealthy && policy == "stop_unexpected" ? .stop : .report
+    }
+}
