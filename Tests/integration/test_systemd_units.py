@@ -64,7 +64,8 @@ def test_active_unit_that_refuses_to_be_stopped_gets_its_node_fenced(pair):
 
 def test_units_that_keep_dying_move_to_the_other_node(pair):
     n1, n2 = pair.hosts
-    add_unit(pair, "early.service", '[Service]\nExecStart=/bin/sh -c "sleep 0.2; test %H = n2 && exec sleep infinity"\n')
+    for name in ("early.service", "early@.service"):
+        add_unit(pair, name, '[Service]\nExecStart=/bin/sh -c "sleep 0.2; test %H = n2 && exec sleep infinity"\n')
     add_unit(pair, "looping.service", '[Service]\nExecStart=/bin/sh -c "test ! -e /run/broken && exec sleep infinity"\n')
     # This file takes precedence over the cluster's drop-in.
     n1.sh(r"""mkdir /etc/systemd/system/looping.service.d; cd /etc/systemd/system/looping.service.d
@@ -72,10 +73,12 @@ def test_units_that_keep_dying_move_to_the_other_node(pair):
     pair.configure("""
         primitive early systemd:early op monitor interval=1h meta migration-threshold=INFINITY
         primitive looping systemd:looping op monitor interval=1h meta migration-threshold=1
+        primitive unmonitored systemd:early@unmonitored
+        location unmonitored-home unmonitored 10: n1
         location early-home early 10: n1
         location looping-home looping 10: n1""")
     n1.sh("touch /run/broken; systemctl kill --signal=KILL looping")
-    eventually(lambda: pair.locations("early") == pair.locations("looping") == ["n2"], "both to move")
+    eventually(lambda: all(pair.locations(name) == ["n2"] for name in ("early", "looping", "unmonitored")), "all to move")
     assert "early.service exited with status 1" in warnings(n2)
     assert pair.fenced() == []
 
@@ -113,6 +116,9 @@ def test_second_copy_is_stopped_and_the_first_is_left_alone(pair):
     n2.sh("crm_resource --wait; systemctl start app; sleep 1; systemctl is-active app; crm maintenance off app")
     eventually(lambda: not n2.is_active("app"), "the copy to be stopped after maintenance")
     assert (setting(n1, "app", "MainPID"), failed_operations(n1), pair.locations("app")) == (first, set(), ["n1"])
+
+    n2.sh("crm --wait resource stop app; systemctl start app")
+    eventually(lambda: not n2.is_active("app"), "the scheduler to stop the only copy")
 
 
 @pytest.mark.long

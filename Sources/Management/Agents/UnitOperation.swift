@@ -10,7 +10,9 @@ package struct UnitOperation: Sendable, Equatable {
     }
 
     /// The operation meta-attribute that says that the CIB sets no timeout, so that the unit's own timeouts apply.
-    package static let unitTimeoutFlag = "timeout-from-unit"
+    package static let unitTimeoutFlag = "timeout_from_unit"
+    /// The operation meta-attribute that says that the resource has no recurring monitor.
+    package static let unmonitoredFlag = "unmonitored"
     /// The timeout of a start, stop or probe if the CIB sets none, unless the unit's own timeouts are longer.
     package static let defaultTimeout = Duration.seconds(100)
     /// The longest timeout that is taken from a unit.
@@ -21,6 +23,8 @@ package struct UnitOperation: Sendable, Equatable {
     package var unit: String
     /// Whether the invocation's timeout is extended to what the unit's own timeouts allow.
     package var usesUnitTimeout: Bool
+    /// Whether a recurring monitor would notice that the unit has died just after its start.
+    package var isMonitored = true
 
     package init(_ kind: Kind, unit: String, usesUnitTimeout: Bool = false) {
         self.kind = kind

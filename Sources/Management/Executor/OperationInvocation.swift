@@ -100,6 +100,7 @@ struct OperationInvocation {
         var invocation = AgentInvocation(executables: [], timeout: request.timeout)
         invocation.unitOperation = UnitOperation(
             kind, unit: request.agent.unitName, usesUnitTimeout: request.usesUnitTimeout)
+        invocation.unitOperation?.isMonitored = request["CRM_meta_" + UnitOperation.unmonitoredFlag] != "true"
         return .success(invocation)
     }
 

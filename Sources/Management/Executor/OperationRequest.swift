@@ -63,8 +63,7 @@ package struct OperationRequest: Sendable, Equatable {
         return value
     }
 
-    private static let unitTimeoutFlag =
-        "CRM_meta_" + String(UnitOperation.unitTimeoutFlag.map { $0 == "-" ? "_" : $0 })
+    private static let unitTimeoutFlag = "CRM_meta_" + UnitOperation.unitTimeoutFlag
 
     /// Whether a systemd unit's own timeouts extend `timeout`, because the CIB sets none.
     var usesUnitTimeout: Bool { self[Self.unitTimeoutFlag] == "true" }

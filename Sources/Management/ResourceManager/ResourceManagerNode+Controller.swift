@@ -35,7 +35,7 @@ extension ResourceManagerNode {
             quorum.annotate(&snapshot, options: configuration.options)
             HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
-            if operations.units.areConfigured { UnitTimeouts.request(in: &snapshot) }
+            if operations.units.areConfigured { UnitDefaults.request(in: &snapshot) }
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
         case .execute(let order): perform(transitions.sendAction(order, from: settings.node))

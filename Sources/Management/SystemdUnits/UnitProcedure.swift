@@ -107,12 +107,13 @@ struct UnitProcedure {
     }
 
     /// systemd calls a `Type=simple` unit active as soon as it has forked. Waiting after every start would slow every
-    /// failover, so only a unit whose last run was short must prove that it stays up.
+    /// failover, so a unit must prove that it stays up only if its last run was short, or no monitor follows.
     private mutating func confirmStart(_ unit: UnitHistory, _ now: Instant) -> Step {
         if unit.isInRestartLoop(at: now), !requests.isEmpty { return fail("keeps failing and being restarted") }
         let since = upSince ?? now
         upSince = since
-        guard let life = unit.shortLife else { return finish(.ok) }
+        let isUnchecked = !operation.isMonitored && unit.state.isActiveAtOnce
+        guard let life = unit.shortLife ?? (isUnchecked ? .zero : nil) else { return finish(.ok) }
         return now < min(since + max(.seconds(2), life * 2), deadline) ? .wait : finish(.ok)
     }
 

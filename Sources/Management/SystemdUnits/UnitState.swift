@@ -24,6 +24,7 @@ package struct UnitState: Sendable, Equatable {
     /// `TimeoutStartSec` and `TimeoutStopSec`. They are `nil` if they are infinite, and zero if the unit has none.
     package private(set) var startTimeout: Duration? = .zero
     package private(set) var stopTimeout: Duration? = .zero
+    private var serviceType = ""
     private var fileState = ""
     private var isWanted = false
     /// How the main process ended: a `CLD_*` code of waitid(2), with the exit status or signal.
@@ -40,7 +41,7 @@ package struct UnitState: Sendable, Equatable {
         let texts: [(String, WritableKeyPath<Self, String>)] = [
             ("Id", \.id), ("LoadState", \.loadState), ("ActiveState", \.activeState), ("SubState", \.subState),
             ("Result", \.result), ("Restart", \.restartPolicy), ("Description", \.description),
-            ("UnitFileState", \.fileState), ("KillMode", \.killMode),
+            ("UnitFileState", \.fileState), ("KillMode", \.killMode), ("Type", \.serviceType),
         ]
         for (name, field) in texts { if let text = properties[name]?.text { self[keyPath: field] = text } }
         if let job = properties["Job"] { hasJob = (job.elements.first?.number ?? 0) != 0 }
@@ -79,6 +80,9 @@ package struct UnitState: Sendable, Equatable {
     var isStarting: Bool { activeState == "activating" && !awaitsRestart }
     /// Whether the unit is stopped, and nothing is about to start it.
     package var isAtRest: Bool { isDown && !hasJob && !awaitsRestart }
+
+    /// Whether systemd calls the unit active without a sign that it works.
+    var isActiveAtOnce: Bool { ["simple", "exec", "idle"].contains(serviceType) }
 
     /// Whether systemd has given up on processes that did not stop in time. That is what `SendSIGKILL=no` asks for.
     var hasSurvivors: Bool {

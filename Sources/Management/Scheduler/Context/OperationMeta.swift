@@ -63,7 +63,9 @@ extension SchedulerContext {
         {
             meta["timeout"] = timeout
         }
-        state.options.unitTimeouts.apply(to: &meta, standard: context.agent?.standard, isRecurring: interval > 0)
+        state.options.unitDefaults.apply(to: &meta, standard: context.agent?.standard, isRecurring: interval > 0) {
+            mostFrequentMonitor(resource) != nil
+        }
         let timeout = TextValue.milliseconds(meta["timeout"]).flatMap { $0 > 0 ? $0 : nil } ?? 20_000
         meta["timeout"] = String(min(timeout, Int64(Int32.max)))
         validateOnFail(resource, name, definition, &meta)

@@ -20,7 +20,7 @@ struct HealthScores: Sendable {
 struct ClusterOptions: Sendable {
     var isQuorate = false
     var delayedStarts = DelayedStarts([])
-    var unitTimeouts = UnitTimeouts()
+    var unitDefaults = UnitDefaults()
     var quorumPolicy = QuorumPolicy.stop
     var isSymmetric = true
     var isFencingEnabled = true

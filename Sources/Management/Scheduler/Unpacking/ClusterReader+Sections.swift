@@ -10,7 +10,7 @@ extension ClusterReader {
         state.operationDefaults = configuration?.child("op_defaults")
         state.options.isQuorate = TextValue.isTrue(state.input.cib["have-quorum"])
         state.options.delayedStarts = DelayedStarts(in: state.input.cib)
-        state.options.unitTimeouts = UnitTimeouts(in: state.input.cib)
+        state.options.unitDefaults = UnitDefaults(in: state.input.cib)
         readOptions(configuration?.child("crm_config"))
         readNodes(configuration?.child("nodes"))
         let resources = resourcesWithGuests(configuration?.child("resources"))

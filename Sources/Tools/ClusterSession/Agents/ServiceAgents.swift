@@ -69,7 +69,7 @@ package func missingMonitorWarning(of id: String, _ definitions: [XMLElement], p
 }
 
 extension Session {
-    /// Returns the warnings about a systemd resource, judged by the unit on this node.
+    /// Returns the warnings about a systemd resource, from a check of its unit on this node.
     func unitWarnings(
         of primitive: XMLElement, template: XMLElement?, _ agent: AgentReference, in draft: ConfigurationDraft
     ) -> [String] {

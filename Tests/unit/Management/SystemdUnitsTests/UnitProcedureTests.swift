@@ -120,6 +120,18 @@ private struct Unit {
         }
     }
 
+    @Test(arguments: [("simple", "wait"), ("notify", "0")])
+    func startWaitsIfNoMonitorFollows(type: String, expected: String) {
+        var (unit, operation) = (Unit("inactive"), UnitOperation(.start, unit: "app.service"))
+        operation.isMonitored = false
+        var start = UnitProcedure(operation, timeout: .seconds(20), usesDropIn: true, at: unit.now)
+        #expect(unit.step(&start) == "start")
+        unit.become("active", ["Type": .string(type)])
+        #expect(unit.step(&start) == expected)
+        unit.pass(2)
+        #expect(unit.step(&start) == "0")
+    }
+
     @Test func canceledStartIsRepeated() {
         var unit = Unit("inactive")
         var start = unit.begin(.start)
