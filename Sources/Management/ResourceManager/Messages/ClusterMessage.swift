@@ -51,8 +51,7 @@ extension ManagerMessage {
         switch self {
         case .hello: .state
         case .activity, .retriesPlanned, .reloadService, .serviceReloaded, .execute, .shutDown, .departing, .load,
-            .clock, .paused, .witnessProblem, .enabledAtBoot,
-            .defects:
+            .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .unitProblems:
             .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,

@@ -20,6 +20,7 @@ struct HealthScores: Sendable {
 struct ClusterOptions: Sendable {
     var isQuorate = false
     var delayedStarts = DelayedStarts([])
+    var unitDefaults = UnitDefaults()
     var quorumPolicy = QuorumPolicy.stop
     var isSymmetric = true
     var isFencingEnabled = true
