@@ -233,6 +233,9 @@ let package = Package(
                     "AgentRunner",
                     ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "SystemAccess", "XMLTree"]),
                 library(
+                    "ResourceProcesses", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess", "SystemdBus"]),
+                tests("ResourceProcesses", ["AgentRunner", "Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
+                library(
                     "ResourceWatching",
                     [
                         "Agents", "CLinux", "ClusterTypes", "EventLoop", "NetworkAddresses", "SystemAccess",

@@ -7,12 +7,29 @@
 #include <sched.h>
 #include <stdbool.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 int lockstep_pidfd_open(pid_t pid) { return (int)syscall(SYS_pidfd_open, pid, 0); }
+
+int lockstep_pidfd_signal(int descriptor, int signal) {
+    return (int)syscall(SYS_pidfd_send_signal, descriptor, signal, NULL, 0);
+}
+
+int lockstep_pidfd_wait_status(int descriptor) {
+    // The first version of `struct pidfd_info`, which older kernel headers lack.
+    enum { exit_information = 1 << 3 };
+    struct {
+        uint64_t mask, control_group;
+        uint32_t identifiers[11];
+        int32_t wait_status;
+    } information = {.mask = exit_information};
+    if (ioctl(descriptor, _IOWR(0xFF, 11, information), &information) != 0) return -1;
+    return information.mask & exit_information ? information.wait_status : -1;
+}
 
 int lockstep_open_sysfs(void) {
     // From <linux/mount.h>, which conflicts with <sys/mount.h> in some versions of glibc.

@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-// The next four functions run in the child of vfork(2), which shares the parent's memory: they may only make system calls.
+// The next five functions run in the child of vfork(2), which shares the parent's memory: they may only make system calls.
 
 // Restores the default action of every signal that has a handler, and of ignored signals as the options require.
 static void reset_signal_actions(const struct lockstep_spawn_options *options) {
@@ -62,12 +62,23 @@ static int isolate(void) {
     return chdir("/");
 }
 
+static void join_control_groups(char *const *files) {
+    for (; files && *files; files++) {
+        int file = open(*files, O_WRONLY | O_CLOEXEC);
+        if (file < 0) continue;
+        ssize_t ignored = write(file, "0", 1);
+        (void)ignored;
+        close(file);
+    }
+}
+
 static int execute(
     const char *path, char *const *arguments, char *const *environment, const struct lockstep_spawn_options *options,
     pid_t parent, sigset_t mask) {
     reset_signal_actions(options);
     if (options->new_session) setsid();
     if (connect_descriptors(options) != 0 || (options->isolated && isolate() != 0)) return errno;
+    join_control_groups(options->control_groups);
     // Uses raw system calls, because glibc's wrappers would change the account of every thread in the daemon.
     if (options->changes_account && (syscall(SYS_setgroups, 0, NULL) != 0
                                      || syscall(SYS_setresgid, options->group, options->group, options->group) != 0

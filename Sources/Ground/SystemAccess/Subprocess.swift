@@ -60,6 +60,9 @@ package struct Subprocess: Sendable {
     package var searchesPath = false
     /// The user and group to run as, without supplementary groups, or `nil` to keep the caller's.
     package var account: (user: UInt32, group: UInt32)?
+    /// The directories of the control groups that the child joins before it executes the program, at most one in each
+    /// hierarchy. A group that cannot be joined is skipped.
+    package var controlGroups: [String] = []
     package var input = Stream.inherited
     package var output = Stream.inherited
     package var errorOutput = Stream.inherited
@@ -93,7 +96,10 @@ package struct Subprocess: Sendable {
         var process: pid_t = 0
         let code = withCStrings(commandLine) { arguments in
             withCStrings(environment ?? []) { variables in
-                lockstep_spawn(program, arguments, environment == nil ? nil : variables, &options, &process)
+                withCStrings(controlGroups.map { $0 + "/cgroup.procs" }) { groups in
+                    options.control_groups = groups
+                    return lockstep_spawn(program, arguments, environment == nil ? nil : variables, &options, &process)
+                }
             }
         }
         guard code == 0 else { throw SystemCallFailure(program, code: code) }

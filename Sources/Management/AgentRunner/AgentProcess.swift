@@ -34,6 +34,8 @@ final class AgentProcess {
     private let errorOutput: OutputCapture
     private var state = State.starting
     private var timer: TimerID?
+    /// The session that the agent leads or has led, or `nil` if it never started.
+    private(set) var session: pid_t?
 
     init(_ job: SpawnJob, loop: EventLoop, completion: @escaping (AgentOutcome) -> Void) {
         self.job = job
@@ -70,6 +72,7 @@ final class AgentProcess {
             close(child.errorOutput)
             loop.reapLater(child.process)
         case (.success(let child), _):
+            session = child.process
             output.open(child.output, on: loop)
             errorOutput.open(child.errorOutput, on: loop)
             watch(child.process)

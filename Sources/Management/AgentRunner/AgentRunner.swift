@@ -2,6 +2,12 @@ package import Agents
 internal import CLinux
 package import EventLoop
 
+/// A last step of a run, after the agent's process has ended. It must call `finish` once, on the loop's thread, with the
+/// outcome to report. `session` is the ID of the agent's session, or `nil` if the agent never started.
+package typealias AgentConclusion = (
+    _ outcome: AgentOutcome, _ session: Int32?, _ finish: @escaping (AgentOutcome) -> Void
+) -> Void
+
 /// Runs agents as child processes and monitors them on an event loop.
 ///
 /// The completion handler is called exactly once for each agent run, and never before `run` has returned. Use a runner
@@ -37,12 +43,15 @@ package final class AgentRunner<Key: Hashable> {
     package var processIDs: [Int32] { processes.values.compactMap(\.processID) }
 
     /// Starts a run. `key` must not belong to a run that is still in progress.
-    package func run(_ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil) {
+    package func run(
+        _ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil, conclude: AgentConclusion? = nil
+    ) {
         precondition(processes[key] == nil, "a run with this key is still in progress")
         let process = AgentProcess(SpawnJob(invocation, prepare: prepare, journal: journal), loop: loop) {
             [weak self] outcome in
-            self?.journal?.finished(invocation)
-            self?.finish(key, outcome)
+            guard let self else { return }
+            guard let conclude else { return finish(key, invocation, outcome) }
+            conclude(outcome, processes[key]?.session) { [weak self] in self?.finish(key, invocation, $0) }
         }
         processes[key] = process
         process.start(with: spawner)
@@ -58,8 +67,9 @@ package final class AgentRunner<Key: Hashable> {
         processes.removeAll()
     }
 
-    private func finish(_ key: Key, _ outcome: AgentOutcome) {
+    private func finish(_ key: Key, _ invocation: AgentInvocation, _ outcome: AgentOutcome) {
         guard processes.removeValue(forKey: key) != nil else { return }
+        journal?.finished(invocation)
         completion(key, outcome)
     }
 }

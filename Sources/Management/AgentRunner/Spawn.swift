@@ -19,6 +19,7 @@ func spawn(_ path: String, _ invocation: AgentInvocation) -> Result<SpawnedProce
     }
     var child = Subprocess(path, invocation.arguments, environment: variables, mode: .isolated)
     child.account = invocation.account.map { ($0.user, $0.group) }
+    child.controlGroups = invocation.controlGroups
     child.input = invocation.standardInput.isEmpty ? .null : .bytes(invocation.standardInput)
     var pipes: [(read: Int32, write: Int32)] = []
     defer { for pipe in pipes { close(pipe.write) } }

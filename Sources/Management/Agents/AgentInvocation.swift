@@ -60,6 +60,10 @@ package struct AgentInvocation: Sendable, Equatable {
     package var runsWithoutSecrets = false
     /// The action that this run performs, if it must not be forgotten when the daemon dies in the middle of it.
     package var resourceAction: ResourceAction?
+    /// What this run means for the processes of a resource, or `nil` if it is not an OCF or LSB agent's operation.
+    package var containment: ProcessContainment?
+    /// The directories of the control groups that the process joins before it executes the agent.
+    package var controlGroups: [String] = []
 
     package init(
         executables: [String], arguments: [String] = [], environment: [Variable] = [], standardInput: [UInt8] = [],

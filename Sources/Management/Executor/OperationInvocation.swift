@@ -14,8 +14,8 @@ struct OperationInvocation {
             return .failure(Refusal(.notInstalled, .notInstalled, "\(request.agent) is not a valid agent name"))
         }
         switch resolved(request.agent.standard) {
-        case .ocf: return .success(ocf(request, metadata))
-        case .lsb: return lsb(request)
+        case .ocf: return .success(contained(ocf(request, metadata), request))
+        case .lsb: return lsb(request).map { contained($0, request) }
         case .systemd: return systemd(request)
         case .service, .stonith:
             invariant(false, "\(request.agent) is run as a program")
@@ -58,6 +58,13 @@ struct OperationInvocation {
     }
 
     // MARK: - Standards
+
+    private func contained(_ invocation: AgentInvocation, _ request: OperationRequest) -> AgentInvocation {
+        var invocation = invocation
+        invocation.containment = ProcessContainment(
+            resource: request.resource, agentType: request.agent.type, operation: request.operation)
+        return invocation
+    }
 
     private func ocf(_ request: OperationRequest, _ metadata: AgentMetadata?) -> AgentInvocation {
         var environment = AgentEnvironment(settings: settings)

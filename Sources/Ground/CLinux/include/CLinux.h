@@ -20,6 +20,13 @@
 /// Returns a descriptor that becomes readable when the process exits, or -1 with errno. See pidfd_open(2).
 int lockstep_pidfd_open(pid_t pid);
 
+/// Sends a signal to the process of a pidfd. Returns 0, or -1 with errno. See pidfd_send_signal(2).
+int lockstep_pidfd_signal(int descriptor, int signal);
+
+/// Returns the wait status of a process that has been reaped, or -1 if it has not, or if Linux is older than 6.15. See
+/// PIDFD_GET_INFO in <linux/pidfd.h>.
+int lockstep_pidfd_wait_status(int descriptor);
+
 /// Returns a descriptor of a new, detached sysfs, which shows the caller's network namespace, or -1 with errno. See
 /// fsopen(2).
 int lockstep_open_sysfs(void);

@@ -11,6 +11,8 @@ struct lockstep_spawn_options {
     bool searches_path, new_session, supervised, isolated, changes_account;
     uid_t user;
     gid_t group;
+    /// The `cgroup.procs` files of the control groups to join, up to a null pointer. It may be null itself.
+    char *_Nullable const *_Nullable control_groups;
 };
 
 /// Starts `path` and stores its process ID. A null `environment` means the caller's. Returns 0 or an error number.

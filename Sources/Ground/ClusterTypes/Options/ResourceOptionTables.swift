@@ -32,6 +32,9 @@ extension OptionTable {
             "monitor-on-event", .flag, "true",
             for: "Whether an event, such as the exit of the resource's process, triggers a monitor at once"),
         .init(
+            "leftover-processes", .choice(["auto", "terminate", "keep"]), "auto",
+            for: "What happens to processes that remain after a stop; auto terminates all but known shared daemons"),
+        .init(
             "multiple-active", .choice(["block", "stop_only", "stop_start", "stop_unexpected"]), "stop_start",
             for: "What the cluster does if it finds the resource active on several nodes"),
         .init(

@@ -11,6 +11,7 @@ struct OperationRunner: Sendable {
     private var executor: OperationExecutor
     private var history = LocalHistory()
     private var watched = WatchedResources()
+    private var leftovers = LeftoverSettings()
 
     init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
 
@@ -36,7 +37,8 @@ struct OperationRunner: Sendable {
     }
 
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
-        watched.configurationChanged(in: cluster)
+        leftovers.configurationChanged(in: cluster)
+        return watched.configurationChanged(in: cluster)
     }
 
     /// Converts a request from an operation executor into agent runs, CIB changes and result messages.
@@ -51,7 +53,7 @@ struct OperationRunner: Sendable {
     ) -> [ComponentEffect] {
         let place = OperationTarget(member: cluster.settings.node, remote: remote)
         switch effect {
-        case .run(let id, let invocation): return [.emit(.runAgent(.executor(id), invocation))]
+        case .run(let id, let invocation): return [.emit(.runAgent(.executor(id), leftovers.applied(to: invocation)))]
         case .terminate(let id): return [.emit(.terminateAgent(.executor(id)))]
         case .operateDevice(let id, let request):
             let operation = DeviceOperation(

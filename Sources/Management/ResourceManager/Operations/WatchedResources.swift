@@ -1,9 +1,6 @@
 import Agents
-import CIB
 import ClusterTypes
 import Executor
-import Scheduler
-import XMLTree
 
 /// Decides which of this node's resources are watched for events: those that have a recurring monitor and do not set
 /// `monitor-on-event=false`.
@@ -20,9 +17,12 @@ struct WatchedResources: Sendable {
     mutating func operationFinished(_ result: OperationResult, at now: Instant) {
         let resource = result.request.resource
         switch result.request.operation {
-        case "start", "promote", "demote", "migrate_from":
+        case "start", "promote", "demote":
             // The result may have waited for the agent's metadata, so the range can be later than the real one.
             launches[resource] = (now + (.zero - result.executionTime))...now
+        case "migrate_from":
+            // The process that receives a live migration appears earlier, while the other node runs `migrate_to`.
+            launches[resource] = (now + (.zero - result.executionTime - result.request.timeout))...now
         case "stop": launches[resource] = nil
         default: break
         }
@@ -42,14 +42,8 @@ struct WatchedResources: Sendable {
 
     /// Applies a changed `monitor-on-event` to the resources that are already running.
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
-        let configuration = cluster.configuration.plain.configuration
-        var isUsed = false
-        for section in ["resources", "rsc_defaults"] {
-            configuration.child(section)?.forEachDescendant { if $0["name"] == Self.option { isUsed = true } }
-        }
         let previous = disabled
-        // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
-        disabled = isUsed ? primitives(disabling: Self.option, cluster.schedulerInput) : []
+        disabled = Set(cluster.values(ofMetaAttribute: Self.option).filter { Bool(flagText: $0.value) == false }.keys)
         guard disabled != previous else { return [] }
         return monitored.sorted { $0.key < $1.key }.compactMap { resource, watch in
             let isOff = Self.isListed(resource, in: disabled)

@@ -1,0 +1,43 @@
+import Agents
+import CIB
+import Scheduler
+import XMLTree
+
+/// The meta-attribute `leftover-processes` of this node's resources. The transition graph does not carry it.
+struct LeftoverSettings: Sendable {
+    private var configured: [String: String] = [:]
+    /// The values for primitives that have been deleted from the configuration, which are stopped only afterwards.
+    private var deleted: [String: String] = [:]
+
+    mutating func configurationChanged(in cluster: ClusterView) {
+        deleted.merge(configured) { $1 }
+        configured = cluster.values(ofMetaAttribute: "leftover-processes")
+        guard !deleted.isEmpty else { return }
+        cluster.configuration.plain.configuration.child("resources")?.forEachDescendant {
+            if $0.name == "primitive", let id = $0["id"] { deleted[id] = nil }
+        }
+    }
+
+    func applied(to invocation: AgentInvocation) -> AgentInvocation {
+        guard let containment = invocation.containment, containment.step == .stop else { return invocation }
+        let primitive = String(containment.resource.prefix { $0 != ":" })
+        let value = deleted[primitive] ?? configured[primitive]
+        var invocation = invocation
+        invocation.containment?.leftovers = value.flatMap { .init(rawValue: $0.lowercased()) } ?? .auto
+        return invocation
+    }
+}
+
+extension ClusterView {
+    /// Returns the value of a meta-attribute for each primitive that sets or inherits it, by the primitive's ID.
+    func values(ofMetaAttribute name: String) -> [String: String] {
+        var isUsed = false
+        for section in ["resources", "rsc_defaults"] {
+            configuration.plain.configuration.child(section)?.forEachDescendant {
+                if $0["name"] == name { isUsed = true }
+            }
+        }
+        // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
+        return isUsed ? primitiveValues(ofMetaAttribute: name, schedulerInput) : [:]
+    }
+}
