@@ -233,15 +233,17 @@ let package = Package(
                     "AgentRunner",
                     ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "SystemAccess", "XMLTree"]),
                 library(
-                    "ResourceProcesses", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess", "SystemdBus"]),
+                    "ResourceProcesses",
+                    ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess", "SystemdBus"]),
                 tests("ResourceProcesses", ["AgentRunner", "Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 library(
                     "ResourceWatching",
                     [
-                        "Agents", "CLinux", "ClusterTypes", "EventLoop", "NetworkAddresses", "SystemAccess",
-                        "SystemdBus",
+                        "Agents", "CLinux", "ClusterTypes", "EventLoop", "NetworkAddresses", "ResourceProcesses",
+                        "SystemAccess", "SystemdBus",
                     ]),
-                tests("ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess"]),
+                tests(
+                    "ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "ResourceProcesses", "SystemAccess"]),
                 library(
                     "AddressOwnership",
                     ["Agents", "CLinux", "EventLoop", "Invariants", "NetworkAddresses", "SystemAccess"]),
@@ -331,7 +333,8 @@ let package = Package(
                         "Fencing", "Invariants", "JSONText", "KronosnetTransport", "LibknetTransport", "LocalAPI",
                         "LocalIPC",
                         "LocalServices", "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices",
-                        "RemoteExecution", "RemoteTransport", "Replication", "ResourceManager", "ResourceWatching",
+                        "RemoteExecution", "RemoteTransport", "Replication", "ResourceManager", "ResourceProcesses",
+                        "ResourceWatching",
                         "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "WitnessAccess",
                         "WitnessProtocol", "XMLTree", deque, argumentParser,
                     ]),
@@ -340,7 +343,8 @@ let package = Package(
                     [
                         "AddressOwnership", "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes",
                         "EventLoop",
-                        "LocalIPC", "Messaging", "ResourceManager", "SystemAccess", "Totem", "TransitionGraph",
+                        "LocalIPC", "Messaging", "ResourceManager", "ResourceProcesses", "SystemAccess", "Totem",
+                        "TransitionGraph",
                         "XMLTree",
                     ]),
                 library(

@@ -114,6 +114,7 @@ nav:
       - explanation/guarantees.md
       - explanation/comparison.md
       - explanation/failure-detection.md
+      - explanation/resource-processes.md
       - explanation/cib-durability.md
       - explanation/threat-model.md
       - explanation/benchmarks.md

@@ -42,12 +42,13 @@ final class ControlGroups {
     private var hasWarned = false
 
     init(
-        labels: ProcessLabels, usesScopes: Bool, loop: EventLoop, warn: @escaping (String) -> Void
+        labels: ProcessLabels, loop: EventLoop, warn: @escaping (String) -> Void
     ) throws(SystemCallFailure) {
         self.labels = labels
         self.loop = loop
         self.warn = warn
-        bus = usesScopes && SystemdBus.isBooted ? SystemdBus(loop: loop) : nil
+        // Scopes would take the services of a demo or a test out of whatever contains that node.
+        bus = labels.root == nil && SystemdBus.isBooted ? SystemdBus(loop: loop) : nil
         fileSystem = try WorkQueue(name: "control groups")
         placeholders = try WorkQueue(name: "scope start")
         removeEmptyGroups()
@@ -190,7 +191,9 @@ final class ControlGroups {
     private func createGroup(for resource: String, _ completion: @escaping (Lease?) -> Void) {
         guard let parent else { return completion(nil) }
         let group = parent + "/" + labels.label(of: resource)
-        run(on: fileSystem, { mkdir(group, 0o755) == 0 || errno == EEXIST ? Lease(directories: [group]) : nil }, then: completion)
+        run(
+            on: fileSystem, { mkdir(group, 0o755) == 0 || errno == EEXIST ? Lease(directories: [group]) : nil },
+            then: completion)
     }
 
     private static func removeIfEmpty(_ group: String) {

@@ -13,9 +13,11 @@ package enum KnownAgents {
         "Filesystem", "LVM", "LVM-activate", "Raid1", "ZFS", "clvm", "crypt", "drbd", "iSCSILogicalUnit", "iSCSITarget",
         "iscsi", "lvmlockd", "mdraid", "mpathpersist", "open-iscsi", "vdo-vol",
         // File servers and cluster file systems. The kernel cannot do without some of their daemons.
-        "CTDB", "controld", "exportfs", "nfs-common", "nfs-kernel-server", "nfsnotify", "nfsserver", "o2cb", "smb-share",
+        "CTDB", "controld", "exportfs", "nfs-common", "nfs-kernel-server", "nfsnotify", "nfsserver", "o2cb",
+        "smb-share",
         // Guests and containers, whose managers, network helpers and migrations serve several of them.
-        "ManageVE", "VirtualDomain", "Xen", "containerd", "docker", "docker-compose", "libvirt-guests", "libvirtd", "lxc",
+        "ManageVE", "VirtualDomain", "Xen", "containerd", "docker", "docker-compose", "libvirt-guests", "libvirtd",
+        "lxc",
         "podman", "rkt", "vmware",
         // Products with daemons for the whole installation.
         "WAS", "WAS6", "db2", "eDir88", "oraasm", "oracle", "oralsnr", "sybaseASE",
@@ -90,7 +92,8 @@ package enum KnownPrograms {
     static func isShared(_ process: ProcessStatus, readsMemory: Bool) -> Bool {
         guard process.name == "ssh" else { return shared.contains(process.name) }
         // A control master carries the connections of other commands.
-        return !readsMemory || procStrings("/proc/\(process.id)/cmdline").contains { $0.suffix(5).elementsEqual("[mux]".utf8) }
+        return !readsMemory
+            || procStrings("/proc/\(process.id)/cmdline").contains { $0.suffix(5).elementsEqual("[mux]".utf8) }
     }
 
     static func isSupervisor(_ process: ProcessStatus) -> Bool { supervisors.contains(process.name) }

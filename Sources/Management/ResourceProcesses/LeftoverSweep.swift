@@ -81,7 +81,8 @@ final class LeftoverSweep {
         let began = Instant.now()
         scanner.scan { [ledger, containment, disk] snapshot, isFull in
             let leftovers = ledger.leftovers(
-                of: containment.resource, in: snapshot, sparesShared: containment.leftovers == .auto, readsFiles: isFull)
+                of: containment.resource, in: snapshot, sparesShared: containment.leftovers == .auto, readsFiles: isFull
+            )
             disk.sample(leftovers)
             return leftovers
         } completion: { [self] in

@@ -13,7 +13,8 @@ package struct ProcessLabels: Sendable {
 
     private let suffix: String
     private let node: String
-    private let root: String?
+    /// The node's root directory if it is not `/`.
+    let root: String?
     private let namespace = linkTarget("/proc/self/ns/pid")
     private let daemonStart = ProcessStatus(getpid())?.startTime ?? 0
 

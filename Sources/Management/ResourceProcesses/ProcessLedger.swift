@@ -146,7 +146,9 @@ package final class ProcessLedger: Sendable {
 
 /// Returns the number that PAM has given to the login or cron job from which a process comes, or `nil` if there is none.
 private func auditSession(of process: Int32) -> UInt32? {
-    (try? File.readText("/proc/\(process)/sessionid", limit: 16)).flatMap { UInt32($0) }.flatMap { $0 == .max ? nil : $0 }
+    (try? File.readText("/proc/\(process)/sessionid", limit: 16)).flatMap { UInt32($0) }.flatMap {
+        $0 == .max ? nil : $0
+    }
 }
 
 extension ProcessSnapshot {
@@ -178,7 +180,8 @@ extension ProcessSnapshot {
             stat("/proc/\(process.id)", &owner) == 0, [0, owner.st_uid].contains(file.st_uid)
         else { return nil }
         clock_gettime(CLOCK_REALTIME, &now)
-        let fileAge = Double(now.tv_sec) - Double(file.st_mtim.tv_sec) + Double(now.tv_nsec - file.st_mtim.tv_nsec) / 1e9
+        let fileAge =
+            Double(now.tv_sec) - Double(file.st_mtim.tv_sec) + Double(now.tv_nsec - file.st_mtim.tv_nsec) / 1e9
         let processAge = (Double(Self.currentTime) - Double(process.startTime)) * (Self.tick / .seconds(1))
         // Some file systems store whole seconds.
         return fileAge <= processAge + 1.1 ? process : nil

@@ -24,18 +24,16 @@ package final class ResourceContainment {
 
     /// Creates the containment for a node, and removes the empty control groups that a killed daemon has left.
     ///
-    /// - Parameters:
-    ///   - usesScopes: Whether to ask systemd for the control groups.
-    ///   - monitorSucceeded: Called with the resource whenever a monitor has found it running.
+    /// - Parameter monitorSucceeded: Called with the resource whenever a monitor has found it running.
     package init(
-        ledger: ProcessLedger, usesScopes: Bool, loop: EventLoop, warn: @escaping @Sendable (String) -> Void,
+        ledger: ProcessLedger, loop: EventLoop, warn: @escaping @Sendable (String) -> Void,
         monitorSucceeded: @escaping (String) -> Void
     ) throws(SystemCallFailure) {
         self.ledger = ledger
         self.loop = loop
         self.warn = warn
         self.monitorSucceeded = monitorSucceeded
-        groups = try ControlGroups(labels: ledger.labels, usesScopes: usesScopes, loop: loop, warn: warn)
+        groups = try ControlGroups(labels: ledger.labels, loop: loop, warn: warn)
         scanner = try ProcessScanner(labels: ledger.labels, loop: loop)
     }
 
@@ -96,7 +94,8 @@ package final class ResourceContainment {
             ? KnownAgents.keepsLeftovers(containment.agentType) : containment.leftovers == .keep
         let sweep =
             keepsLeftovers
-            ? nil : LeftoverSweep(containment, deadline: deadline, ledger: ledger, scanner: scanner, loop: loop, warn: warn)
+            ? nil
+            : LeftoverSweep(containment, deadline: deadline, ledger: ledger, scanner: scanner, loop: loop, warn: warn)
         return { [unowned self] outcome, _, finish in
             guard outcome.ending == .exited(0) else { return finish(outcome) }
             let complete = { [unowned self] (failure: String?) in
@@ -111,7 +110,11 @@ package final class ResourceContainment {
                 }
                 finish(outcome)
             }
-            if let sweep { sweep.run(hasFailed: failed.contains(resource), completion: complete) } else { complete(nil) }
+            if let sweep {
+                sweep.run(hasFailed: failed.contains(resource), completion: complete)
+            } else {
+                complete(nil)
+            }
         }
     }
 }

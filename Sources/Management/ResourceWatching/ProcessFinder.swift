@@ -2,77 +2,101 @@ internal import Agents
 internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
+internal import ResourceProcesses
 internal import SystemAccess
 
-/// Finds the processes that belong to resources, from one scan of /proc. Creating and using it can block.
+/// Finds the processes to watch for resources, from one scan of /proc. Creating and using it can block.
 ///
-/// Agents do not say which processes they start, so this relies on traces:
+/// The ledger knows a resource's processes from its control group, its label or its PID files. If it knows none, as for a
+/// service that was started by hand or by another daemon, the finder guesses. Its guesses only trigger monitors:
 ///
-/// 1. A process belongs to a resource if it has inherited `OCF_RESOURCE_INSTANCE` from the resource's agent, or if a
-///    PID file among the resource's parameters names it.
-/// 2. If there is no such process, the candidates are daemons that appeared while the agent ran, processes that use a
-///    path among the resource's parameters, and processes that are named like the agent.
+/// 1. The process in the usual PID file, and those that have `OCF_RESOURCE_INSTANCE` from the resource's agent.
+/// 2. Otherwise, daemons that appeared while the agent ran, processes that use a path among the resource's parameters, and
+///    processes that are named like the agent.
 struct ProcessFinder {
     struct Found: Sendable, Equatable {
-        /// The processes whose parent does not belong to the resource.
-        var main: [Int32] = []
-        /// The descendants of the main processes, parents first.
-        var children: [Int32] = []
+        var id: Int32
+        /// The main process from which it descends, or `nil` if it is one: its parent does not belong to the resource.
+        var main: Int32?
+        /// The PID file that names it.
+        var pidFile: String?
+        /// Until when a successful exit means that it was only a helper of the agent, or `nil` if it is certainly more.
+        var mayBeHelperUntil: Instant?
     }
 
-    private static let marker = Array("OCF_RESOURCE_INSTANCE=".utf8)
     /// The allowance for comparing start times, which /proc reports in hundredths of a second.
     private static let clockTolerance: Duration = .milliseconds(20)
+    private static let helperLifetime: Duration = .seconds(60)
 
-    private let tree: ProcessTree
-    /// The processes that may belong to a resource: all except the kernel's, and this daemon's ancestors and descendants.
-    private var candidates: [Int32: ProcessStatus] = [:]
-    private var byResource: [String: [Int32]] = [:]
-    /// The processes without `OCF_RESOURCE_INSTANCE`, by executable, working directory and absolute path arguments.
-    private var byPath: [String: [Int32]] = [:]
-    /// The processes without `OCF_RESOURCE_INSTANCE` that have lost their parent, as daemons do.
-    private var orphans: [(id: Int32, name: String, started: Instant)] = []
+    private let ledger: ProcessLedger
+    private let snapshot: ProcessSnapshot
+    private let boot = Self.bootTime()
+    private var byInstance: [String: [Int32]] = [:]
+    /// The processes without any sign of a resource, by executable, working directory and absolute path arguments.
+    private var byPath: [String: [Int32]]?
 
-    init() {
-        let all = ProcessStatus.all().filter { !$0.isKernelThread && !$0.hasExited }
-        tree = ProcessTree(all)
-        for process in all { candidates[process.id] = process }
-        for own in tree.descendants(of: [getpid()]) { candidates[own] = nil }
-        // The kernel gives an orphan to init, or to an ancestor that has asked for orphans.
-        var (adopters, next): (Set<Int32>, Int32) = ([1], getpid())
-        while let ancestor = candidates.removeValue(forKey: next) {
-            adopters.insert(ancestor.id)
-            next = ancestor.parent
-        }
-        candidates[1] = nil
-        let boot = Self.bootTime()
-        let tick = Duration.seconds(1) / max(1, sysconf(Int32(_SC_CLK_TCK)))
-        for process in all where candidates[process.id] != nil {
-            if let resource = Self.resource(of: process.id) {
-                byResource[resource, default: []].append(process.id)
-                continue
-            }
-            for path in Self.paths(of: process.id) { byPath[path, default: []].append(process.id) }
-            guard adopters.contains(process.parent) else { continue }
-            orphans.append((process.id, process.name.lowercased(), boot + tick * Int(clamping: process.startTime)))
+    init(ledger: ProcessLedger) {
+        self.ledger = ledger
+        snapshot = ProcessSnapshot(labels: ledger.labels)
+        for (id, process) in snapshot.processes {
+            if let instance = process.instance { byInstance[instance, default: []].append(id) }
         }
     }
 
     /// Returns at most `limit` processes of a resource.
-    func processes(of watch: ResourceWatch, limit: Int) -> Found {
-        let paths = watch.parameters.filter { $0.value.hasPrefix("/") }.sorted { $0.key < $1.key }
-        let pidFiles = paths.filter { $0.key.lowercased().firstRange(of: "pid") != nil || $0.value.hasSuffix(".pid") }
-        var ids = pidFiles.compactMap { Self.readPID(from: $0.value) }.filter { candidates[$0] != nil }
-        ids += byResource[watch.resource] ?? []
-        if ids.isEmpty {
-            let name = watch.agentType.lowercased().prefix(15)
-            ids = orphans.filter { Self.isWithin(watch.launch, $0.started) || $0.name.hasPrefix(name) }.map(\.id)
-            ids += paths.flatMap { byPath[normalizedPath($0.value)] ?? [] }
+    mutating func processes(of watch: ResourceWatch, limit: Int) -> [Found] {
+        let (configured, snapshot) = (KnownAgents.pidFiles(of: watch), snapshot)
+        let census = ledger.census(of: watch.resource, in: snapshot, pidFiles: configured)
+        var ids = (census.launched + census.adopted).map(\.id)
+        var pidFiles: [Int32: String] = [:]
+        for path in KnownAgents.likelyPIDFiles(of: watch) + configured {
+            guard let process = snapshot.process(namedBy: path)?.id else { continue }
+            pidFiles[process] = path
+            // A guest's process is libvirt's child, whatever else the agent has left.
+            if ids.isEmpty || configured.contains(path) || watch.agentType == "VirtualDomain" { ids.append(process) }
         }
-        let descendants = Set(ids.flatMap { tree.children(of: $0) })
-        let main = Array(Set(ids).subtracting(descendants).sorted().prefix(limit))
-        let children = tree.descendants(of: main).filter { candidates[$0] != nil }
-        return Found(main: main, children: Array(children.prefix(limit - main.count)))
+        let isKnown = !census.launched.isEmpty || !census.adopted.isEmpty
+        if !isKnown { ids += byInstance[watch.resource] ?? [] }
+        if ids.isEmpty { ids = guess(watch) }
+        let members = Set(isKnown ? ids : ids + snapshot.tree.descendants(of: ids))
+        var (mains, children): ([Found], [Found]) = ([], [])
+        for main in members.subtracting(members.flatMap(snapshot.tree.children)).sorted() {
+            let family = ([main] + snapshot.tree.descendants(of: [main])).filter(members.contains)
+                .compactMap { snapshot.processes[$0]?.status }
+            let leaves = family.filter { snapshot.tree.children(of: $0.id).isEmpty }
+            guard family.first?.id == main, !leaves.allSatisfy(KnownPrograms.isAnnouncer) else { continue }
+            let mayBeHelper = family.allSatisfy { $0.session == census.agentSession && pidFiles[$0.id] == nil }
+            let found = family.map {
+                Found(
+                    id: $0.id, main: $0.id == main ? nil : main, pidFile: pidFiles[$0.id],
+                    mayBeHelperUntil: mayBeHelper ? startTime(of: $0) + Self.helperLifetime : nil)
+            }
+            mains += found.prefix(1)
+            children += found.dropFirst()
+        }
+        let all = mains + children
+        let essential = Set(all.filter { $0.pidFile != nil }.flatMap { [$0.id, $0.main ?? $0.id] })
+        return Array(
+            (all.filter { essential.contains($0.id) } + all.filter { !essential.contains($0.id) }).prefix(limit))
+    }
+
+    private mutating func guess(_ watch: ResourceWatch) -> [Int32] {
+        let unclaimed = snapshot.processes.values.filter { $0.label == nil && $0.instance == nil }.map(\.status)
+        let name = watch.agentType.lowercased().prefix(15)
+        let daemons = unclaimed.filter {
+            snapshot.adopters.contains($0.parent)
+                && (Self.isWithin(watch.launch, startTime(of: $0)) || $0.name.lowercased().hasPrefix(name))
+        }
+        let paths = watch.parameters.values.filter { $0.hasPrefix("/") }
+        if !paths.isEmpty, byPath == nil {
+            let pairs = unclaimed.flatMap { process in Self.paths(of: process.id).map { ($0, [process.id]) } }
+            byPath = Dictionary(pairs, uniquingKeysWith: +)
+        }
+        return daemons.map(\.id) + paths.flatMap { byPath?[normalizedPath($0)] ?? [] }
+    }
+
+    private func startTime(of process: ProcessStatus) -> Instant {
+        boot + ProcessSnapshot.tick * Int(clamping: process.startTime)
     }
 
     private static func isWithin(_ launch: ClosedRange<Instant>?, _ started: Instant) -> Bool {
@@ -86,32 +110,11 @@ struct ProcessFinder {
         return .now() + (.zero - .seconds(uptime.tv_sec) - .nanoseconds(uptime.tv_nsec))
     }
 
-    private static func resource(of process: Int32) -> String? {
-        words("/proc/\(process)/environ").first { $0.starts(with: marker) }.map {
-            String(decoding: $0.dropFirst(marker.count), as: UTF8.self)
-        }
-    }
-
     private static func paths(of process: Int32) -> Set<String> {
-        var paths = words("/proc/\(process)/cmdline").prefix(32).map { String(decoding: $0, as: UTF8.self) }
-        var buffer = [UInt8](repeating: 0, count: Int(PATH_MAX))
-        for link in ["exe", "cwd"] {
-            let length = readlink("/proc/\(process)/\(link)", &buffer, buffer.count)
-            if length > 0 { paths.append(String(decoding: buffer[..<length], as: UTF8.self)) }
-        }
+        let paths =
+            procStrings("/proc/\(process)/cmdline").prefix(32).map { String(decoding: $0, as: UTF8.self) }
+            + ["exe", "cwd"].compactMap { linkTarget("/proc/\(process)/\($0)") }
         return Set(paths.filter { $0.hasPrefix("/") }.map(normalizedPath)).subtracting(["/", "/tmp"])
-    }
-
-    /// Returns the first null-terminated strings in a file of /proc.
-    private static func words(_ path: String) -> [ArraySlice<UInt8>] {
-        ((try? File(path, flags: O_RDONLY).read(upTo: 65536)) ?? []).split(separator: 0)
-    }
-
-    private static func readPID(from path: String) -> Int32? {
-        guard File.isRegular(path), let bytes = try? File(path, flags: O_RDONLY | O_NONBLOCK).read(upTo: 32) else {
-            return nil
-        }
-        return String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace).first.flatMap { Int32($0) }
     }
 }
 

@@ -1,6 +1,7 @@
 package import Agents
 internal import ClusterTypes
 package import EventLoop
+package import ResourceProcesses
 internal import SystemAccess
 
 /// Watches running resources for signs of failure, so that their monitors can run at once instead of at the next
@@ -12,35 +13,42 @@ internal import SystemAccess
 package final class ResourceWatcher {
     /// Limits how often events trigger one resource's monitor.
     private struct Throttle {
-        /// For events that usually mean failure. One that exceeds the limit is delayed.
-        var major = TokenBucket(capacity: 6, refill: .seconds(5))
+        /// For events that look like a crash. One that exceeds the limit is delayed.
+        var crashes = TokenBucket(capacity: 6, refill: .seconds(5))
+        /// Likewise for events in which someone else is at work, so that they cannot hold up a crash.
+        var activities = TokenBucket(capacity: 6, refill: .seconds(5))
         /// For the exit of a child process, which is usually routine. One that exceeds the limit is dropped.
         var minor = TokenBucket(capacity: 2, refill: .seconds(60))
-        var delayed: TimerID?
+        var delayed: (timer: TimerID, isCrash: Bool)?
     }
 
     private let loop: EventLoop
+    private let ledger: ProcessLedger
     private let trigger: (ResourceEvent) -> Void
     private let warn: (String) -> Void
     private var throttles: [String: Throttle] = [:]
-    private lazy var processes = ProcessWatcher(loop: loop, warn: warn) { [unowned self] in
-        report($0, $1, isMajor: $2)
+    private lazy var processes = ProcessWatcher(loop: loop, ledger: ledger, warn: warn) { [unowned self] in
+        report($0, isMajor: $1)
     }
-    private lazy var units = UnitWatcher(loop: loop, warn: warn) { [unowned self] in report($0, $1) }
+    private lazy var units = UnitWatcher(loop: loop, warn: warn) { [unowned self] in
+        report(ResourceEvent($0, reason: $1))
+    }
     private lazy var tables = [KernelTable.network, .mounts].map { table in
-        KernelTableWatcher(table, loop: loop, warn: warn) { [unowned self] in report($0, $1) }
+        KernelTableWatcher(table, loop: loop, warn: warn) { [unowned self] in report(ResourceEvent($0, reason: $1)) }
     }
 
     /// Creates a watcher with no resources.
     ///
     /// - Parameters:
+    ///   - ledger: Knows the processes of resources, and learns what the watcher finds.
     ///   - warn: Logs that something cannot be watched.
     ///   - trigger: Called when a resource's monitor should run.
     package init(
-        loop: EventLoop, warn: @escaping (String) -> Void,
+        loop: EventLoop, ledger: ProcessLedger, warn: @escaping (String) -> Void,
         trigger: @escaping (ResourceEvent) -> Void
     ) {
         self.loop = loop
+        self.ledger = ledger
         self.warn = warn
         self.trigger = trigger
     }
@@ -54,25 +62,35 @@ package final class ResourceWatcher {
         for table in tables { table.watch(watch) }
     }
 
+    /// Looks for the successors of processes that have exited, now that the resource is known to be running.
+    package func monitorSucceeded(_ resource: String) { processes.monitorSucceeded(resource) }
+
     package func unwatch(_ resource: String) {
         guard let throttle = throttles.removeValue(forKey: resource) else { return }
-        throttle.delayed.map(loop.cancel)
+        if let delayed = throttle.delayed { loop.cancel(delayed.timer) }
         processes.unwatch(resource)
         units.unwatch(resource)
         for table in tables { table.unwatch(resource) }
     }
 
-    private func report(_ resource: String, _ reason: String, isMajor: Bool = true) {
-        guard var throttle = throttles[resource], throttle.delayed == nil else { return }
-        let (now, bucket) = (Instant.now(), isMajor ? \Throttle.major : \.minor)
+    private func report(_ event: ResourceEvent, isMajor: Bool = true) {
+        let (resource, isCrash) = (event.resource, isMajor && event.activity == nil)
+        guard var throttle = throttles[resource] else { return }
+        if let delayed = throttle.delayed {
+            guard isCrash, !delayed.isCrash else { return }
+            loop.cancel(delayed.timer)
+            throttle.delayed = nil
+        }
+        let (now, bucket) = (Instant.now(), isCrash ? \Throttle.crashes : isMajor ? \.activities : \.minor)
         if throttle[keyPath: bucket].availableAt <= now {
             throttle[keyPath: bucket].take(at: now)
-            trigger(ResourceEvent(resource, reason: reason))
+            trigger(event)
         } else if isMajor {
-            throttle.delayed = loop.schedule(at: throttle.major.availableAt) { [unowned self] in
+            let timer = loop.schedule(at: throttle[keyPath: bucket].availableAt) { [unowned self] in
                 throttles[resource]?.delayed = nil
-                report(resource, reason)
+                report(event)
             }
+            throttle.delayed = (timer, isCrash)
         }
         throttles[resource] = throttle
     }

@@ -19,6 +19,7 @@ internal import LocalServices
 internal import Messaging
 internal import PacemakerIPC
 internal import ResourceManager
+internal import ResourceProcesses
 internal import SystemAccess
 internal import TLSSessions
 
@@ -202,13 +203,15 @@ final class Node {
         let respond: @Sendable (RequestID, ClientResponse) -> Void = { id, response in
             if id.isOfPacemakerClient { programs.post(.responded(id, response)) } else { server.respond(id, response) }
         }
+        let ledger = ProcessLedger(labels: ProcessLabels(node: settings.local.name, root: settings.directory.root))
+        let watcher = try WatcherThread(directory: settings.directory, ledger: ledger, log: log, manager: manager)
+        threads.append(watcher.thread)
         let (agents, stopAgents) = try startAgents(
-            journal,
+            journal, ledger,
             AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
-                respond: respond))
-        let watcher = try WatcherThread(directory: settings.directory, log: log, manager: manager)
-        threads.append(watcher.thread)
+                respond: respond,
+                monitorSucceeded: { [watcher = watcher.mailbox] in watcher.post(.monitorSucceeded($0)) }))
         try startManager(
             loopWorker, managerSettings,
             ManagerDriver.Callbacks(
@@ -269,13 +272,13 @@ final class Node {
     /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
     /// and queued agents.
     private func startAgents(
-        _ journal: ActionJournal, _ callbacks: AgentDriver.Callbacks
+        _ journal: ActionJournal, _ ledger: ProcessLedger, _ callbacks: AgentDriver.Callbacks
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
         let loopWorker = try LoopWorker<AgentDriver.Message>()
         let mailbox = loopWorker.mailbox
         let secrets = SecretDirectory(path: settings.directory.secrets)
         let driver = try AgentDriver(
-            secrets: secrets, journal: journal, addresses: addresses, loop: loopWorker.loop, log: log,
+            secrets: secrets, journal: journal, addresses: addresses, ledger: ledger, loop: loopWorker.loop, log: log,
             callbacks: callbacks)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()

@@ -6,6 +6,7 @@ internal import ClusterStore
 internal import ClusterTypes
 internal import EventLoop
 internal import ResourceManager
+internal import ResourceProcesses
 internal import Synchronization
 internal import SystemAccess
 
@@ -40,6 +41,8 @@ final class AgentDriver {
         var finished: @Sendable (AgentRun, AgentOutcome) -> Void
         var secretsRead: @Sendable ([Secret]) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
+        /// Receives each resource that an agent's monitor has found running.
+        var monitorSucceeded: @Sendable (String) -> Void = { _ in }
     }
 
     /// A thread-safe flag that prevents new agents from starting once the daemon is shutting down.
@@ -64,6 +67,7 @@ final class AgentDriver {
     private let secretsDisk: WorkQueue
     private let journal: ActionJournal?
     private let addresses: AddressGuard
+    private let containment: ResourceContainment
     private let loop: EventLoop
     private let log: Log
     private let callbacks: Callbacks
@@ -78,7 +82,8 @@ final class AgentDriver {
     private var unwritten: [String: Secret] = [:]
 
     init(
-        secrets: SecretDirectory, journal: ActionJournal? = nil, addresses: AddressGuard, loop: EventLoop, log: Log,
+        secrets: SecretDirectory, journal: ActionJournal? = nil, addresses: AddressGuard, ledger: ProcessLedger,
+        loop: EventLoop, log: Log,
         callbacks: Callbacks
     )
         throws(SystemCallFailure)
@@ -87,6 +92,8 @@ final class AgentDriver {
         self.journal = journal
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.addresses = addresses
+        containment = try ResourceContainment(
+            ledger: ledger, loop: loop, warn: { log.warning($0) }, monitorSucceeded: callbacks.monitorSucceeded)
         self.loop = loop
         self.log = log
         self.callbacks = callbacks
@@ -94,7 +101,9 @@ final class AgentDriver {
 
     func receive(_ message: Message) {
         switch message {
-        case .run(let run, let invocation): if !ending.hasBegun { start(run, invocation) }
+        case .run(let run, let invocation):
+            guard !ending.hasBegun else { return }
+            containment.prepare(invocation) { [unowned self] in start(run, $0, conclude: $1) }
         case .terminate(let run): runner.terminate(run)
         case .storeSecret(let secret, let isCopy, let request):
             secrets.stage(secret, isCopy: isCopy)
@@ -105,16 +114,19 @@ final class AgentDriver {
                 if !known.isEmpty { callbacks.secretsRead(known) }
             }
         case .livenessCheck(let answer): answer()
-        case .killAll: runner.killAll()
+        case .killAll:
+            runner.killAll()
+            containment.close()
         }
     }
 
-    private func start(_ run: AgentRun, _ invocation: AgentInvocation) {
+    private func start(_ run: AgentRun, _ invocation: AgentInvocation, conclude: AgentConclusion?) {
+        guard !ending.hasBegun else { return }
         let values = invocation.secretsResource.map { _ in RevealedValues() }
         revealed[run] = values
         let addressOperation = AddressOperation(invocation)
         addressOperations[run] = addressOperation
-        runner.run(run, invocation) { [secrets, addresses, ending] invocation in
+        let prepare: AgentPreparation = { [secrets, addresses, ending] invocation in
             if let addressOperation { addresses.willRun(addressOperation) }
             if let owner = invocation.secretsResource {
                 let missing = invocation.reveal { parameter in
@@ -128,6 +140,7 @@ final class AgentDriver {
             }
             return ending.hasBegun ? .refused("the daemon is shutting down") : nil
         }
+        runner.run(run, invocation, prepare: prepare, conclude: conclude)
     }
 
     private func finish(_ run: AgentRun, _ outcome: AgentOutcome) {

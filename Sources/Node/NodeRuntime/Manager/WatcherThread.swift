@@ -3,6 +3,7 @@ internal import Agents
 internal import ClusterConfiguration
 internal import EventLoop
 internal import Invariants
+internal import ResourceProcesses
 internal import ResourceWatching
 internal import SystemAccess
 
@@ -11,6 +12,7 @@ internal import SystemAccess
 struct WatcherThread {
     enum Message: Sendable {
         case watch(ResourceWatch)
+        case monitorSucceeded(String)
         case unwatch(String)
     }
 
@@ -18,13 +20,15 @@ struct WatcherThread {
     let thread: EventLoopThread
 
     /// Starts the thread.
-    init(directory: NodeDirectory, log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
+    init(directory: NodeDirectory, ledger: ProcessLedger, log: Log, manager: Mailbox<ManagerDriver.Message>) throws {
         let worker = try LoopWorker<Message>()
         mailbox = worker.mailbox
         let watcher = ResourceWatcher(
-            loop: worker.loop, warn: { log.warning($0) }, trigger: { manager.post(.resourceChanged($0)) })
+            loop: worker.loop, ledger: ledger, warn: { log.warning($0) },
+            trigger: { manager.post(.resourceChanged($0)) })
         worker.setReceiver { message in
             switch message {
+            case .monitorSucceeded(let resource): watcher.monitorSucceeded(resource)
             case .watch(let watch): watcher.watch(watch)
             case .unwatch(let resource): watcher.unwatch(resource)
             }

@@ -2,6 +2,7 @@ import Agents
 import ClusterTypes
 import EventLoop
 import Foundation
+import ResourceProcesses
 import SystemAccess
 import Testing
 
@@ -13,10 +14,13 @@ import Testing
         let loop: EventLoop
         let resource = "r\(UUID().uuidString)"
         let directory = FileManager.default.temporaryDirectory.path + "/watch-\(UUID().uuidString)"
-        var reasons: [String] = []
+        let ledger = ProcessLedger(labels: ProcessLabels(node: "n1", root: "/watcher-tests"))
+        var events: [ResourceEvent] = []
+        var reasons: [String] { events.map(\.reason) }
         private var daemons: [Int32] = []
         lazy var watcher = ResourceWatcher(
-            loop: loop, warn: { Issue.record("\($0)") }, trigger: { [unowned self] in reasons.append($0.reason) })
+            loop: loop, ledger: ledger, warn: { Issue.record("\($0)") },
+            trigger: { [unowned self] in events.append($0) })
 
         init() throws {
             loop = try EventLoop()
@@ -49,15 +53,19 @@ import Testing
             try #require(condition())
         }
 
-        func find(_ parameters: [String: String] = [:], launch: ClosedRange<Instant>? = nil) -> ProcessFinder.Found {
+        func find(_ parameters: [String: String] = [:], launch: ClosedRange<Instant>? = nil) -> (
+            main: [Int32], children: [Int32]
+        ) {
             let watch = ResourceWatch(
                 resource: resource, agentType: "no-such-name", parameters: parameters, launch: launch)
-            return ProcessFinder().processes(of: watch, limit: 16)
+            var finder = ProcessFinder(ledger: ledger)
+            let found = finder.processes(of: watch, limit: 1000)
+            return (found.filter { $0.main == nil }.map(\.id), found.filter { $0.main != nil }.map(\.id))
         }
 
         /// Starts watching, and waits until a pidfd refers to each of the processes.
-        func watch(_ processes: [Int32]) throws {
-            watcher.watch(ResourceWatch(resource: resource, agentType: "no-such-name"))
+        func watch(_ processes: [Int32], parameters: [String: String] = [:]) throws {
+            watcher.watch(ResourceWatch(resource: resource, agentType: "no-such-name", parameters: parameters))
             try wait { processes.allSatisfy(Self.isWatched) }
         }
 
@@ -83,8 +91,7 @@ import Testing
     @Test func watcherFindsTheDaemonLaunchedDuringTheStartOperation() throws {
         let (bench, before) = (try Bench(), Instant.now())
         let daemon = try bench.daemon("exec sleep 600")
-        let watch = ResourceWatch(resource: bench.resource, agentType: "no-such-name", launch: before...Instant.now())
-        #expect(ProcessFinder().processes(of: watch, limit: 1000).main.contains(daemon))
+        #expect(bench.find(launch: before...Instant.now()).main.contains(daemon))
         #expect(!bench.find(launch: (before + .seconds(-9))...(before + .seconds(-8))).main.contains(daemon))
     }
 
@@ -118,6 +125,39 @@ import Testing
         try bench.wait { Bench.isWatched(second) }
         bench.watcher.unwatch(bench.resource)
         #expect(!Bench.isWatched(second))
+    }
+
+    @Test(arguments: [(SIGTERM, .orderlyStop), (SIGKILL, nil)] as [(Int32, OutsideActivity?)])
+    func exitAndItsFollowUpTellAStopFromACrash(signal: Int32, activity: OutsideActivity?) throws {
+        let bench = try Bench()
+        let main = try bench.daemon("trap 'rm 0.pid; exit' TERM; while :; do : >ready; sleep 0.1; done")
+        try bench.wait { File.isRegular(bench.directory + "/ready") }
+        try bench.watch([main], parameters: ["pid": bench.directory + "/0.pid"])
+        kill(main, signal)
+        try bench.wait { bench.reasons.count { $0 == "process \(main) exited" } >= 2 }
+        #expect(bench.events.filter { $0.reason == "process \(main) exited" }.allSatisfy { $0.activity == activity })
+    }
+
+    @Test func crashUnderASupervisorIsACrashOnlyOnceTheSupervisorExitsToo() throws {
+        let bench = try Bench()
+        let supervisor = try bench.daemon(
+            "sleep 600 & echo $! >server.pid; wait; exec sleep 600", marker: bench.resource)
+        try bench.wait { (try? File.readText(bench.directory + "/server.pid"))?.isEmpty == false }
+        let server = try #require(bench.find().children.first)
+        try bench.watch([supervisor, server], parameters: ["pid": bench.directory + "/server.pid"])
+        kill(server, SIGKILL)
+        try bench.wait { bench.events.count >= 2 }
+        #expect(bench.events.allSatisfy { $0.activity == .supervisor })
+        kill(supervisor, SIGKILL)
+        try bench.wait { bench.reasons.contains("process \(supervisor) exited") }
+        #expect(bench.events.last?.activity == nil)
+    }
+
+    @Test func addressAnnouncerAndItsShellAreNotWatched() throws {
+        let bench = try Bench()
+        let shell = try bench.daemon("ln -s /bin/sleep send_arp; ./send_arp 600; :", marker: bench.resource)
+        try bench.wait { ProcessStatus.all().contains { $0.parent == shell && $0.name == "send_arp" } }
+        #expect(bench.find().main.isEmpty)
     }
 
     @Test func resourceParametersAreNormalizedToMatchKernelNetworkAndMountEntries() {

@@ -5,6 +5,7 @@ import ClusterTypes
 import EventLoop
 import Glibc
 import ResourceManager
+import ResourceProcesses
 import Synchronization
 import SystemAccess
 import Testing
@@ -27,7 +28,8 @@ private final class Bench {
         log = try Log(Log.Settings(node: "alpha"))
         driver = try AgentDriver(
             secrets: SecretDirectory(path: directory.path + "/secrets"),
-            addresses: AddressGuard(path: directory.path + "/addresses") { _ in }, loop: loop, log: log,
+            addresses: AddressGuard(path: directory.path + "/addresses") { _ in },
+            ledger: ProcessLedger(labels: ProcessLabels(node: "n1", root: directory.path)), loop: loop, log: log,
             callbacks: .init(
                 finished: { [outcomes] _, outcome in outcomes.all.withLock { $0.append(outcome) } },
                 secretsRead: { _ in }, respond: { _, _ in }))
