@@ -1,5 +1,6 @@
 """Each resource's processes are known, watched and gone after a stop: in a systemd scope, in a plain control group, and without either."""
 import contextlib
+import re
 import shutil
 
 import pytest
@@ -20,10 +21,11 @@ meta-data) echo '<resource-agent name="daemon"><version>1.0</version><parameters
 esac
 """
 MASTER_AND_WORKER = 'params pid=/run/app.pid command="sleep 901 & exec sleep 900"'
+WITHOUT_SYSTEMD = "TemporaryFileSystem=/run/systemd\nBindPaths=/run/systemd/notify /run/systemd/journal"
 MODES = {
     "scope": "",
-    "plain-group": "InaccessiblePaths=/run/systemd/system",
-    "no-group": "InaccessiblePaths=/run/systemd/system /sys/fs/cgroup",
+    "plain-group": WITHOUT_SYSTEMD,
+    "no-group": f"{WITHOUT_SYSTEMD}\nInaccessiblePaths=/sys/fs/cgroup",
 }
 
 
@@ -68,9 +70,8 @@ def test_workers_of_a_crashed_master_are_gone_before_the_restart(start_node, mod
     lab, host = start_node(mode)
     lab.configure(f"primitive app ocf:test:daemon {MASTER_AND_WORKER} op monitor interval=600s")
     (master,), (worker,) = processes(host, "sleep 900"), processes(host, "sleep 901")
-    expected = {"scope": "0::/system.slice/lockstep-app-", "plain-group": "0::/system.slice/lockstepd.service/lockstep-app-"}
-    assert control_group(host, worker).startswith(expected.get(mode, "0::/system.slice/lockstepd.service"))
-    assert ("lockstep-app-" in control_group(host, worker)) == (mode in expected)
+    expected = {"scope": r"lockstep-app-.*\.scope", "plain-group": r"lockstepd\.service/lockstep-app-\w+", "no-group": r"lockstepd\.service"}
+    assert re.search(rf"/system\.slice/{expected[mode]}$", control_group(host, worker))
     wait_until_watched(host, worker)
     host.sh(f"kill -9 {master}")
     eventually(lambda: processes(host, "sleep 900") not in ([], [master]), "the restart")
@@ -142,6 +143,9 @@ def test_mysqld_safe_does_not_outlive_the_stop_that_follows_a_crash(start_node, 
             socket=/run/mysqld/mysqld.sock additional_parameters="--mysqld=mariadbd-slow" op monitor interval=600s on-fail=stop""")
     server = read_file(f"/proc/{host.pid}/root/run/mysqld/mysqld.pid").strip()
     wait_until_watched(host, server)
+    if mode == "scope":
+        eventually(lambda: "lockstep-db-" in control_group(host, server), "the server to return from the PAM session of runuser")
     host.sh(f": >/run/crashed; kill -9 {server}")
-    eventually(lambda: lab.locations("db") == [], "the stop", seconds=180)
+    eventually(lambda: lab.locations("db") == [], "the failure", seconds=180)
+    host.sh("crm_resource --wait")
     assert processes(host, ".*(mysqld_safe|mariadbd|sleep 600)") == []

@@ -16,7 +16,12 @@ final class ControlGroups {
         /// systemd creates a scope only for a process that exists, and removes it when it is empty. This process keeps it
         /// alive, so that the agent can join it before it is executed.
         fileprivate var placeholder: Int32?
-        fileprivate var isScope = false
+        fileprivate(set) var isScope = false
+
+        /// Moves a process into the group. It can block.
+        func add(_ process: Int32) {
+            for group in directories { try? File(group + "/cgroup.procs", flags: O_WRONLY).write(Array("\(process)".utf8)) }
+        }
     }
 
     /// How long a start waits for systemd, and how long systemd is then left alone unless it answers.

@@ -12,12 +12,16 @@ package struct ProcessSnapshot: Sendable {
         /// The systemd service or scope that manages the process, unless that is the cluster or a PAM session. Agents
         /// enter the latter through `su`.
         fileprivate(set) var otherUnit: String?
+        /// Whether the process is in a PAM session of a system user.
+        fileprivate(set) var isInSystemSession = false
         /// Whether the program is known to serve the whole host, whoever has started it.
         fileprivate(set) var isShared = false
     }
 
     /// The length of the clock tick in which process start times are counted.
     package static let tick = Duration.seconds(1) / max(1, sysconf(Int32(_SC_CLK_TCK)))
+
+    private static let firstRegularUser: UInt32 = 1000
 
     /// The time since boot, including suspend, in clock ticks.
     static var currentTime: UInt64 {
@@ -65,6 +69,7 @@ package struct ProcessSnapshot: Sendable {
                 process.label = labels.label(of: status, environment: environment)
                 if process.label == nil { process.instance = environment["OCF_RESOURCE_INSTANCE"] }
             }
+            process.isInSystemSession = Self.sessionUser(in: groups).map { $0 < Self.firstRegularUser } == true
             process.isShared = KnownPrograms.isShared(status, readsMemory: readsMemory)
             processes[status.id] = process
             if let label = process.label { byLabel[label, default: []].append(status.id) }
@@ -82,6 +87,11 @@ package struct ProcessSnapshot: Sendable {
             if found.count == new.count, !found.contains(where: \.hasExited) { break }
         }
         return all
+    }
+
+    private static func sessionUser(in groups: [Substring]) -> UInt32? {
+        guard groups.count > 1, groups[groups.count - 1].hasPrefix("session-") else { return nil }
+        return UInt32(groups[groups.count - 2].dropFirst("user-".count).prefix(while: \.isNumber))
     }
 
     private static func unit(in groups: [Substring]) -> Substring? {

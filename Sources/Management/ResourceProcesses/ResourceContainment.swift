@@ -81,10 +81,28 @@ package final class ResourceContainment {
                 if let session { ledger.agentExited(session: session, of: resource) }
                 note(outcome, of: resource)
                 finish(outcome)
-                lease.map(groups.release)
+                if let lease { release(lease, of: resource) }
             }
         }
         if KnownAgents.runsService(containment.agentType) { groups.acquire(for: resource, enter) } else { enter(nil) }
+    }
+
+    /// An agent that uses `su` puts its service into a PAM session, which systemd stops at shutdown without waiting for the
+    /// cluster. Such processes are moved back, unless they are a regular user's: the end of that user's last session would
+    /// remove their shared memory.
+    private func release(_ lease: ControlGroups.Lease, of resource: String) {
+        guard lease.isScope else { return groups.release(lease) }
+        scanner.scan { [ledger] snapshot, _ in
+            for process in ledger.census(of: resource, in: snapshot).launched
+            where snapshot.processes[process.id]?.isInSystemSession == true
+                && ProcessStatus(process.id)?.startTime == process.startTime
+            {
+                lease.add(process.id)
+            }
+            return []
+        } completion: { [weak self] _ in
+            self?.groups.release(lease)
+        }
     }
 
     private func stop(_ containment: ProcessContainment, deadline: Instant) -> Conclusion {
