@@ -20,7 +20,9 @@ final class ControlGroups {
 
         /// Moves a process into the group. It can block.
         func add(_ process: Int32) {
-            for group in directories { try? File(group + "/cgroup.procs", flags: O_WRONLY).write(Array("\(process)".utf8)) }
+            for group in directories {
+                try? File(group + "/cgroup.procs", flags: O_WRONLY).write(Array("\(process)".utf8))
+            }
         }
     }
 
