@@ -116,6 +116,7 @@ nav:
       - explanation/comparison.md
       - explanation/failure-detection.md
       - explanation/recovery.md
+      - explanation/resource-processes.md
       - explanation/cib-durability.md
       - explanation/threat-model.md
       - explanation/benchmarks.md

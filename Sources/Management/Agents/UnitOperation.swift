@@ -7,6 +7,8 @@ package struct UnitOperation: Sendable, Equatable {
         /// A probe that stops the unit first, because the resource runs on another node. Its output is not empty if
         /// there was something to stop.
         case stoppingProbe
+        /// Has a running unit reread its own configuration, as `systemctl reload` does.
+        case reload
     }
 
     /// The operation meta-attribute that says that the CIB sets no timeout, so that the unit's own timeouts apply.

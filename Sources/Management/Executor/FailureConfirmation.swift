@@ -4,7 +4,7 @@ internal import ClusterTypes
 /// Decides whether the failed monitor of a running resource is reported at once, or repeated for a while first.
 ///
 /// Events make a monitor run in the middle of every restart by hand, package upgrade or link flap, which polling would
-/// usually miss. Recovering the resource then would race with whoever is already restarting it.
+/// usually miss. Recovering the resource then would race with the restart that is already under way.
 ///
 /// - Source: docs/explanation/recovery.md.
 struct FailureConfirmation: Sendable {
@@ -35,13 +35,13 @@ struct FailureConfirmation: Sendable {
         if activity == nil { wait?.activity = nil }
     }
 
-    /// Judges a failed run of a monitor that had been succeeding.
+    /// Evaluates a failed run of a monitor that had been succeeding.
     ///
     /// - Parameter reported: The outside activity that the monitor itself has seen.
     mutating func monitorFailed(seeing reported: OutsideActivity?, began: Instant, at now: Instant) -> Verdict {
         var current = wait.take() ?? Wait(began: now, activity: reported)
         let recent = event.flatMap { began - $0.at <= Self.eventLifetime ? $0.activity : nil }
-        // A unit stays "stopped on request" after the event which says that nobody is going to start it.
+        // A unit stays "stopped on request" after the event which says that the package manager has exited.
         let evidence = [current.activity, recent, reported == .orderlyStop ? nil : reported].compactMap(\.self)
         guard let activity = evidence.max(by: { $0.patience < $1.patience }), now - current.began < activity.patience
         else {

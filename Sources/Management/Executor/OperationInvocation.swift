@@ -14,8 +14,8 @@ struct OperationInvocation {
             return .failure(Refusal(.notInstalled, .notInstalled, "\(request.agent) is not a valid agent name"))
         }
         switch resolved(request.agent.standard) {
-        case .ocf: return .success(ocf(request, metadata))
-        case .lsb: return lsb(request)
+        case .ocf: return .success(contained(ocf(request, metadata), request))
+        case .lsb: return lsb(request).map { contained($0, request) }
         case .systemd: return systemd(request)
         case .service, .stonith:
             invariant(false, "\(request.agent) is run as a program")
@@ -59,6 +59,14 @@ struct OperationInvocation {
 
     // MARK: - Standards
 
+    private func contained(_ invocation: AgentInvocation, _ request: OperationRequest) -> AgentInvocation {
+        var invocation = invocation
+        invocation.containment = ProcessContainment(
+            resource: request.resource, agentType: request.agent.type,
+            operation: request.isServiceReload ? "reload" : request.operation)
+        return invocation
+    }
+
     private func ocf(_ request: OperationRequest, _ metadata: AgentMetadata?) -> AgentInvocation {
         var environment = AgentEnvironment(settings: settings)
         environment.addOperation(request, settings: settings)
@@ -97,6 +105,7 @@ struct OperationInvocation {
         case "start": kind = .start
         case "stop": kind = .stop
         case "monitor": kind = request.interval > .zero ? .monitor : request.stopsUnit ? .stoppingProbe : .probe
+        case _ where request.isServiceReload: kind = .reload
         default: return .failure(unknown(request))
         }
         var invocation = AgentInvocation(executables: [], timeout: request.timeout)

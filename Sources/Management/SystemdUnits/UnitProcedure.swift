@@ -5,7 +5,7 @@ internal import ClusterTypes
 ///
 /// - Source: docs/reference/systemd-resources.md.
 struct UnitProcedure {
-    enum Request: Equatable { case resetFailed, reload, start, stop }
+    enum Request: Equatable { case resetFailed, reload, start, stop, reloadUnit }
 
     enum Step: Equatable {
         /// Calls systemd, and then asks for the next step.
@@ -52,6 +52,7 @@ struct UnitProcedure {
             case .monitor: monitor(unit, now)
             case .probe: probe(unit, now)
             case .stoppingProbe: stoppingProbe(unit.state, now)
+            case .reload: reloadUnit(unit, now)
             }
         if case .finish = step { return step }
         return now < deadline ? step : .finish(timedOut(unit.state))
@@ -59,7 +60,7 @@ struct UnitProcedure {
 
     /// Notes that systemd has refused a request.
     mutating func refused(_ request: Request, name: String, message: String) {
-        guard request == .start || request == .stop else { return }
+        guard request != .resetFailed, request != .reload else { return }
         let codes: [String: ResultCode] = [
             "NoSuchUnit": .notInstalled, "UnitMasked": .notInstalled, "AccessDenied": .insufficientPrivileges,
             "InteractiveAuthorizationRequired": .insufficientPrivileges,
@@ -155,6 +156,17 @@ struct UnitProcedure {
         return .call(.reload)
     }
 
+    // MARK: - Reloading
+
+    private mutating func reloadUnit(_ unit: UnitHistory, _ now: Instant) -> Step {
+        if let refusal { return .finish(Self.outcome(refusal.code, refusal.reason)) }
+        if unit.state.hasJob { return .wait }
+        guard unit.state.isUp else { return finish(.notRunning, "is not running") }
+        guard requests.isEmpty else { return unit.jobResult == "done" ? finish(.ok) : fail("failed to reload") }
+        requests.append(now)
+        return .call(.reloadUnit)
+    }
+
     // MARK: - Monitoring
 
     private func monitor(_ unit: UnitHistory, _ now: Instant) -> Step {
@@ -217,7 +229,7 @@ struct UnitProcedure {
         switch kind {
         case .start: outcome(.notInstalled, reason)
         case .stop: outcome(.ok)
-        case .monitor, .probe, .stoppingProbe: outcome(.notRunning)
+        case .monitor, .probe, .stoppingProbe, .reload: outcome(.notRunning)
         }
     }
 }

@@ -99,13 +99,14 @@ package final class UnitRunner<Key: Hashable> {
     private func call(_ request: UnitProcedure.Request, for key: Key) {
         guard let run = runs[key] else { return }
         let unit = run.operation.unit
-        if run.operation.kind != .start, usesDropIns { DropIn(of: unit).set(.released) }
+        if [.stop, .stoppingProbe].contains(run.operation.kind), usesDropIns { DropIn(of: unit).set(.released) }
         let method: BusMethod =
             switch request {
             case .resetFailed: .manager("ResetFailedUnit", .string(unit))
             case .reload: .manager("Reload")
             case .start: .manager("StartUnit", .string(unit), .string("replace"))
             case .stop: .manager("StopUnit", .string(unit), .string("replace"))
+            case .reloadUnit: .manager("ReloadUnit", .string(unit), .string("fail"))
             }
         runs[key]?.call = bus.call(method, until: deadline(of: run)) { [unowned self] reply in
             switch reply {

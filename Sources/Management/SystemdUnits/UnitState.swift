@@ -125,7 +125,7 @@ package struct UnitState: Sendable, Equatable {
         let (start, stop) = (limit(startTimeout, steps: 2), limit(stopTimeout, steps: 3))
         let total: Duration =
             switch kind {
-            case .start: start
+            case .start, .reload: start
             case .stop, .stoppingProbe: stop
             case .monitor, .probe: start + stop
             }
