@@ -26,7 +26,7 @@ final class ControlGroups {
         }
     }
 
-    /// How long a start waits for systemd, and how long systemd is then left alone unless it answers.
+    /// How long a start waits for systemd, and how long systemd is then not asked again unless it answers.
     private static let patience = Duration.seconds(1)
     private static let callTimeout = Duration.seconds(30)
     private static let mountPoint = "/sys/fs/cgroup"

@@ -122,7 +122,7 @@ package final class ProcessLedger: Sendable {
     ///
     /// - Parameters:
     ///   - sparesShared: Whether to leave out the daemons that are known to serve others too.
-    ///   - readsFiles: Whether PID files may be read. Without them, nothing is proven about adopted processes.
+    ///   - readsFiles: Whether PID files may be read. Without them, nothing is known about adopted processes.
     func leftovers(
         of resource: String, in snapshot: ProcessSnapshot, sparesShared: Bool, readsFiles: Bool
     ) -> [ProcessStatus] {

@@ -14,7 +14,7 @@ package struct ProcessSnapshot: Sendable {
         fileprivate(set) var otherUnit: String?
         /// Whether the process is in a PAM session of a system user.
         fileprivate(set) var isInSystemSession = false
-        /// Whether the program is known to serve the whole host, whoever has started it.
+        /// Whether the program is known to serve the whole host, whichever agent has started it.
         fileprivate(set) var isShared = false
     }
 

@@ -56,7 +56,7 @@ struct ProcessFinder {
             if ids.isEmpty || configured.contains(path) || watch.agentType == "VirtualDomain" { ids.append(process) }
         }
         let isKnown = !census.launched.isEmpty || !census.adopted.isEmpty
-        if !isKnown { ids += byInstance[watch.resource] ?? [] }
+        if census.launched.isEmpty { ids += byInstance[watch.resource] ?? [] }
         if ids.isEmpty { ids = guess(watch) }
         let members = Set(isKnown ? ids : ids + snapshot.tree.descendants(of: ids))
         var (mains, children): ([Found], [Found]) = ([], [])

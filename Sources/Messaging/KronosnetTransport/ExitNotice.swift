@@ -14,7 +14,7 @@ package struct ExitNotice: Sendable, Equatable {
     private let packet: [UInt8]
     private let routes: [Route]
 
-    /// A notice that is sent to nobody.
+    /// A notice without recipients.
     package static let empty = ExitNotice(packet: [], routes: [])
 
     init(packet: [UInt8], routes: [Route]) {

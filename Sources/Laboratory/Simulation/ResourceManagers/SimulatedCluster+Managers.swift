@@ -38,7 +38,7 @@ extension SimulatedCluster {
         configureProtocol(&settings.replication, node: node)
         settings.watchdog = watchdogLimits(of: node)
         settings.host = nodes[node].identity
-        // Short enough that it often expires while the faults go on.
+        // Short enough that it often expires while the faults continue.
         settings.lateNodeGrace = token * 2
         let hosts = randomOperator?.hosts
         settings.executor.interruptedActions = nodes[node].machine.actions.endInterrupted {

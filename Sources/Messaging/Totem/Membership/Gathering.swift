@@ -17,6 +17,8 @@ struct Gathering: Sendable, Equatable {
 
     /// When this node first entered the gather phase after its last ring. Failed attempts to commit do not change it.
     var startedAt: Instant?
+    /// When the first join message that reports a failed node arrived.
+    var firstReportAt: Instant?
     private(set) var processors: NodeSet
     private(set) var failed = NodeSet()
     /// The nodes that are considered failed, each with the reason, in the order in which this node learned of the

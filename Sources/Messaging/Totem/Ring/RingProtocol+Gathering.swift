@@ -23,7 +23,7 @@ extension RingProtocol {
         for timer in RingTimer.needingRing { timers.clear(timer) }
         timers.set(.consensus, at: now + settings.timeouts.consensus, now: now, into: &effects)
         watchSilence(into: &effects)
-        let earliest = lastJoinAt + minimumJoinInterval
+        let earliest = lastJoinAt + settings.minimumJoinInterval
         if gathering.candidates.nodes == [settings.node], lastJoinAt > since {
             // A node that continues alone sends no final join message. That message would list all other nodes as
             // failed, and could reach them just as they invite this node to join.
@@ -64,28 +64,12 @@ extension RingProtocol {
         timers.set(.join, at: now + delay, now: now, into: &effects)
     }
 
-    /// The minimum time between two join messages from this node, so that one message covers several changes. Without
-    /// this limit, each node of a large cluster would broadcast one join message for every join message that it
-    /// receives.
-    private var minimumJoinInterval: Duration {
-        settings.peers.count <= Self.smallRing ? .zero : .microseconds(500) * settings.peers.count
-    }
-
-    /// The interval at which a gathering node repeats its join message. It is longer in large clusters, which would
-    /// otherwise spend all their time on join messages.
-    var joinInterval: Duration {
-        settings.peers.count <= Self.smallRing
-            ? settings.timeouts.join : max(settings.timeouts.join, .milliseconds(2) * settings.peers.count)
-    }
-
-    private static let smallRing = 16
-
     /// Returns whether to ignore, for now, a node's attempt to join the ring. This is the case for a short time after a
     /// large ring has formed. Otherwise, when many nodes start in quick succession, each of them would cause a new
     /// ring.
     func defersJoin(_ node: NodeID) -> Bool {
         guard case .operational(let since) = phase else { return false }
-        return ringMembers.count > Self.smallRing && !ringMembers.contains(node)
+        return ringMembers.count > RingSettings.smallRing && !ringMembers.contains(node)
             && now < since + .milliseconds(5) * ringMembers.count
     }
 
@@ -98,8 +82,8 @@ extension RingProtocol {
         // Repeat the message more often while a single answer decides whether a node is considered dead.
         let isDeciding =
             settings.peers.count <= Self.quickJoinPeerLimit
-            && nextFailureDeadline.map { $0 <= now + joinInterval * 3 } ?? false
-        let interval = isDeciding ? settings.timeouts.join / 3 : joinInterval
+            && nextFailureDeadline.map { $0 <= now + settings.joinInterval * 3 } ?? false
+        let interval = isDeciding ? settings.timeouts.join / 3 : settings.joinInterval
         timers.set(.join, at: now + interval, now: now, into: &effects)
     }
 
@@ -223,7 +207,7 @@ extension RingProtocol {
     // MARK: Links
 
     /// Handles a link change. A link failure alone does not end a ring, and a member may still return while the
-    /// next one is forming. Nobody waits for an unreachable node that is not a member.
+    /// next one is forming. There is no wait for an unreachable node that is not a member.
     mutating func changeReachability(of node: NodeID, to isReachable: Bool, into effects: inout [Effect]) {
         guard settings.reportsReachability, node != settings.node else { return }
         guard links.change(node, isReachable: isReachable) else { return }

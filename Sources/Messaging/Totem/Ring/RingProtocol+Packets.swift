@@ -39,7 +39,8 @@ extension RingProtocol {
 
     /// How long the ring has been interrupted, if every member that was reachable should have answered by now.
     private var overdueSilence: Duration? {
-        guard let gatheringSince, now - gatheringSince > max(joinInterval * 3, settings.timeouts.token / 4) else {
+        guard let gatheringSince, now - gatheringSince > max(settings.joinInterval * 3, settings.timeouts.token / 4)
+        else {
             return nil
         }
         return phase.interruptedAt.map { now - $0 }
@@ -165,15 +166,17 @@ extension RingProtocol {
 
     private mutating func apply(_ join: JoinMessage) -> Gathering.JoinOutcome {
         // A node that reports a failure waits only until the consensus timeout, so most of that time must remain.
-        let listening = min(joinInterval * 3, settings.timeouts.consensus / 4)
-        let hasListened = gatheringSince.map { now > $0 + listening } ?? false
+        let listening = min(settings.joinInterval * 3, settings.timeouts.consensus / 4)
+        // All nodes stop waiting for each other at the same moment, so the first report must not decide alone.
+        if !join.failed.isEmpty, gathering.firstReportAt == nil { gathering.firstReportAt = now }
+        let hasListened = gatheringSince.map { now > max($0, gathering.firstReportAt ?? $0) + listening } ?? false
         return gathering.apply(
             join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil)
     }
 
     /// The cutoff for deciding that a node is silent: three join intervals before now. A node in the gather phase sends
     /// a join message in every interval, so a node with no packet since this time counts as silent.
-    var silentSince: Instant { now + (.zero - joinInterval * 3) }
+    var silentSince: Instant { now + (.zero - settings.joinInterval * 3) }
 
     private mutating func merge(_ join: JoinMessage, into effects: inout [Effect]) {
         guard apply(join) == .changed || state == .operational else { return formRingIfAgreed(into: &effects) }

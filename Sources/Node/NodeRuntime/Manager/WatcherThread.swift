@@ -25,7 +25,8 @@ struct WatcherThread {
         let worker = try LoopWorker<Message>()
         mailbox = worker.mailbox
         let upgrades = PackageUpgradeWatcher(loop: worker.loop) { manager.post(.resourceChanged($0)) }
-        let watcher = ResourceWatcher(loop: worker.loop, ledger: ledger, warn: { log.warning($0) }, trigger: upgrades.pass)
+        let watcher = ResourceWatcher(
+            loop: worker.loop, ledger: ledger, warn: { log.warning($0) }, trigger: upgrades.pass)
         watcher.reportUnits = { manager.post(.unitsRead($0)) }
         worker.setReceiver { message in
             switch message {

@@ -82,9 +82,8 @@ extension Session {
             guard before != element else { return }
             let template = element["template"].flatMap(draft.resource)
             if element.name == "primitive", let agent = AgentReference(of: template ?? element) {
-                for warning in unitWarnings(of: element, template: template, agent, in: draft) {
-                    once(warning, console.warning)
-                }
+                let found = agents.unitWarnings(of: element, template: template, agent, in: draft, program: programName)
+                for warning in found { once(warning, console.warning) }
             }
             // systemd units and init scripts have no parameters to check.
             guard let agent = AgentReference(of: template ?? element),

@@ -68,16 +68,17 @@ package func missingMonitorWarning(of id: String, _ definitions: [XMLElement], p
             + "\(programName) configure monitor \(id) 10s"
 }
 
-extension Session {
+extension AgentSource {
     /// Returns the warnings about a systemd resource, from a check of its unit on this node.
     func unitWarnings(
-        of primitive: XMLElement, template: XMLElement?, _ agent: AgentReference, in draft: ConfigurationDraft
+        of primitive: XMLElement, template: XMLElement?, _ agent: AgentReference, in draft: ConfigurationDraft,
+        program programName: String
     ) -> [String] {
-        guard let id = primitive.id, let state = agents.unit(of: agent) else { return [] }
+        guard let id = primitive.id, let state = unit(of: agent) else { return [] }
         let definitions = [primitive] + [template].compactMap(\.self)
         var warnings = [missingMonitorWarning(of: id, definitions, programName: programName)].compactMap(\.self)
         guard state.isLoaded else {
-            let near = state.exists ? nil : suggestion(for: agent.type, among: agents.catalog.types(of: .systemd))
+            let near = state.exists ? nil : suggestion(for: agent.type, among: catalog.types(of: .systemd))
             let problem = state.exists ? "is masked or invalid" : "does not exist"
             return warnings + [
                 "\(id): the unit \(agent.unitName) \(problem) on this node, so the resource cannot start here."

@@ -28,6 +28,9 @@ enum MessageSamples {
             .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"])),
             .defects(NodeDefects(invariantViolations: 1, daemonCrashTime: 2)),
             .unitProblems([UnitProblem(resource: "web", unit: "nginx.service", kind: "missing")]),
+            .retriesPlanned([PlannedRetry(resource: "web", wait: .seconds(5))]),
+            .reloadService(ServiceReload(resource: "web", node: NodeID(2), key: "7.1")),
+            .serviceReloaded(key: "7.1", failure: "no"),
         ]
     }
 

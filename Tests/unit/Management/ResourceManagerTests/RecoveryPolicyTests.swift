@@ -2,9 +2,11 @@ import APIMessages
 import Agents
 import CIB
 import ClusterTypes
-import ResourceManager
+import Scheduler
 import Testing
 import XMLTree
+
+@testable import ResourceManager
 
 private func primitive(_ id: String, meta: [String: String] = [:], onFail: String = "restart") -> String {
     let pairs = meta.map { "<nvpair id='\(id)-\($0.key)' name='\($0.key)' value='\($0.value)'/>" }.joined()
@@ -95,11 +97,11 @@ extension TestCluster {
     @Test func healthyResourceDoesNotMoveToANodeWhereItsStartIsDelayed() throws {
         let cluster = try pairWithWeb()
         for _ in 0..<6 {
-            cluster.run { cluster.runs("web") }
+            cluster.run { cluster.nodes[0].active == ["web"] }
             cluster.run(.milliseconds(100))
             cluster.crashWeb()
+            cluster.run(.milliseconds(100))
         }
-        cluster.run(.milliseconds(100))
         for standby in ["on", nil] {
             cluster.request(1, .setAttribute(.init(node: "n1", name: "standby", value: standby, lifetime: .forever)))
             cluster.run(.seconds(1))
@@ -126,17 +128,19 @@ extension TestCluster {
         #expect(cluster.runs("app") && cluster[2].status.retries.isEmpty)
     }
 
-    @Test(arguments: [0, 86400, -86400] as [Int64]) func pausesGrowToFiveMinutesWhateverTheClocksSay(error: Int64)
-        throws
-    {
-        let cluster = try pairWithWeb()
-        cluster.clockErrors[2] = error
-        cluster.failStarts(of: "app")
-        try cluster.configure(1, primitive("app"), in: .resources)
-        for _ in 0..<12 { cluster.run(.seconds(100)) }
-        let before = cluster.count("n2 app start")
-        for _ in 0..<9 { cluster.run(.seconds(100)) }
-        #expect((10...20).contains(before) && cluster.count("n2 app start") - before == 3)
+    @Test(arguments: [0, 86400, -86400] as [Int64]) func pausesGrowToFiveMinutesWhateverTheClocksSay(error: Int64) {
+        var (retries, attempts) = (FailureRetries(), [Int64(0)])
+        for second in Int64(0)...2000 {
+            let ban = StrandedResource.Ban(
+                node: "n1", failedAt: WallTime(seconds: (attempts.last ?? 0) + error), isStopped: true)
+            let plan = retries.plan(
+                [StrandedResource(id: "app", bans: [ban])], at: .origin + .seconds(second),
+                wallTime: WallTime(seconds: second))
+            if !plan.due.isEmpty { attempts.append(second) }
+        }
+        let pauses: [Int64] = zip(attempts.dropFirst(), attempts).dropFirst().map { $0 - $1 }
+        #expect(pauses.allSatisfy { $0 >= 5 && $0 <= 301 } && pauses.sorted() == pauses)
+        #expect((15...20).contains(attempts.count) && pauses.last ?? 0 >= 300)
     }
 
     @Test(arguments: [("restart", "false"), ("stop", "true"), ("block", "true"), ("standby", "true")])

@@ -58,7 +58,8 @@ import Testing
         ) {
             let watch = ResourceWatch(
                 resource: resource, agentType: "no-such-name", parameters: parameters, launch: launch)
-            var finder = ProcessFinder(ledger: ledger)
+            // A ledger would remember the PID files of earlier searches.
+            var finder = ProcessFinder(ledger: ProcessLedger(labels: ledger.labels))
             let found = finder.processes(of: watch, limit: 1000)
             return (found.filter { $0.main == nil }.map(\.id), found.filter { $0.main != nil }.map(\.id))
         }

@@ -120,7 +120,7 @@ import Totem
         network.crash(Self.two)
         let time = network.run(for: .seconds(5)) { $0.hasConverged }
         network.expectConverged()
-        #expect(time >= .milliseconds(2190) && time <= .milliseconds(2300), "took \(time)")
+        #expect(time >= .milliseconds(2190) && time <= .milliseconds(2450), "took \(time)")
         let departure = network.departures(of: Self.one).last
         #expect(departure?.node == Self.two)
     }
