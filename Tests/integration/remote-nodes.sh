@@ -45,7 +45,7 @@ wait_for 60 "the remote daemon to listen" in_node r1 sh -c 'ss -ltn | grep -q :3
 wait_for 20 "both nodes to be online" both_online n1
 cat >"$scratch/lines" <<LINES
 property stonith-enabled=false
-primitive r1 ocf:pacemaker:remote params server=10.97.0.3 op monitor interval=5s op start timeout=30s
+primitive r1 ocf:pacemaker:remote params server=10.97.0.3 op monitor interval=5s op start timeout=30s meta auto-retry=false
 primitive web ocf:pacemaker:Dummy op monitor interval=1s
 location web-there web 1000: r1
 LINES

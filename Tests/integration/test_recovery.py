@@ -51,7 +51,7 @@ def test_upgrade_reload_and_unmanaged_command_leave_the_service_on_its_node(pair
     assert refused.returncode != 0 and "cannot reload app on n1" in refused.stderr
 
     result = n1.run("crm", "resource", "run-unmanaged", "app", "sh", "-c", "crm_mon -1; systemctl stop app; exit 3")
-    assert result.returncode == 3 and "maintenance" in result.stdout
+    assert result.returncode == 3 and "(unmanaged)" in result.stdout
     eventually(lambda: n1.is_active("app"), "the cluster to start the service")
     n1.sh("crm resource run-unmanaged app systemctl restart app")
     assert "maintenance" not in n1.sh("crm configure show app")

@@ -148,4 +148,4 @@ def test_mysqld_safe_does_not_outlive_the_stop_that_follows_a_crash(start_node, 
     host.sh(f": >/run/crashed; kill -9 {server}")
     eventually(lambda: lab.locations("db") == [], "the failure", seconds=180)
     host.sh("crm_resource --wait")
-    assert processes(host, ".*(mysqld_safe|mariadbd|sleep 600)") == []
+    assert processes(host, ".*([m]ysqld_safe|[m]ariadbd|[s]leep 600)") == []

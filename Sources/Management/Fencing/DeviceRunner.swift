@@ -154,6 +154,24 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
+    /// Ends the tasks for a node that is now known to be down, unless a pending request needs them. An agent that is
+    /// waiting for an unreachable device would otherwise reboot the node after the administrator has repaired it.
+    mutating func targetIsDown(_ name: String, pending: [FencingRequest.ID]) -> [Effect] {
+        var effects: [Effect] = []
+        for id in tasks.map(\.id) {
+            guard let index = index(id), case .fence(name, _, let action, let steps, _) = tasks[index].kind,
+                action != .on, !steps.contains(where: { pending.contains($0.request) })
+            else { continue }
+            (tasks[index].isSpared, tasks[index].isAbandoned) = (true, true)
+            if tasks[index].isRunning, let run = tasks[index].run {
+                effects.append(.terminate(run))
+            } else {
+                effects += finish(index, .unable(reason: "\(name) is already down"), AgentOutcome(.terminated))
+            }
+        }
+        return effects
+    }
+
     private static func spared(_ target: String) -> FencingStep.Result {
         .unable(reason: "\(target) has rejoined the cluster")
     }
@@ -330,7 +348,7 @@ struct DeviceRunner: Sendable {
     private mutating func conclude(
         _ index: Int, _ outcome: AgentOutcome, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        if tasks[index].isAbandoned { return finish(index, .failed(reason: "the device was stopped"), outcome) }
+        if tasks[index].isAbandoned { return finish(index, .failed(reason: "it is no longer needed"), outcome) }
         if tasks[index].isPreempted {
             tasks[index].isPreempted = false
             tasks[index].attempts = 0

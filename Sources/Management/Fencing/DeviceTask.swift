@@ -44,7 +44,7 @@ struct DeviceTask: Sendable {
     var began: Instant?
     /// Whether this monitor is being killed to make way for fencing. It is queued again afterward.
     var isPreempted = false
-    /// Whether this monitor is being killed because its device was stopped. It is not run again.
+    /// Whether the agent is being killed because its device was stopped or its target is down. It is not run again.
     var isAbandoned = false
     /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false

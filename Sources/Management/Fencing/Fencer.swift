@@ -230,7 +230,10 @@ package struct Fencer: Sendable {
 
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
-        if let proof { holdings.release(outcome.target, by: proof) }
+        if let proof {
+            holdings.release(outcome.target, by: proof)
+            effects += runner.targetIsDown(outcome.target, pending: operations.flatMap(\.requests))
+        }
         let present = context.incarnation(of: complete.target)
         complete.wasTargetGone = present == nil || complete.targetIncarnation.hasRestarted(at: present)
         backoff.record(outcome, at: context.now)

@@ -65,7 +65,8 @@ package struct ResourceManagerNode: Sendable {
         self.now = now
         self.wallTime = wallTime
         handle(event)
-        if fencing.lateNodes.isActive {
+        // A request that is refused must have no effect, even if it arrives just before a timer.
+        if fencing.lateNodes.isActive, !event.isClientRequest {
             perform(fencing.updateLateNodes(ring: quorum.view?.members ?? [], in: cluster))
         }
         if quorum.view?.witness != nil { sendWitnessHints() }

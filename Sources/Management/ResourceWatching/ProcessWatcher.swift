@@ -83,6 +83,8 @@ final class ProcessWatcher {
         guard KnownAgents.runsService(watch.agentType) else { return }
         entries[watch.resource] = Entry(watch: watch)
         search(for: watch.resource)
+        // A daemon may write its PID file and fork its workers only after its agent has returned.
+        searchForSuccessor(of: watch.resource, after: Self.followUpDelay)
     }
 
     func unwatch(_ resource: String) {

@@ -26,7 +26,11 @@ package func runCommandLine(_ words: [String], _ session: Session, asCrmsh: Bool
         let isKnown =
             !Abbreviations(session).commands(matching: first, in: nil).isEmpty
             || pacemakerTools.contains { $0.name == first }
-        if asCrmsh, !isKnown || crmshCommands[""]?.contains(commandLevel(named: first)?.name ?? first) == true {
+        // Another program's arguments and exit status are passed on unchanged.
+        let command = commandLevel(named: first)?.commands.first { $0.name == rest.dropFirst().first }
+        if asCrmsh, command?.programPosition == nil,
+            !isKnown || crmshCommands[""]?.contains(commandLevel(named: first)?.name ?? first) == true
+        {
             session.actsAsCrmsh = true
             // crmsh has no time limit, and resources may take minutes to stop.
             session.options.waitLimit = 86_400

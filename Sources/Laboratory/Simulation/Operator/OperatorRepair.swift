@@ -53,7 +53,8 @@ struct OperatorRepair {
                 procedures.confirmDown(node, on: local)
                 continue
             }
-            if !cluster.nodes[node].machine.hasStorage { cluster.powerOff(node) }
+            let machine = cluster.nodes[node].machine
+            if !machine.hasStorage || machine.needsReboot { cluster.powerOff(node) }
             cluster.start(node)
         }
         return stopped.isEmpty

@@ -202,6 +202,7 @@ extension SimulatedCluster {
         if !isExpected {
             violations.append(.init(.noEndByItself, at: now, "the daemon on \(nodes[node].id) exited: \(reason)"))
         }
+        if case .fenced = reason { nodes[node].machine.needsReboot = true }
         if reason == .shutDown { ais?.leave(node) }
         if reason == .shutDown, witness != nil { handOver(node) } else { endDaemon(node, reason) }
     }

@@ -36,6 +36,8 @@ struct MachineState {
     /// The resources that were here while the node had no storage. They are assumed to write nothing until they are
     /// restarted, like a file system after an I/O error. The cluster does not ensure that: it unfences before it probes.
     var cutOff: Set<String> = []
+    /// Whether its daemon has exited because the node was fenced, which tells the operator to reboot it.
+    var needsReboot = false
     var actions = RunningActions()
     /// The number of times that the node was replaced by a clone, which has other hardware.
     var cloneCount: UInt32 = 0

@@ -36,7 +36,7 @@ struct DefectSearch: Sendable {
             case .cluster: 20
             case .shortMessaging, .hardPair: 40
             case .watchdog, .watchdogAndDevice, .witness, .ais: 100
-            case .messaging: 200
+            case .messaging: 600
             }
         }
 
@@ -73,7 +73,7 @@ struct DefectSearch: Sendable {
         Self(.shortenRing, fails: .virtualSynchrony, in: .shortMessaging),
         Self(.skipTransitional, fails: .configurationChanges, in: .shortMessaging),
         Self(.hideMember, fails: .membership, in: .shortMessaging),
-        Self(.promiseSafety, fails: .safeDelivery, in: .messaging),
+        Self(.promiseSafety, fails: .safeDelivery, in: .messaging, from: 318),
         Self(.suspendNode, fails: .noFalseAlarm, in: .wideArea),
         Self(.fenceNothing, fails: .oneActive, .fencingFirst, in: .cluster),
         Self(.forgetDocuments, fails: .durability, in: .cluster),
@@ -88,7 +88,7 @@ struct DefectSearch: Sendable {
         Self(.exitUnfenced, fails: .noEndByItself, in: .watchdog),
         Self(.exitUnfenced, fails: .noEndByItself, in: .witness),
         Self(.voteForEveryRing, fails: .oneQuorum, in: .watchdogAndDevice),
-        Self(.acceptEveryClaim, fails: .fencedMeansOff, in: .witness, from: 75),
+        Self(.acceptEveryClaim, fails: .fencedMeansOff, in: .witness, from: 68),
         Self(.fenceNothing, fails: .oneHolder, in: .ais, from: 28),
         Self(.forgetTokens, fails: .growingTokens, in: .ais),
         Self(.alterWrite, fails: .equalAISState, in: .ais),

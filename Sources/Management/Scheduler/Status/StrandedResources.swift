@@ -68,7 +68,9 @@ extension PlanReader {
             let retried = nodes.compactMap { node -> StrandedResource.Ban? in
                 let name = state.nodes[node].name
                 let times = (failures[id] ?? []).filter { $0.nodeName == name }.map {
-                    HistoryEntry.time($0.element, "last-rc-change") ?? 0
+                    // The history has the time at which an operation began.
+                    let duration = UInt32($0.element["exec-time"] ?? "") ?? 0
+                    return min(HistoryEntry.time($0.element, "last-rc-change") ?? 0, 1 << 60) + Int64(duration / 1000)
                 }
                 let isStopped = !instances.contains { state.resources[$0].activeNodes.contains(node) }
                 return times.max().map { .init(node: name, failedAt: WallTime(seconds: $0), isStopped: isStopped) }

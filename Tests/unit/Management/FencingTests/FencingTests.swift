@@ -396,6 +396,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         site.tell(.confirmedManually(word))
         #expect(site.outcomes.map(\.result) == [.succeeded])
         #expect(site.outcomes.first?.requests == [.init("m"), .init("r")])
+        #expect(site.terminated.count == 1, "the agent must not reboot the node later")
         try site.endRun(.exited(1))
         #expect(site.outcomes.count == 1)
     }
