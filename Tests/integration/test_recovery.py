@@ -54,7 +54,13 @@ def test_upgrade_reload_and_unmanaged_command_leave_the_service_on_its_node(pair
     assert result.returncode == 3 and "(unmanaged)" in result.stdout
     eventually(lambda: n1.is_active("app"), "the cluster to start the service")
     n1.sh("crm resource run-unmanaged app systemctl restart app")
+    n1.sh("crm resource run-unmanaged app sleep 2 & sleep 1; crm resource run-unmanaged app sleep 2; wait")
     assert "maintenance" not in n1.sh("crm configure show app")
+    # The same hook may run on both nodes.
+    process = n1.sh("systemctl show --property MainPID app")
+    n2.sh("crm resource run-unmanaged app systemctl restart app")
+    eventually(lambda: not n2.is_active("app"), "the second copy to be stopped")
+    assert n1.sh("systemctl show --property MainPID app") == process
     assert failures(n1) == []
 
     # The upgrade takes longer than the cluster waits after a stop by hand.

@@ -19,6 +19,7 @@ struct FailureConfirmation: Sendable {
         /// The most patient explanation of the failure so far, or `nil` after an event that looks like a crash.
         var activity: OutsideActivity?
         var logged: OutsideActivity?
+        var hasExcusedRun = false
     }
 
     /// The pause between the repeated monitors.
@@ -52,6 +53,13 @@ struct FailureConfirmation: Sendable {
         (current.activity, current.logged) = (activity, activity)
         wait = current
         return .repeatMonitor(reason: isNew ? activity : nil)
+    }
+
+    /// Returns whether to repeat a failed run that began before the event that ended the wait. That is allowed once.
+    mutating func excusesOutdatedRun() -> Bool {
+        guard let current = wait, current.activity == nil, !current.hasExcusedRun else { return false }
+        wait?.hasExcusedRun = true
+        return true
     }
 
     /// Ends any wait, because a monitor has succeeded. Returns how long it had lasted.

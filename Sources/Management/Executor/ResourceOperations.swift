@@ -201,6 +201,11 @@ struct ResourceOperations: Sendable {
                 false, [.log("\(resource) is healthy again after \(waited.milliseconds) ms, and needs no recovery")]
             )
         }
+        // The event that has ended the wait, such as the return of a link, came too late for this run.
+        if operation.isTriggered, confirmation.excusesOutdatedRun() {
+            operations[index].phase = .betweenRuns
+            return (true, [.arm(Timer(operation.key), after: .zero)])
+        }
         guard
             case .repeatMonitor(let reason) = confirmation.monitorFailed(seeing: activity, began: times.began, at: now)
         else { return (false, []) }

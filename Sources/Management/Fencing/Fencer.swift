@@ -230,8 +230,8 @@ package struct Fencer: Sendable {
 
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
-        if let proof {
-            holdings.release(outcome.target, by: proof)
+        if let proof { holdings.release(outcome.target, by: proof) }
+        if outcome.result == .succeeded, outcome.action != .on {
             effects += runner.targetIsDown(outcome.target, pending: operations.flatMap(\.requests))
         }
         let present = context.incarnation(of: complete.target)

@@ -66,7 +66,8 @@ package struct ResourceManagerNode: Sendable {
         self.wallTime = wallTime
         handle(event)
         // A request that is refused must have no effect, even if it arrives just before a timer.
-        if fencing.lateNodes.isActive, !event.isClientRequest {
+        let isRequest = if case .clientRequested = event { true } else { false }
+        if fencing.lateNodes.isActive, !isRequest {
             perform(fencing.updateLateNodes(ring: quorum.view?.members ?? [], in: cluster))
         }
         if quorum.view?.witness != nil { sendWitnessHints() }

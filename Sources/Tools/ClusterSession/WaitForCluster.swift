@@ -21,9 +21,12 @@ extension Session {
 
     /// Waits until two consecutive polls find no pending actions. Progress is shown on a terminal.
     ///
+    /// - Parameter isEnough: Ends the wait although the cluster is busy, if it holds for five consecutive polls.
     /// - Throws: `.timeout`, with the actions that were still in progress and with `advice`.
-    package func waitUntilIdle(advice: String) throws(CommandFailure) {
-        var quiet = 0
+    package func waitUntilIdle(advice: String, or isEnough: (NodeStatus) -> Bool = { _ in false })
+        throws(CommandFailure)
+    {
+        var (quiet, enough) = (0, 0)
         var shown = ""
         let interval = Duration.milliseconds(100)
         // Without this pause, the first poll could run before the scheduler has seen the change.
@@ -31,7 +34,8 @@ extension Session {
         for _ in 0..<(options.waitLimit * 10) {
             guard let activity = try connection().activity() else { return }
             quiet = activity.isSettled ? quiet + 1 : 0
-            if quiet == 2 {
+            enough = quiet == 0 && isEnough(activity) ? enough + 1 : 0
+            if quiet == 2 || enough == 5 {
                 console.progress("")
                 return
             }

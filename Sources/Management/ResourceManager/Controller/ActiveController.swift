@@ -43,6 +43,7 @@ struct ActiveController: Sendable {
             take(outcome, of: finished, in: context, into: &effects)
         case .reported(let report, let entry, let isPaced):
             if isPaced { scheduler.resetBackoff(into: &effects) }
+            retries.record(report, at: context.now)
             take(report, entry: entry, in: context, into: &effects)
         case .fencingFinished(let outcome): take(outcome, in: context, into: &effects)
         case .historyDeleted(let resource, let node):

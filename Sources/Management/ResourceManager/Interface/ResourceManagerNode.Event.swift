@@ -226,7 +226,3 @@ package enum ExitReason: Sendable, Equatable, CustomStringConvertible {
         }
     }
 }
-
-extension ResourceManagerNode.Event {
-    var isClientRequest: Bool { if case .clientRequested = self { true } else { false } }
-}

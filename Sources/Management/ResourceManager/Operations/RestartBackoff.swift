@@ -27,7 +27,7 @@ struct RestartBackoff: Sendable {
     }
 
     /// A resource that has run for this long is restarted without delay.
-    private static let stableUptime: Duration = .seconds(10)
+    static let stableUptime: Duration = .seconds(10)
     /// The number of quick failures in a row that are recovered without delay.
     private static let freeRestarts = 2
     /// The range of the longest delay, which is otherwise the monitor interval.

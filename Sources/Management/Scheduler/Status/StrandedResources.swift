@@ -5,15 +5,18 @@ import XMLTree
 ///
 /// - Source: docs/explanation/recovery.md, "Retries".
 package struct StrandedResource: Sendable, Equatable {
-    /// A failure that bans the resource, and that can be cleared without disturbing a running resource.
+    /// A failure that bans the resource from a node.
     package struct Ban: Sendable, Equatable {
         package var node: String
         /// When the operation failed, by that node's clock.
         package var failedAt: WallTime
         /// Whether the resource has been stopped there. Until then, the failure must stay in the history.
         package var isStopped: Bool
+        /// Whether clearing it would move running resources that the resource is colocated with.
+        package var movesOthers: Bool
 
-        package init(node: String, failedAt: WallTime, isStopped: Bool) {
+        package init(node: String, failedAt: WallTime, isStopped: Bool, movesOthers: Bool = false) {
+            self.movesOthers = movesOthers
             self.node = node
             self.failedAt = failedAt
             self.isStopped = isStopped
@@ -61,22 +64,26 @@ extension PlanReader {
             else { return nil }
             let banned = state.nodeOrder.filter { node in bans.contains { $0.node == node } }
             let quiet = quietNodes(among: banned, for: bans[0].resource)
-            let nodes = banned.filter { node in
-                quiet.contains(node) || bans.contains { $0.node == node && $0.extent == .allNodes }
-            }
             // A fail count without a failed operation was set by an administrator, in order to ban the node.
-            let retried = nodes.compactMap { node -> StrandedResource.Ban? in
+            let retried = banned.compactMap { node -> StrandedResource.Ban? in
                 let name = state.nodes[node].name
-                let times = (failures[id] ?? []).filter { $0.nodeName == name }.map {
-                    // The history has the time at which an operation began.
-                    let duration = UInt32($0.element["exec-time"] ?? "") ?? 0
-                    return min(HistoryEntry.time($0.element, "last-rc-change") ?? 0, 1 << 60) + Int64(duration / 1000)
-                }
+                let entries = (failures[id] ?? []).filter { $0.nodeName == name }.map(\.element)
+                let isQuiet = quiet.contains(node) || bans.contains { $0.node == node && $0.extent == .allNodes }
+                // A move is not worth it if the software was missing there.
+                guard isQuiet || placement.isAvailable(node) && !entries.contains(where: { $0["rc-code"] == "5" }),
+                    let time = entries.map(Self.endTime).max()
+                else { return nil }
                 let isStopped = !instances.contains { state.resources[$0].activeNodes.contains(node) }
-                return times.max().map { .init(node: name, failedAt: WallTime(seconds: $0), isStopped: isStopped) }
+                return .init(node: name, failedAt: WallTime(seconds: time), isStopped: isStopped, movesOthers: !isQuiet)
             }
             return retried.isEmpty ? nil : StrandedResource(id: id, bans: retried)
         }
+    }
+
+    /// The history has the time at which an operation began, and how many milliseconds it took.
+    private static func endTime(of entry: XMLElement) -> Int64 {
+        let duration = UInt32(entry["exec-time"] ?? "") ?? 0
+        return min(HistoryEntry.time(entry, "last-rc-change") ?? 0, 1 << 60) + Int64(duration / 1000)
     }
 
     private func name(of index: ResourceIndex) -> String {
@@ -130,7 +137,7 @@ extension PlanReader {
             }.compactMap { primary in
                 placement[primary].assignedNode.map { colocationAttributeValue($0, colocation.nodeAttribute, primary) }
             }
-            if locations.isEmpty, !colocation.score.isInfinite { continue }
+            if locations.isEmpty { continue }
             let suitable = nodes.filter { node in
                 let location = colocationAttributeValue(node, colocation.nodeAttribute, index)
                 return locations.contains { isSameLocation($0, location) } == (colocation.score > .zero)

@@ -19,7 +19,11 @@ extension ComputedSchedule {
             var element = XMLElement("stranded", ["id": resource.id])
             element.children = resource.bans.map {
                 XMLElement(
-                    "ban", ["node": $0.node, "time": String($0.failedAt.seconds), "stopped": String($0.isStopped)])
+                    "ban",
+                    [
+                        "node": $0.node, "time": String($0.failedAt.seconds), "stopped": String($0.isStopped),
+                        "moves": String($0.movesOthers),
+                    ])
             }
             root.children.append(element)
         }
@@ -44,7 +48,7 @@ extension ComputedSchedule {
             let bans = resource.children.map { ban in
                 StrandedResource.Ban(
                     node: ban["node"] ?? "", failedAt: WallTime(seconds: ban["time"].flatMap { Int64($0) } ?? 0),
-                    isStopped: ban["stopped"] == "true")
+                    isStopped: ban["stopped"] == "true", movesOthers: ban["moves"] == "true")
             }
             return StrandedResource(id: resource.id ?? "", bans: bans)
         }

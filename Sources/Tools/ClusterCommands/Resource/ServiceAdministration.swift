@@ -14,7 +14,7 @@ let reloadCommand = Command(
     details: """
         Runs the reload action of the resource's agent, init script or systemd unit on every node where the resource is
         running, or only on NODE. The instances of a clone are reloaded one by one, until one fails. A failed reload
-        does not count as a failure of the resource.
+        does not count as a failure of the resource. Some agents only send a signal, and so cannot notice a failure.
           resource reload web
         """,
     words: [.resource, .node], run: reloadService)
@@ -25,7 +25,7 @@ let runUnmanagedCommand = Command(
     details: """
         Puts the resource into maintenance mode, runs COMMAND on this node, probes the resource, and ends maintenance
         mode, even if COMMAND fails. If the resource is then stopped, the cluster starts it without counting a failure.
-        The exit status is that of COMMAND.
+        The exit status is that of COMMAND. A resource that is already in maintenance mode stays in it.
           resource run-unmanaged db apt-get install mariadb-server
         """,
     words: [.resource, .anything], run: runUnmanaged
@@ -97,46 +97,81 @@ private func run(_ program: String, _ arguments: [String]) throws(CommandFailure
 /// Maintenance mode for a resource, which is ended by restoring the settings that it replaced.
 private struct TemporaryMaintenance {
     private let session: Session
-    private let targets: [String]
+    /// The named resources, except those that are already in maintenance mode. Another run may be about to end that.
+    private var targets: [String] = []
+    /// The IDs of the targets and their children.
+    private var parts: [String] = []
     /// The previous `maintenance` meta attributes of the targets and their children, by ID.
     private var previous: [String: String] = [:]
-    private let wasRunning: [String]
+    /// The nodes on which each target was running.
+    private var nodes: [String: [String]] = [:]
 
     init(of id: String, _ session: Session) throws(CommandFailure) {
         let (draft, status) = (try session.currentDraft(), try session.status())
         self.session = session
-        targets = draft.resolveTargets([id])
-        wasRunning = targets.filter { status.resources(named: $0).contains(where: \.isPartlyActive) }
-        for target in targets {
-            try draft.requireResource(target).forEachDescendant { part in
+        func setting(of part: XMLElement) -> String? {
+            part.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value
+        }
+        for target in draft.resolveTargets([id]) {
+            let resource = try draft.requireResource(target)
+            guard setting(of: resource).flatMap({ Bool(flagText: $0) }) != true else {
+                session.console.warning("\(target) is already in maintenance mode, and this command will not end that")
+                continue
+            }
+            targets.append(target)
+            nodes[target] = status.resources(named: target).flatMap(\.instances).flatMap(\.places).map(\.node).uniqued
+            resource.forEachDescendant { part in
                 guard let id = part.id else { return }
-                previous[id] = part.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value
+                parts.append(id)
+                previous[id] = setting(of: part)
             }
         }
     }
 
-    /// Returns when no action of the cluster is running, and the resource's monitors have been canceled.
+    private var wereRunning: [String] { targets.filter { nodes[$0] != [] } }
+
+    /// Whether the cluster is busy only with other resources, such as one that is being retried.
+    private func isBusyElsewhere(_ status: NodeStatus) -> Bool {
+        guard case .transition = status.activity else { return false }
+        return !status.pendingActions.contains { action in
+            parts.contains { action.operation.hasPrefix($0 + "_") || action.operation.hasPrefix($0 + ":") }
+        }
+    }
+
+    /// Returns when no action on the resource is running, and its monitors have been canceled.
     func begin() throws(CommandFailure) {
+        guard !targets.isEmpty else { return }
         try session.edit(checks: false) { draft throws(CommandFailure) in
             for id in targets {
                 try draft.setValue("maintenance", "true", in: "meta_attributes", ofResource: id)
                 try draft.removeMetaFromChildren(try draft.requireResource(id), "maintenance")
             }
         }
-        try session.waitUntilIdle(advice: "The command was not run")
+        try session.waitUntilIdle(advice: "The command was not run", or: isBusyElsewhere)
     }
 
     func end() throws(CommandFailure) {
+        guard !targets.isEmpty else { return }
         do throws(CommandFailure) {
             session.invalidateCachedCIB()
-            for id in targets { try session.connection().perform(.refresh(resource: id, node: nil)) }
+            let local = try session.connection().activity()?.node
+            for id in targets {
+                let places: [String?] = nodes[id] ?? []
+                for node in places.isEmpty ? [local] : places {
+                    try session.connection().perform(.refresh(resource: id, node: node))
+                }
+            }
             // The scheduler waits for unfinished probes in any case.
-            try? session.waitUntilIdle(advice: "")
+            try? session.waitUntilIdle(advice: "", or: isBusyElsewhere)
             session.invalidateCachedCIB()
             try session.edit(checks: false) { draft throws(CommandFailure) in
                 for id in Set(targets).union(previous.keys).sorted() where draft.resource(id) != nil {
                     try draft.setValue("maintenance", previous[id], in: "meta_attributes", ofResource: id)
                 }
+            }
+            // If the command has started a second copy here, the cluster must know by now which copy was the first.
+            for id in wereRunning where nodes[id]?.contains(where: { $0 == local }) == false {
+                try session.connection().perform(.refresh(resource: id, node: local))
             }
         } catch {
             let commands = targets.map { "\(session.programName) resource maintenance \($0) off" }
@@ -148,7 +183,11 @@ private struct TemporaryMaintenance {
 
     /// Waits for the cluster, and throws if a resource that was running before is not running now.
     func requireRunningAgain() throws(CommandFailure) {
-        try session.waitUntilIdle(advice: "To check progress, run: \(session.programName) status")
-        try requireRunning(wasRunning, session)
+        try session.waitUntilIdle(advice: "To check progress, run: \(session.programName) status") { activity in
+            session.invalidateCachedCIB()
+            guard isBusyElsewhere(activity), let status = try? session.status() else { return false }
+            return wereRunning.allSatisfy { status.resources(named: $0).contains(where: \.isPartlyActive) }
+        }
+        try requireRunning(wereRunning, session)
     }
 }

@@ -177,10 +177,12 @@ package struct StatusWarnings {
 
     /// Returns a warning for each of the first few resources that have failed on every node.
     private func retryWarnings(_ activity: NodeStatus) -> [String] {
-        activity.retries.sorted { $0.key < $1.key }.prefix(5).map { id, wait in
+        let all = activity.retries.sorted { $0.key < $1.key }
+        let others = all.count > 5 ? ["Also waiting for another attempt: \(resourceSummary(all[5...].map(\.key)))"] : []
+        return all.prefix(5).map { id, wait in
             "\(id) has failed on every node that can run it. The next attempt is in \(wait.components.seconds + 1) s. "
                 + "To try again now, run: \(programName) resource cleanup \(id.prefix { $0 != ":" })"
-        }
+        } + others
     }
 
     /// Returns a warning for each delayed restart, unless the resource has moved to another node or is disabled.

@@ -128,6 +128,24 @@ extension TestCluster {
         #expect(cluster.runs("app") && cluster[2].status.retries.isEmpty)
     }
 
+    /// Found by the ordinary week: outages that were a minute apart counted as one long outage.
+    @Test func pausesAreShortAgainAfterASteadyRun() throws {
+        let cluster = try pairWithWeb()
+        for _ in 0..<4 {
+            cluster.failStarts(of: "web")
+            for node in [1, 2] {
+                cluster.lose("web", on: .init(node))
+                cluster.give(.init(node), .resourceChanged(ResourceEvent("web", reason: "process 7 exited")))
+            }
+            cluster.run(.seconds(2))
+            #expect(!cluster.runs("web"))
+            cluster.behavior = { _, _, _ in nil }
+            cluster.run(.seconds(6))
+            #expect(cluster.runs("web"))
+            cluster.run(.seconds(20))
+        }
+    }
+
     @Test(arguments: [0, 86400, -86400] as [Int64]) func pausesGrowToFiveMinutesWhateverTheClocksSay(error: Int64) {
         var (retries, attempts) = (FailureRetries(), [Int64(0)])
         for second in Int64(0)...2000 {
@@ -162,6 +180,36 @@ extension TestCluster {
         let (stops, starts) = (cluster.count("db stop"), cluster.count("app start"))
         cluster.run(.seconds(60))
         #expect(cluster.count("db stop") == stops && cluster.count("app start") > starts && cluster.runs("db"))
+    }
+
+    @Test func groupReturnsToTheNodeThatWorksAgainIfItsOtherNodeIsBroken() throws {
+        let cluster = try pairWithWeb()
+        let database = primitive("db", meta: ["resource-stickiness": "1"])
+        try cluster.configure(1, "<group id='g'>\(database)\(primitive("app"))</group>", in: .resources)
+        cluster.run(.seconds(20))
+        let home = cluster.nodes[0].active.contains("app") ? 1 : 2
+        cluster.failStarts(of: "app")
+        cluster.lose("app", on: .init(home))
+        cluster.give(.init(home), .resourceChanged(ResourceEvent("app", reason: "process 7 exited")))
+        cluster.run(.seconds(8))
+        #expect(cluster.nodes[2 - home].active.contains("db"))
+        let broken = cluster.behavior
+        cluster.behavior = { node, resource, operation in
+            node == "n\(home)" ? nil : broken(node, resource, operation)
+        }
+        cluster.run(.seconds(15))
+        #expect(cluster.nodes[home - 1].active.contains("app"))
+    }
+
+    @Test func clonedGroupIsRetriedWhenItsLastMemberHasFailedEverywhere() throws {
+        let cluster = try pairWithWeb()
+        cluster.failStarts(of: "app")
+        let group = "<group id='g'>\(primitive("db"))\(primitive("app"))</group>"
+        try cluster.configure(1, "<clone id='c'>\(group)</clone>", in: .resources)
+        cluster.run(.seconds(3))
+        cluster.behavior = { _, _, _ in nil }
+        cluster.run(.seconds(10))
+        #expect(cluster.runs("app"))
     }
 
     @Test func oldBanIsLiftedAtOnceWhenTheLastNodeLeaves() throws {
