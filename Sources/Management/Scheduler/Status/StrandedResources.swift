@@ -16,10 +16,7 @@ package struct StrandedResource: Sendable, Equatable {
         package var movesOthers: Bool
 
         package init(node: String, failedAt: WallTime, isStopped: Bool, movesOthers: Bool = false) {
-            self.movesOthers = movesOthers
-            self.node = node
-            self.failedAt = failedAt
-            self.isStopped = isStopped
+            (self.node, self.failedAt, self.isStopped, self.movesOthers) = (node, failedAt, isStopped, movesOthers)
         }
     }
 

@@ -38,8 +38,11 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
     // The scheduler does not know why nodes are missing, so get that from the daemon.
     var obstacles: [String] = []
     var isQuorumExplained = false
-    if selectsLiveCluster(session, arguments), let activity = try session.connection().activity() {
+    if selectsLiveCluster(session, arguments), var activity = try session.connection().activity() {
         obstacles = StatusWarnings(session).obstacles(among: readClusterStatus(input).nodes, activity)
+        // Nor does it know that the DC will retry a resource.
+        activity.retries = activity.retries.filter { [nil, $0.key].contains(arguments.word(0)) }
+        obstacles += StatusWarnings(session).retryWarnings(activity)
         isQuorumExplained = activity.isWaitingForAll || !activity.nodesWithOtherKey.isEmpty
     }
     guard let name = arguments.word(0) else {

@@ -176,7 +176,7 @@ package struct StatusWarnings {
     }
 
     /// Returns a warning for each of the first few resources that have failed on every node.
-    private func retryWarnings(_ activity: NodeStatus) -> [String] {
+    func retryWarnings(_ activity: NodeStatus) -> [String] {
         let all = activity.retries.sorted { $0.key < $1.key }
         let others = all.count > 5 ? ["Also waiting for another attempt: \(resourceSummary(all[5...].map(\.key)))"] : []
         return all.prefix(5).map { id, wait in
