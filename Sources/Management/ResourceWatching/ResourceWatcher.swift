@@ -16,7 +16,8 @@ package final class ResourceWatcher {
         /// For events that look like a crash. One that exceeds the limit is delayed.
         var crashes = TokenBucket(capacity: 6, refill: .seconds(5))
         /// Likewise for events in which someone else is at work, so that they cannot hold up a crash.
-        var activities = TokenBucket(capacity: 6, refill: .seconds(5))
+        /// The delay is short, because a regular monitor that fails before such an event is reported at once.
+        var activities = TokenBucket(capacity: 16, refill: .seconds(1))
         /// For the exit of a child process, which is usually routine. One that exceeds the limit is dropped.
         var minor = TokenBucket(capacity: 2, refill: .seconds(60))
         var delayed: (timer: TimerID, isCrash: Bool)?
