@@ -32,7 +32,7 @@ struct DeviceRunner: Sendable {
 
     /// Queues a fencing step on its device, or merges it into an identical step that is already pending.
     ///
-    /// - Parameter isPatient: Whether to pause before retrying a failed attempt, as is done for manual requests.
+    /// - Parameter pausesBeforeRetry: Whether to pause before retrying a failed attempt, as is done for manual requests.
     mutating func fence(
         _ step: FencingStep, pausesBeforeRetry: Bool, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
@@ -42,18 +42,7 @@ struct DeviceRunner: Sendable {
         guard !step.targetIncarnation.isSpared(at: context.incarnation(of: step.target)) else {
             return [.reportStep(step.id, Self.spared(step.target))]
         }
-        for index in tasks.indices where tasks[index].device == step.device && !tasks[index].isSpared {
-            guard case .fence(step.target, let targetIncarnation, step.action, var steps, let delay) = tasks[index].kind
-            else {
-                continue
-            }
-            if !steps.contains(step.id) { steps.append(step.id) }
-            if !pausesBeforeRetry { tasks[index].pausesBeforeRetry = false }
-            tasks[index].kind = .fence(
-                target: step.target, targetIncarnation: targetIncarnation, action: step.action, steps: steps,
-                delay: delay)
-            return []
-        }
+        for index in tasks.indices { if tasks[index].merge(step, pausesBeforeRetry: pausesBeforeRetry) { return [] } }
         let kind = DeviceTask.Kind.fence(
             target: step.target, targetIncarnation: step.targetIncarnation, action: step.action, steps: [step.id],
             delay: step.delay)
@@ -159,9 +148,7 @@ struct DeviceRunner: Sendable {
     mutating func targetIsDown(_ name: String, pending: [FencingRequest.ID]) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
-            guard let index = index(id), case .fence(name, _, let action, let steps, _) = tasks[index].kind,
-                action != .on, !steps.contains(where: { pending.contains($0.request) })
-            else { continue }
+            guard let index = index(id), tasks[index].takesDown(name, forNoneOf: pending) else { continue }
             (tasks[index].isSpared, tasks[index].isAbandoned) = (true, true)
             if tasks[index].isRunning, let run = tasks[index].run {
                 effects.append(.terminate(run))
@@ -350,10 +337,7 @@ struct DeviceRunner: Sendable {
     ) -> [Effect] {
         if tasks[index].isAbandoned { return finish(index, .failed(reason: "it is no longer needed"), outcome) }
         if tasks[index].isPreempted {
-            tasks[index].isPreempted = false
-            tasks[index].attempts = 0
-            tasks[index].began = nil
-            tasks[index].phase = .queued
+            tasks[index].requeue()
             return []
         }
         if outcome.ending == .exited(0) { return finish(index, .succeeded, outcome) }
@@ -372,8 +356,7 @@ struct DeviceRunner: Sendable {
         }
         let spent = task.began.map { context.now - $0 } ?? .zero
         let attempts = context.options(task.device)?.attempts(task.action) ?? 1
-        // Retry only if a reasonable part of the timeout remains.
-        if outcome.ending != .timedOut, task.attempts < attempts, spent < task.timeout * 7 / 10, !task.isSpared {
+        if outcome.ending != .timedOut, task.mayRetry(limit: attempts, spent: spent) {
             let pauses = task.pausesBeforeRetry && spent + Self.pause < task.timeout
             tasks[index].phase = pauses ? .delayed : .queued
             return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []

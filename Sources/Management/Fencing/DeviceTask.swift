@@ -51,6 +51,30 @@ struct DeviceTask: Sendable {
     /// Whether to pause before a retry. This is set for manual requests, where no resource recovery is waiting.
     var pausesBeforeRetry = false
 
+    /// Adds a step to this task if it asks for the same action, and returns whether it did.
+    mutating func merge(_ step: FencingStep, pausesBeforeRetry: Bool) -> Bool {
+        guard device == step.device, !isSpared,
+            case .fence(step.target, let incarnation, step.action, var steps, let delay) = kind
+        else { return false }
+        if !steps.contains(step.id) { steps.append(step.id) }
+        if !pausesBeforeRetry { self.pausesBeforeRetry = false }
+        kind = .fence(
+            target: step.target, targetIncarnation: incarnation, action: step.action, steps: steps, delay: delay)
+        return true
+    }
+
+    /// Queues a preempted task again, as if it had never run.
+    mutating func requeue() { (isPreempted, attempts, began, phase) = (false, 0, nil, .queued) }
+
+    /// Returns whether this task powers off or reboots a node, on behalf of none of these requests.
+    func takesDown(_ node: String, forNoneOf requests: [FencingRequest.ID]) -> Bool {
+        guard case .fence(node, _, let action, let steps, _) = kind else { return false }
+        return action != .on && !steps.contains { requests.contains($0.request) }
+    }
+
+    /// Returns whether another attempt is allowed, and a reasonable part of the timeout remains for it.
+    func mayRetry(limit: Int, spent: Duration) -> Bool { attempts < limit && spent < timeout * 7 / 10 && !isSpared }
+
     var isFencing: Bool {
         if case .fence = kind { return true }
         return false
