@@ -4,7 +4,8 @@ internal import EventLoop
 internal import Glibc
 internal import SystemAccess
 
-/// A directory with one file for each resource action that is running. It outlives the daemon, but not the host's boot.
+/// A directory with one file for each resource action that is running or was interrupted, and for each active resource.
+/// It outlives the daemon, but not the host's boot.
 ///
 /// An agent dies with the daemon, but the commands that it has started continue. The next daemon uses the journal to kill
 /// them before it joins the cluster, and to learn which resources are in doubt.
@@ -15,7 +16,8 @@ package struct ActionJournal: Sendable {
     private struct Entry {
         var action: AgentInvocation.ResourceAction
         var mark: String
-        var deadline: Instant?
+        /// Without a note of the timeout, the action is given a generous one.
+        var deadline = Instant.now() + .seconds(600)
         /// The agent's process ID and start time, unless the daemon died before it had noted them.
         var agent: (process: pid_t, startTime: UInt64)?
     }
@@ -31,8 +33,10 @@ package struct ActionJournal: Sendable {
         self.boot = String(boot)
     }
 
-    private func path(of action: AgentInvocation.ResourceAction) -> String {
-        directory + "/" + action.resource.map { $0 == "/" ? "_" : $0 } + ".action"
+    private func path(of action: AgentInvocation.ResourceAction) -> String { path(action.resource, ".action") }
+
+    private func path(_ resource: String, _ suffix: String) -> String {
+        directory + "/" + resource.map { $0 == "/" ? "_" : $0 } + suffix
     }
 
     // MARK: - Running actions
@@ -73,11 +77,35 @@ package struct ActionJournal: Sendable {
         if let action = invocation.resourceAction { unlink(path(of: action)) }
     }
 
+    package func note(_ note: JournalNote) {
+        switch note {
+        case .active(let resource):
+            try? File(path(resource, ".active"), flags: O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
+                .write(Array("\(boot)\n".utf8))
+        case .stopped(let resource): unlink(path(resource, ".active"))
+        case .settled(let resource):
+            for name in Directory.names(in: directory) where Self.interruptedResource(name) == resource {
+                unlink(directory + "/" + name)
+            }
+        }
+    }
+
     // MARK: - After a restart
 
-    /// Kills what is left of the actions that an earlier daemon did not finish, and returns those actions. It blocks for
-    /// up to a second if a process does not die. Only such an action stays in the journal.
+    /// Returns the resources that earlier daemons last noted as active.
+    package func activeResources() -> [String] {
+        Directory.names(in: directory).filter { $0.hasSuffix(".active") && lines(of: $0) != nil }
+            .map { String($0.dropLast(".active".count)) }
+    }
+
+    /// Kills what is left of the actions that earlier daemons did not finish, and returns those actions. It blocks for
+    /// up to a second if a process does not die. The actions stay in the journal until they are noted as settled.
     package func endInterruptedActions() -> [InterruptedAction] {
+        // The resource's next action would overwrite the file.
+        for name in Directory.names(in: directory) where name.hasSuffix(".action") {
+            let resource = String(name.dropLast(".action".count))
+            rename(directory + "/" + name, path(resource, ".\(Self.newMark()).interrupted"))
+        }
         let entries = Directory.names(in: directory).compactMap(read)
         var survivors = entries.map { _ in [pid_t]() }
         for round in 0..<(entries.isEmpty ? 0 : 50) {
@@ -89,24 +117,29 @@ package struct ActionJournal: Sendable {
             if survivors.allSatisfy(\.isEmpty) { break }
             for process in survivors.joined() where process != getpid() { kill(process, SIGKILL) }
         }
-        return zip(entries, survivors).map { entry, left in
-            if left.isEmpty { unlink(path(of: entry.action)) }
-            return InterruptedAction(
-                entry.action, hasSurvivors: !left.isEmpty, isRecent: entry.deadline.map { .now() < $0 } ?? true)
-        }
+        return zip(entries, survivors).map { InterruptedAction($0.action, hasSurvivors: !$1.isEmpty, deadline: $0.deadline) }
+    }
+
+    /// Returns the resource that a file name such as `web.1f3a.interrupted` refers to.
+    private static func interruptedResource(_ name: String) -> String? {
+        guard name.hasSuffix(".interrupted") else { return nil }
+        return name.split(separator: ".", omittingEmptySubsequences: false).dropLast(2).joined(separator: ".")
+    }
+
+    /// Returns the lines of a file. One from another boot is deleted instead.
+    private func lines(of name: String) -> [String]? {
+        let path = directory + "/" + name
+        let lines = ((try? File.readText(path, limit: 4096)) ?? "").split(separator: "\n").map(String.init)
+        if lines.first ?? boot == boot { return lines }
+        unlink(path)
+        return nil
     }
 
     private func read(_ name: String) -> Entry? {
-        let path = directory + "/" + name
-        let lines = ((try? File.readText(path, limit: 4096)) ?? "").split(separator: "\n").map(String.init)
-        guard name.hasSuffix(".action"), lines.first ?? boot == boot else {
-            unlink(path)
-            return nil
-        }
-        let resource = String(name.dropLast(".action".count))
+        guard let resource = Self.interruptedResource(name), let lines = lines(of: name) else { return nil }
         guard lines.count >= 4 else { return Entry(action: .init(resource: resource, operation: "last"), mark: "") }
         var entry = Entry(action: .init(resource: resource, operation: lines[1]), mark: lines[2])
-        entry.deadline = Int64(lines[3]).map { Instant(nanoseconds: $0) }
+        if let deadline = Int64(lines[3]) { entry.deadline = Instant(nanoseconds: deadline) }
         if lines.count >= 6, let process = pid_t(lines[4]), let time = UInt64(lines[5]) {
             entry.agent = (process, time)
         }

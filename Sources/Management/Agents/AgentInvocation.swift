@@ -1,3 +1,4 @@
+package import ClusterTypes
 /// Everything needed to run an agent once: its executable, arguments, environment, input and timeout.
 package struct AgentInvocation: Sendable, Equatable {
     package struct Variable: Sendable, Equatable {
@@ -88,15 +89,23 @@ package struct InterruptedAction: Sendable, Equatable {
     package var action: AgentInvocation.ResourceAction
     /// Whether some of its processes could not be killed.
     package var hasSurvivors: Bool
-    /// Whether its timeout has not expired yet. A process that the agent has asked for help, such as libvirtd, may then
-    /// still be working on it.
-    package var isRecent: Bool
+    /// When its timeout expires. Until then, a process that the agent has asked for help, such as libvirtd, may still be
+    /// working on it.
+    package var deadline: Instant
 
-    package init(_ action: AgentInvocation.ResourceAction, hasSurvivors: Bool = false, isRecent: Bool = false) {
-        self.isRecent = isRecent
+    package init(_ action: AgentInvocation.ResourceAction, hasSurvivors: Bool = false, deadline: Instant = .origin) {
         self.action = action
         self.hasSurvivors = hasSurvivors
+        self.deadline = deadline
     }
+}
+
+/// What a daemon has learned about a resource, for the daemons that follow it before the host reboots.
+package enum JournalNote: Sendable, Equatable {
+    case active(String)
+    case stopped(String)
+    /// The resource's interrupted actions no longer matter.
+    case settled(String)
 }
 
 /// Identifies an agent run. It is unique only within the executor or fencer that requested the run.

@@ -23,6 +23,8 @@ package struct ExecutorSettings: Sendable, Equatable {
     package var servesIPCClients = false
     /// The actions that the previous daemon did not finish. Their resources must be stopped before they run anywhere.
     package var interruptedActions: [InterruptedAction] = []
+    /// The resources that earlier daemons last saw running, without a reboot since.
+    package var activeResources: [String] = []
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(),

@@ -1,46 +1,69 @@
 internal import Agents
+internal import ClusterTypes
 
 /// The resources whose last action was cut short by the end of an earlier daemon.
 ///
 /// Such a resource may be half started, or on its way up, although its agent says that it is not running. Its first
-/// probe is therefore reported as failed, so that the cluster stops it. If the action may still continue, the stop
-/// proves nothing and is reported as failed too, so that the node is fenced.
+/// probe is therefore reported as failed, so that the cluster stops it, and so is every later one for as long as the
+/// action may still continue. A stop proves nothing in that time and is reported as failed too, so that the node is
+/// fenced.
 struct InterruptedResources: Sendable {
     private var unprobed: Set<String>
-    private var unstopped: [String: InterruptedAction]
+    private var inDoubt: [String: [InterruptedAction]]
     /// Whether another node could take over after fencing this one. If not, a failed stop would only block the resource.
     var canBeFenced = false
 
     init(_ actions: [InterruptedAction]) {
-        unstopped = Dictionary(actions.map { ($0.action.resource, $0) }) { first, _ in first }
-        unprobed = Set(unstopped.keys)
+        inDoubt = Dictionary(grouping: actions, by: \.action.resource)
+        unprobed = Set(inDoubt.keys)
     }
 
-    /// Returns the result to report for an operation, given what its agent said.
-    mutating func review(_ verdict: OutcomeTranslation, of request: OperationRequest, isUnit: Bool)
-        -> OutcomeTranslation
-    {
-        guard !unstopped.isEmpty, let interrupted = unstopped[request.resource] else { return verdict }
-        let reason = "lockstepd ended during the \(interrupted.action.operation) action"
+    var resources: some Sequence<String> { inDoubt.keys }
+
+    /// Replaces what an agent said with the result to report. Returns `true` if that ends the doubt about the resource.
+    mutating func review(
+        _ verdict: inout OutcomeTranslation, of request: OperationRequest, isUnit: Bool, at now: Instant
+    ) -> Bool {
+        guard !inDoubt.isEmpty, let actions = inDoubt[request.resource], let first = actions.first else { return false }
+        func reason(_ interrupted: InterruptedAction) -> String {
+            "lockstepd ended during the \(interrupted.action.operation) action"
+        }
         let isFirst = unprobed.remove(request.resource) != nil
-        if request.operation == "stop" {
-            if interrupted.hasSurvivors {
-                return .init(.done, .genericError, "\(reason), whose processes cannot be killed")
-            }
-            unstopped[request.resource] = nil
+        let surviving = actions.first(where: \.hasSurvivors)
+        let state = verdict.code.withoutDegradation
+        switch request.operation {
+        case "stop":
             // Stopping a systemd unit cancels its start job, but other helpers make no such promise.
-            let mayContinue =
-                interrupted.isRecent && !isUnit
-                && !["stop", "demote"].contains(interrupted.action.operation)
-            return mayContinue && canBeFenced
-                ? .init(.done, .genericError, "\(reason), which may still continue") : verdict
+            let continuing = isUnit || !canBeFenced ? nil : actions.first { $0.mayContinue(at: now) }
+            if let surviving {
+                verdict = .init(.done, .genericError, "\(reason(surviving)), whose processes cannot be killed")
+            } else if let continuing {
+                verdict = .init(.done, .genericError, "\(reason(continuing)), which may still continue")
+            }
+            guard verdict.status == .done, verdict.code == .ok || verdict.code == .notInstalled else { return false }
+        case "monitor":
+            guard verdict.status == .done, verdict.code.isHealthyState else { return false }
+            // Otherwise the resource was cleaned up and has been probed again, so the administrator has seen it.
+            let continuing = actions.first { $0.mayContinue(at: now) && !$0.hasReached(state) }
+            if let cause = surviving ?? continuing ?? (isFirst ? first : nil) {
+                verdict = .init(.done, state == .runningPromoted ? .failedPromoted : .genericError, reason(cause))
+                return false
+            }
+        default: return false
         }
-        // The resource was cleaned up and has been probed again, so the administrator has taken care of it.
-        if request.operation == "monitor", !isFirst, !interrupted.hasSurvivors { unstopped[request.resource] = nil }
-        guard isFirst, request.operation == "monitor", verdict.status == .done, verdict.code.isHealthyState else {
-            return verdict
-        }
-        return .init(
-            .done, verdict.code.withoutDegradation == .runningPromoted ? .failedPromoted : .genericError, reason)
+        inDoubt[request.resource] = nil
+        return true
+    }
+}
+
+extension InterruptedAction {
+    /// Whether the action may yet start or promote the resource.
+    fileprivate func mayContinue(at now: Instant) -> Bool {
+        now < deadline && !["stop", "demote"].contains(action.operation)
+    }
+
+    /// Whether a monitor's result shows that the action is complete.
+    fileprivate func hasReached(_ state: ResultCode) -> Bool {
+        state == .runningPromoted || state == .ok && ["start", "migrate_from"].contains(action.operation)
     }
 }

@@ -55,6 +55,8 @@ package struct OperationExecutor: Sendable {
         /// This request was accepted but will never produce a result. The caller must notify anything that is waiting
         /// for the result.
         case abandoned(OperationRequest)
+        /// Writes to the host's `ActionJournal`.
+        case note(JournalNote)
         /// A line for the log.
         case log(String)
     }
@@ -77,6 +79,8 @@ package struct OperationExecutor: Sendable {
     private var purposes: [AgentRunID: Purpose] = [:]
     private var metadata = MetadataCache()
     private var interrupted: InterruptedResources
+    /// `nil` unless this executor runs the cluster's resources on this host.
+    private var active: ActiveResources?
     private var lastRun: UInt64 = 0
     private var lastCall: Int32
 
@@ -86,8 +90,9 @@ package struct OperationExecutor: Sendable {
     package init(settings: ExecutorSettings, lastCall: Int32 = 0) {
         self.settings = settings
         self.lastCall = lastCall
-        interrupted = InterruptedResources(
-            settings.isRemote || settings.servesIPCClients ? [] : settings.interruptedActions)
+        let isOwn = !settings.isRemote && !settings.servesIPCClients
+        interrupted = InterruptedResources(isOwn ? settings.interruptedActions : [])
+        active = isOwn ? ActiveResources(settings.activeResources) : nil
     }
 
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
@@ -119,6 +124,9 @@ package struct OperationExecutor: Sendable {
 
     /// Sets whether fencing is enabled and there is another member to do it. See `InterruptedResources`.
     package mutating func setCanBeFenced(_ canBeFenced: Bool) { interrupted.canBeFenced = canBeFenced }
+
+    /// The resources that may be running on this host, sorted, whether or not the operation history shows them.
+    package var resourcesThatMayRun: [String] { (active?.names ?? []).union(interrupted.resources).sorted() }
 
     // MARK: - Requests
 
@@ -223,13 +231,14 @@ package struct OperationExecutor: Sendable {
                 queue.remove(index)
             } else if let times = operation.running {
                 let standard = OperationInvocation(settings: settings).resolved(operation.request.agent.standard)
-                let verdict = interrupted.review(
-                    known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard),
-                    of: operation.request, isUnit: standard == .systemd)
+                var verdict = known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard)
+                let isSettled = interrupted.review(
+                    &verdict, of: operation.request, isUnit: standard == .systemd, at: moment.now)
                 var isHeld = false
                 if !settings.servesIPCClients {
                     (isHeld, effects) = queue.holdBack(index, verdict, seeing: outcome.activity, at: moment.now)
                 }
+                if isSettled { effects.append(.note(.settled(resource))) }
                 if !isHeld {
                     effects += conclude(
                         &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
@@ -257,6 +266,7 @@ package struct OperationExecutor: Sendable {
         let isNews = queue.conclude(index, result) || settings.servesIPCClients
         var effects: [Effect] = []
         if isNews, !metadata.hold(result) { effects.append(.finished(complete(result))) }
+        if let note = active?.learn(from: result) { effects.append(.note(note)) }
         if operation.request.interval > .zero {
             effects.append(
                 .arm(Timer(operation.request.key), after: operation.isTriggered ? .zero : operation.request.interval))

@@ -286,7 +286,7 @@ package struct Fencer: Sendable {
         return FencerContext(
             configuration: configuration, metadata: metadata, startedDevices: startedDevices,
             hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, holdings: holdings,
-            hasWitness: resets.hasWitness, pacemakerNodes: pacemakerNodes,
+            hasWitness: resets.hasWitness, hasMajority: resets.hasMajority, pacemakerNodes: pacemakerNodes,
             now: now, wallTime: wallTime)
     }
 }

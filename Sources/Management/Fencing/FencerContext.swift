@@ -12,6 +12,8 @@ struct FencerContext {
     let members: [FencingMember]
     let holdings: Holdings
     let hasWitness: Bool
+    /// Whether no other partition can be quorate.
+    let hasMajority: Bool
     let pacemakerNodes: [String]
     let now: Instant
     let wallTime: WallTime

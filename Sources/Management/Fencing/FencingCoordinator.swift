@@ -161,6 +161,10 @@ struct FencingCoordinator: Sendable {
     /// rejoined or is already known to be down. Returns `nil` if a device must be run.
     private func resultWithoutFencing(of request: FencingRequest, _ context: FencerContext) -> FencingOutcome.Result? {
         if request.targetIncarnation.isSpared(at: context.incarnation(of: request.target)) { return .spared }
+        // The other half of a pair may have cut this node off from storage, and unfencing would undo that.
+        if request.action == .on, request.purpose == .safety, !context.hasMajority, let rival = context.holdings.lost.first {
+            return .failed(reason: "\(rival) may have fenced it, so \(rival) must be fenced or rejoin first")
+        }
         let isDown =
             request.purpose == .safety && request.action != .on && !request.isForWatchdogOnly
             && context.holdings[request.target]?.isFenced == true

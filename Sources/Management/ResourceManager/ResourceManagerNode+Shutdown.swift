@@ -20,7 +20,8 @@ extension ResourceManagerNode {
         let facts = ShutdownSequence.Facts(
             isBusy: transitions.inFlight.hasDelivered(on: settings.node) || fencing.fencer.isFencingHere,
             owesResponse: lifecycle.lastOwedChange.map(pendingChanges.hasClientChange(upTo:)) ?? false,
-            hasHadQuorum: quorum.hasHadQuorum, failingDisks: replica.diskFailures.map(\.node))
+            hasHadQuorum: quorum.hasHadQuorum, failingDisks: replica.diskFailures.map(\.node),
+            resourcesThatMayRun: operations.resourcesThatMayRun)
         let view = cluster
         perform(lifecycle.shutdown.advance(facts, in: view))
     }
@@ -29,7 +30,7 @@ extension ResourceManagerNode {
         lifecycle.shutdown.memberIsReady(node)
         // An action that has overtaken the notice makes it void. The node sends another when the action is done.
         guard notice.stage == .final, !transitions.inFlight.hasDelivered(on: node) else { return }
-        fencing.departed(cluster.name(of: node), leftRunning: notice.leftRunning)
+        fencing.departed(node, notice, in: cluster)
         if node == settings.node { perform([.depart]) }
     }
 

@@ -51,7 +51,8 @@ package struct MessagingNode: Sendable {
     ///   - quorum: the quorum rules, which are the same on all nodes except for this node's votes.
     ///   - configurationVersion: the `config_version` of the configuration; 0 if it has none.
     package init(ring settings: RingSettings, quorum rules: QuorumRules, configurationVersion: UInt64 = 0) {
-        let alone = RingID(representative: settings.node, sequence: settings.storedRingSequence)
+        // The stored number itself may be that of a ring which the previous run formed while its disk was hanging.
+        let alone = RingID(representative: settings.node, sequence: settings.storedRingSequence &+ 1)
         localNode = settings.node
         ring = PackedRing(settings: settings)
         groups = ProcessGroups(localNode: localNode, ring: alone)

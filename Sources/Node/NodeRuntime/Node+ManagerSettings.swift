@@ -1,3 +1,4 @@
+internal import AgentRunner
 internal import Agents
 internal import ClusterConfiguration
 internal import ClusterTypes
@@ -8,8 +9,9 @@ internal import Replication
 internal import ResourceManager
 
 extension Node {
-    /// Builds the settings for the resource manager and its agents on this node.
-    func managerSettings(interrupted: [InterruptedAction]) -> ManagerSettings {
+    /// Builds the settings for the resource manager and its agents on this node, after ending the actions that
+    /// the previous daemon has left behind.
+    func managerSettings(inheriting journal: ActionJournal) -> ManagerSettings {
         let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
         let directories = AgentSearchPaths.directories(cluster.lockstep)
         let hasTools = AgentToolDirectory.make(settings.directory.agentTools)
@@ -34,12 +36,14 @@ extension Node {
             lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
         managerSettings.watchdog = settings.watchdogLimits
         managerSettings.host = host
+        let interrupted = journal.endInterruptedActions()
         for action in interrupted.map(\.action) {
             log.warning(
                 "the previous lockstepd ended during the \(action.operation) action of \(action.resource), which must now be stopped"
             )
         }
         managerSettings.executor.interruptedActions = interrupted
+        managerSettings.executor.activeResources = journal.activeResources()
         if settings.watchdogLimits != nil, cluster.totem.token == nil {
             // Release 0.1.0 has a shorter default token timeout, so it would not wait long enough for this watchdog.
             managerSettings.replication.versions = 2...managerSettings.replication.versions.upperBound

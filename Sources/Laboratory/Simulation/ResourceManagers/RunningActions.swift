@@ -1,4 +1,5 @@
 internal import Agents
+internal import ClusterTypes
 
 /// The starts, stops, promotions and demotions that are in progress on a host, and the daemon's journal of them. Both
 /// outlive the daemon, but not the boot.
@@ -22,7 +23,9 @@ struct RunningActions {
     }
 
     private var actions: [Action] = []
-    private var journal: [AgentInvocation.ResourceAction] = []
+    private var journal: [String: (id: Int, action: InterruptedAction)] = [:]
+    private var interrupted: [(id: Int, action: InterruptedAction)] = []
+    private(set) var notedAsActive: Set<String> = []
     private var lastID = 0
 
     /// The resources that are on their way up, but not yet visible.
@@ -31,10 +34,10 @@ struct RunningActions {
     var isEmpty: Bool { actions.isEmpty }
 
     /// Returns the new action's ID.
-    mutating func begin(_ subject: AgentInvocation.ResourceAction, isDeferred: Bool) -> Int {
+    mutating func begin(_ subject: AgentInvocation.ResourceAction, isDeferred: Bool, deadline: Instant) -> Int {
         lastID += 1
         actions.append(Action(id: lastID, subject: subject, isDeferred: isDeferred))
-        journal = journal.filter { $0.resource != subject.resource } + [subject]
+        journal[subject.resource] = (lastID, InterruptedAction(subject, deadline: deadline))
         return lastID
     }
 
@@ -44,7 +47,7 @@ struct RunningActions {
     mutating func end(_ id: Int, isOrphan: Bool) -> Action? {
         guard let index = actions.firstIndex(where: { $0.id == id }) else { return nil }
         let action = actions.remove(at: index)
-        if !isOrphan { journal.removeAll { $0.resource == action.subject.resource } }
+        if !isOrphan { journal[action.subject.resource] = nil }
         return action
     }
 
@@ -53,15 +56,24 @@ struct RunningActions {
         actions.removeAll { $0.subject.resource == resource && $0.fate == .delegated }
     }
 
+    mutating func note(_ note: JournalNote) {
+        switch note {
+        case .active(let resource): notedAsActive.insert(resource)
+        case .stopped(let resource): notedAsActive.remove(resource)
+        case .settled(let resource): interrupted.removeAll { $0.action.action.resource == resource }
+        }
+    }
+
     /// Does what `ActionJournal.endInterruptedActions` does when a daemon starts.
     mutating func endInterrupted(_ fate: () -> Fate) -> [InterruptedAction] {
         for index in actions.indices where actions[index].fate == nil { actions[index].fate = fate() }
         actions.removeAll { $0.fate == .killed }
-        let interrupted = journal.map { entry in
-            let hasSurvivors = actions.contains { $0.subject.resource == entry.resource && $0.fate == .survives }
-            return InterruptedAction(entry, hasSurvivors: hasSurvivors)
+        interrupted += journal.values.sorted { $0.id < $1.id }
+        journal = [:]
+        return interrupted.map { id, action in
+            var action = action
+            action.hasSurvivors = actions.contains { $0.id == id && $0.fate == .survives }
+            return action
         }
-        journal = interrupted.filter(\.hasSurvivors).map(\.action)
-        return interrupted
     }
 }

@@ -33,7 +33,7 @@ extension SimulatedCluster {
             let isDeferred = activates && hosts?.chance(0.7) == true
             if activates, hosts?.chance(0.03) == true { ending = .exited(1) }
             if activates { beginStart(action.resource, on: node, isDeferred: isDeferred) }
-            let id = nodes[node].machine.actions.begin(action, isDeferred: isDeferred)
+            let id = nodes[node].machine.actions.begin(action, isDeferred: isDeferred, deadline: now + invocation.timeout)
             task = .operation(resource: action.resource, name: action.operation, action: id)
         }
         if duration > invocation.timeout {

@@ -44,6 +44,7 @@ extension SimulatedCluster {
         settings.executor.interruptedActions = nodes[node].machine.actions.endInterrupted {
             hosts?.drawFate() ?? .killed
         }
+        settings.executor.activeResources = nodes[node].machine.actions.notedAsActive.sorted()
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))
@@ -140,6 +141,7 @@ extension SimulatedCluster {
             let delay = generator.duration(in: .microseconds(200)...(.milliseconds(10)))
             scheduleForManager(node, .documentStored(id, document, lineage), after: delay)
         case .runAgent(let run, let invocation): runAgent(run, invocation, on: node)
+        case .noteInJournal(let note): nodes[node].machine.actions.note(note)
         case .terminateAgent(let run):
             if nodes[node].manager?.openRuns.remove(run) != nil {
                 scheduleForManager(node, .input(.agentFinished(run, AgentOutcome(.terminated))))

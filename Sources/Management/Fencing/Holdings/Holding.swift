@@ -57,6 +57,9 @@ package struct Holding: Sendable, Hashable {
     package var mayHoldLocks = true
     /// The resources that were active when the daemon exited and disarmed its watchdog.
     package var leftRunning: [String] = []
+    /// The resources that were deleted while they were running on the node, and still ran when its daemon exited. They
+    /// matter only if they are configured again.
+    package var deleted: [String] = []
 
     package init(_ node: String, incarnation: UInt64? = nil) {
         self.node = node

@@ -40,6 +40,9 @@ package struct Holdings: Sendable, Equatable {
         return "\(node) was running without watchdog_fencing, so no watchdog resets it"
     }
 
+    /// The nodes that have disappeared without proof, sorted.
+    var lost: [String] { all.filter { $0.state == .lost }.map(\.node) }
+
     /// Returns whether a daemon must not join, because another host may still be doing its node's work.
     ///
     /// - Parameter reported: The records of all members, so that all of them reach the same result.
@@ -73,7 +76,9 @@ package struct Holdings: Sendable, Equatable {
                 continue
             }
             let host = member.details?.host
-            if let known = record.host, let host, known.boot != host.boot { record.leftRunning = [] }
+            if let known = record.host, let host, known.boot != host.boot {
+                (record.leftRunning, record.deleted) = ([], [])
+            }
             if record.holdsNothing { record.host = host }
             (record.incarnation, record.state, record.mayHoldLocks) = (member.incarnation, .member, true)
             record.announcesDeparture = member.details != nil
@@ -101,11 +106,25 @@ package struct Holdings: Sendable, Equatable {
     // MARK: - Proofs
 
     /// Records that a daemon has stopped its actions, its lock holders and all resources except `leftRunning`.
-    package mutating func stopped(_ node: String, leftRunning: [String]) {
+    ///
+    /// - Parameter unrecorded: The resources that may be running too, but have no operation history. The caller must
+    ///   call `resourcesConfigured` next.
+    package mutating func stopped(_ node: String, leftRunning: [String], unrecorded: [String]? = nil) {
         var record = records[node] ?? Holding(node)
         guard !record.isFenced else { return }
         (record.state, record.mayHoldLocks, record.leftRunning) = (.down(.stopped), false, leftRunning)
+        if let unrecorded { record.deleted = unrecorded }
         records[node] = record
+    }
+
+    /// Counts a deleted resource as left running once it is configured again, because its node cannot probe it.
+    package mutating func resourcesConfigured(_ isConfigured: (String) -> Bool) {
+        for var record in records.values where record.proof == .stopped && !record.deleted.isEmpty {
+            let returned = record.deleted.filter(isConfigured)
+            record.leftRunning += returned.filter { !record.leftRunning.contains($0) }
+            record.deleted.removeAll(where: returned.contains)
+            records[record.node] = record
+        }
     }
 
     /// Records that a node was fenced, or confirmed to be down.
@@ -115,7 +134,7 @@ package struct Holdings: Sendable, Equatable {
         if proof == .watchdog, !record.leftRunning.isEmpty { return }
         record.state = max(record.state, .down(proof))
         record.mayHoldLocks = record.mayHoldLocks && proof == .storageFenced
-        record.leftRunning = []
+        (record.leftRunning, record.deleted) = ([], [])
         invariant(!record.mayHoldResources, "\(node) may still hold resources after the proof \(proof)")
         records[node] = record
     }

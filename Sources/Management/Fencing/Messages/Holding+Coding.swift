@@ -44,6 +44,7 @@ extension Holding {
         HostIdentity.write(host, to: &writer)
         for flag in [announcesDeparture, mayHaveWatchdog, mayHoldLocks] { writer.write(flag) }
         writer.writeList(leftRunning) { $0.write($1) }
+        writer.writeList(deleted) { $0.write($1) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -58,5 +59,6 @@ extension Holding {
         mayHaveWatchdog = try reader.readFlag()
         mayHoldLocks = try reader.readFlag()
         leftRunning = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
+        deleted = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
     }
 }

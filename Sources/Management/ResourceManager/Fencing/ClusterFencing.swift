@@ -146,8 +146,15 @@ struct ClusterFencing: Sendable {
     mutating func quorumConfirmed(in ring: RingID) { fencer.holdings.quorumConfirmed(inRing: ring.sequence) }
 
     /// Records a member's final `DepartureNotice`.
-    mutating func departed(_ name: String, leftRunning: [String]) {
-        fencer.holdings.stopped(name, leftRunning: leftRunning)
+    mutating func departed(_ node: NodeID, _ notice: DepartureNotice, in cluster: ClusterView) {
+        fencer.holdings.stopped(cluster.name(of: node), leftRunning: notice.leftRunning, unrecorded: notice.unrecorded)
+        recallDeletedResources(in: cluster)
+    }
+
+    private mutating func recallDeletedResources(in cluster: ClusterView) {
+        fencer.holdings.resourcesConfigured {
+            cluster.document.section(.resources)?.firstDescendant(id: baseName($0)) != nil
+        }
     }
 
     /// Takes over the notes of the daemons that have left resources running. Call it once the members have the same CIB.
@@ -163,6 +170,7 @@ struct ClusterFencing: Sendable {
     /// and those that left while a member ran release 1.0.0. Clients cannot write what it looks at.
     mutating func completeHoldings(in cluster: ClusterView) {
         fencer.holdings.forgetNodes { cluster.stateOwner(named: $0) != nil }
+        recallDeletedResources(in: cluster)
         for state in cluster.document.status.children where state.name == "node_state" && state["remote_node"] != "true"
         {
             guard let node = state.id.flatMap({ UInt32($0) }).map({ NodeID($0) }), !cluster.isMember(node),

@@ -78,6 +78,8 @@ extension ResourceManagerNode {
         case runAgent(AgentRun, AgentInvocation)
         /// Terminates an agent early. `.agentFinished` still follows.
         case terminateAgent(AgentRun)
+        /// Writes to the journal that the next daemon reads, unless the host reboots first.
+        case noteInJournal(JournalNote)
         /// Starts watching a resource that runs on this node. Events arrive as `.resourceChanged`.
         case watchResource(ResourceWatch)
         case unwatchResource(String)

@@ -42,7 +42,8 @@ extension ManagerMessage {
         case .departing:
             let stage: DepartureNotice.Stage = try reader.readFlag() ? .final : .ready
             let left = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
-            return .departing(DepartureNotice(stage: stage, leftRunning: left))
+            let unrecorded = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
+            return .departing(DepartureNotice(stage: stage, leftRunning: left, unrecorded: unrecorded))
         case .activity: return .activity(try ActivityAnnouncement(from: &reader))
         case .retriesPlanned:
             return .retriesPlanned(

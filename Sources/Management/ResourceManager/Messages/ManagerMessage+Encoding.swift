@@ -31,6 +31,7 @@ extension ManagerMessage {
             writer.write(Kind.departing.rawValue)
             writer.write(notice.stage == .final)
             writer.writeList(notice.leftRunning) { $0.write($1) }
+            writer.writeList(notice.unrecorded) { $0.write($1) }
         case .activity(let announcement):
             writer.write(Kind.activity.rawValue)
             announcement.write(to: &writer)

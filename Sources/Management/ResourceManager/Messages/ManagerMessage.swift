@@ -119,6 +119,8 @@ struct DepartureNotice: Equatable {
 
     var stage: Stage
     var leftRunning: [String] = []
+    /// The resources that may be running too, although the operation history does not show them.
+    var unrecorded: [String] = []
 }
 
 /// A change of a private or dampened attribute.

@@ -18,6 +18,8 @@ struct OperationRunner: Sendable {
 
     func recurringOperations(of resource: String) -> [OperationKey] { executor.recurringOperations(of: resource) }
 
+    var resourcesThatMayRun: [String] { executor.resourcesThatMayRun }
+
     mutating func tellExecutor(
         _ event: OperationExecutor.Event, canBeFenced: Bool, at now: Instant, wallTime: WallTime
     ) -> [OperationExecutor.Effect] {
@@ -70,6 +72,7 @@ struct OperationRunner: Sendable {
             return [.connection(.operationRequested(id, request), remote: request.resource)]
         case .arm(let timer, let delay): return [.emit(.arm(.executor(timer, remote: remote), after: delay))]
         case .cancel(let timer): return [.emit(.cancel(.executor(timer, remote: remote)))]
+        case .note(let note): return [.emit(.noteInJournal(note))]
         case .log(let text): return [.log(.info, text)]
         case .began(let result): return record(result, at: place, in: cluster)
         case .finished(let result) where result.request.isServiceReload:

@@ -27,6 +27,8 @@ struct ShutdownSequence: Sendable {
         var hasHadQuorum: Bool
         /// The members that cannot write the CIB.
         var failingDisks: [NodeID]
+        /// What this host's daemons have seen running, whatever the operation history says.
+        var resourcesThatMayRun: [String]
     }
 
     private enum LockHolders { case running, stopping, stopped }
@@ -102,11 +104,10 @@ struct ShutdownSequence: Sendable {
         guard !facts.owesResponse else { return [] }
         sent = .final
         let names = resourceSummary(left)
+        let unrecorded = Set(facts.resourcesThatMayRun).subtracting(left).sorted()
+        let notice = DepartureNotice(stage: .final, leftRunning: left, unrecorded: unrecorded)
         return (left.isEmpty ? [] : [.log(.warning, "exiting without stopping \(names)")])
-            + [
-                cluster.protocolVersion >= 4
-                    ? .send(.departing(DepartureNotice(stage: .final, leftRunning: left))) : .depart
-            ]
+            + [cluster.protocolVersion >= 4 ? .send(.departing(notice)) : .depart]
     }
 
     /// Returns `nil` once the note is durable.

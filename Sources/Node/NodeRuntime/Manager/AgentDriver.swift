@@ -21,6 +21,7 @@ final class AgentDriver {
         case run(AgentRun, AgentInvocation)
         /// Terminates a running agent. Its outcome is still reported.
         case terminate(AgentRun)
+        case note(JournalNote)
         /// Stores a secret resource parameter on this node.
         ///
         /// `isCopy` means that the secret was copied from another node; such a copy does not replace a newer local
@@ -105,6 +106,7 @@ final class AgentDriver {
             guard !ending.hasBegun else { return }
             containment.prepare(invocation) { [unowned self] in start(run, $0, conclude: $1) }
         case .terminate(let run): runner.terminate(run)
+        case .note(let note): journal?.note(note)
         case .storeSecret(let secret, let isCopy, let request):
             secrets.stage(secret, isCopy: isCopy)
             write(secret, for: request)

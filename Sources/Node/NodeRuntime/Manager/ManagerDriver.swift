@@ -236,6 +236,7 @@ final class ManagerDriver {
             if case .alert = run { alerts.insert(run) }
             callbacks.agents.post(.run(run, invocation))
         case .terminateAgent(let run): callbacks.agents.post(.terminate(run))
+        case .noteInJournal(let note): callbacks.agents.post(.note(note))
         case .watchResource(let watch): callbacks.watcher.post(.watch(watch))
         case .configureUnit(let unit, let control): callbacks.watcher.post(.configureUnit(unit, control))
         case .unwatchResource(let resource): callbacks.watcher.post(.unwatch(resource))

@@ -265,12 +265,22 @@ private func ends(_ process: Int32) -> Bool {
         try withDirectory { directory in
             let process = try run(launcher, in: directory, isInterrupted: true)
             let journal = ActionJournal(directory: directory + "/journal", boot: 1)
-            #expect(
-                journal.endInterruptedActions() == [
-                    InterruptedAction(.init(resource: "db:0", operation: "start"), isRecent: true)
-                ])
+            let interrupted = journal.endInterruptedActions()
+            #expect(interrupted.map(\.action) == [.init(resource: "db:0", operation: "start")])
+            #expect(interrupted.allSatisfy { !$0.hasSurvivors && $0.deadline > .now() })
             #expect(!lives(process))
+            #expect(journal.endInterruptedActions() == interrupted)
+            journal.note(.settled("db:0"))
             #expect(journal.endInterruptedActions().isEmpty)
+        }
+    }
+
+    @Test func activeResourcesAreRememberedUntilTheHostReboots() throws {
+        try withDirectory { directory in
+            let journal = ActionJournal(directory: directory, boot: 1)
+            for note in [JournalNote.active("a.b"), .active("c"), .stopped("c")] { journal.note(note) }
+            #expect(journal.activeResources() == ["a.b"])
+            #expect(ActionJournal(directory: directory, boot: 2).activeResources().isEmpty)
         }
     }
 

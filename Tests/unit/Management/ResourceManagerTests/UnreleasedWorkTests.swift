@@ -154,13 +154,48 @@ extension TestCluster {
         cluster.lose("web", on: 1)
         cluster.operations = []
         cluster.interruptedActions = [
-            .init(.init(resource: "web", operation: "start"), hasSurvivors: hasSurvivors, isRecent: isRecent)
+            .init(
+                .init(resource: "web", operation: "start"), hasSurvivors: hasSurvivors,
+                deadline: isRecent ? cluster.now + .seconds(60) : .origin)
         ]
         cluster.start(1)
         cluster.run(.seconds(5))
         let steps = cluster.operations.filter { !$0.hasSuffix("monitor") }.map { $0.dropFirst(3) }
         #expect(
             steps == (hasSurvivors || isRecent ? ["web stop", "fences n1", "web start"] : ["web stop", "web start"]))
+    }
+
+    @Test func refreshEndsTheDoubtAboutAnInterruptedStartOnlyAfterItsTimeout() throws {
+        let cluster = try fencedCluster(3)
+        cluster.setOption("maintenance-mode", "true")
+        cluster.killDaemon(1)
+        cluster.lose("web", on: 1)
+        cluster.interruptedActions = [
+            .init(.init(resource: "web", operation: "start"), deadline: cluster.now + .seconds(20))
+        ]
+        cluster.start(1)
+        cluster.run()
+        cluster.refusal(of: .refresh(resource: "web", node: nil))
+        #expect(cluster.interruptedActions.count == 1)
+        cluster.run(.seconds(20))
+        cluster.refusal(of: .refresh(resource: "web", node: nil))
+        #expect(cluster.interruptedActions.isEmpty)
+    }
+
+    @Test func deletedResourceCountsAsLeftRunningWhenItIsConfiguredAgain() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.leaveWebRunning()
+        cluster.change([.deleteMatching(xpath: "//rsc_location"), .deleteMatching(xpath: "//primitive")])
+        cluster.setOption("maintenance-mode", "false")
+        cluster.start(1)
+        cluster.run()
+        cluster.shutDown(1)
+        cluster.run()
+        #expect(cluster[2].status.unreleasedWork.isEmpty)
+        try cluster.configure(2, "<primitive id='web' class='ocf' provider='test' type='Service'/>", in: .resources)
+        cluster.run(.seconds(10))
+        #expect(cluster[2].status.unreleasedWork.map(\.resources) == [["web"]])
+        #expect(cluster.nodes.dropFirst().flatMap(\.active).isEmpty)
     }
 
     @Test func resourceLeftRunningDoesNotBlockOtherResources() throws {

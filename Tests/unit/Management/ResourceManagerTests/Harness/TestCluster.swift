@@ -69,6 +69,7 @@ final class TestCluster {
     var hosts: [Int: HostIdentity] = [:]
     /// What the next daemon finds in its journal.
     var interruptedActions: [InterruptedAction] = []
+    var activeInJournal: [Int: Set<String>] = [:]
     /// How long a node's lock holders take to exit.
     var lockHolderDelay: [Int: Duration] = [:]
     /// Whether fence devices only take storage or network from a node, which then runs on.
@@ -150,6 +151,7 @@ final class TestCluster {
         settings.watchdog = watchdog
         settings.host = hosts[number]
         settings.executor.interruptedActions = interruptedActions
+        settings.executor.activeResources = activeInJournal[number, default: []].sorted()
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         replication(number, &settings.replication)
@@ -381,6 +383,9 @@ final class TestCluster {
             nodes[index].lineage = lineage
             schedule(.milliseconds(1), number, .documentStored(id))
         case .runAgent(let run, let invocation): runAgent(run, invocation, number)
+        case .noteInJournal(.active(let resource)): activeInJournal[number, default: []].insert(resource)
+        case .noteInJournal(.stopped(let resource)): activeInJournal[number]?.remove(resource)
+        case .noteInJournal(.settled(let resource)): interruptedActions.removeAll { $0.action.resource == resource }
         case .terminateAgent(let run):
             queue.removeAll { $0.node == nodes[index].id && $0.event.ends(run) }
             schedule(.zero, number, .agentFinished(run, AgentOutcome(.terminated)))
