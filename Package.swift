@@ -193,10 +193,12 @@ let package = Package(
                 tests("TransitionGraph", ["XMLTree"]),
                 library("Agents", ["ClusterTypes", "XMLTree"]),
                 tests("Agents", ["ClusterTypes", "XMLTree"]),
-                library("CIB", ["ClusterTypes", "Invariants", "RegularExpressions", "Replication", "XMLTree"]),
+                library("CIBReading", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
+                tests("CIBReading", ["ClusterTypes", "XMLTree"]),
+                library("CIB", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "Replication", "XMLTree"]),
                 tests("CIB", ["ClusterTypes", "Replication", "XMLTree"]),
-                library("Scheduler", ["Agents", "ClusterTypes", "RegularExpressions", "TransitionGraph", "XMLTree"]),
-                tests("Scheduler", ["ClusterTypes", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
+                library("Scheduler", ["Agents", "CIBReading", "ClusterTypes", "RegularExpressions", "TransitionGraph", "XMLTree"]),
+                tests("Scheduler", ["CIBReading", "ClusterTypes", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
                 library(
                     "Explanation", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
                 tests("Explanation", ["ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
@@ -211,20 +213,20 @@ let package = Package(
                         "TLSSessions",
                         "XMLTree",
                     ]),
-                library("Fencing", ["Agents", "ClusterTypes", "Invariants", "RegularExpressions", "XMLTree"]),
-                tests("Fencing", ["Agents", "ClusterTypes", "XMLTree"]),
+                library("Fencing", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "XMLTree"]),
+                tests("Fencing", ["Agents", "CIBReading", "ClusterTypes", "XMLTree"]),
                 library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "URLText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
                 library(
                     "ResourceManager",
                     [
-                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "Invariants",
-                        "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree", deque,
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing", "Invariants",
+                        "RemoteExecution", "Replication", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "ResourceManager",
                     [
-                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "PacemakerServices",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing", "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["SchemaCoverage/CIBs", "Samples"]),
@@ -257,7 +259,7 @@ let package = Package(
                 library(
                     "PacemakerServices",
                     [
-                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "RegularExpressions",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing", "RegularExpressions",
                         "ResourceManager", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
@@ -367,7 +369,7 @@ let package = Package(
         layer(
             "Tools",
             [
-                library("ToolReports", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "XMLTree"]),
+                library("ToolReports", ["Agents", "CIBReading", "ClusterTypes", "JSONText", "Scheduler", "XMLTree"]),
                 tests("ToolReports", ["XMLTree"]),
                 library(
                     "SimulateCommand",
@@ -401,11 +403,11 @@ let package = Package(
                 .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
                 library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
                 library(
-                    "ConfigurationLanguage", ["CIB", "ClusterTypes", "CommandLineSupport", "ToolReports", "XMLTree"]),
+                    "ConfigurationLanguage", ["CIB", "CIBReading", "ClusterTypes", "CommandLineSupport", "ToolReports", "XMLTree"]),
                 library(
                     "ClusterSession",
                     [
-                        "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterStore",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration", "ClusterStore",
                         "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC",
                         "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
                         "SystemdUnits", "ToolReports", "XMLTree",
@@ -413,7 +415,7 @@ let package = Package(
                 library(
                     "ClusterCommands",
                     [
-                        "Agents", "APIMessages", "BZip2", "CIB", "ClusterClient", "ClusterConfiguration",
+                        "Agents", "APIMessages", "BZip2", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration",
                         "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
                         "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "JSONText", "LocalServices",
                         "NetworkAddresses", "ProcessSupervision", "RegularExpressions", "Scheduler", "SimulateCommand",
@@ -431,7 +433,7 @@ let package = Package(
                 library(
                     "PacemakerTools",
                     [
-                        "Accounts", "Agents", "APIMessages", "BZip2", "CIB", "ClusterClient", "ClusterCommands",
+                        "Accounts", "Agents", "APIMessages", "BZip2", "CIB", "CIBReading", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Fencing", "RegularExpressions", "Scheduler", "SystemAccess",
                         "ToolReports", "XMLTree",
@@ -448,7 +450,7 @@ let package = Package(
                 library(
                     "WebConsole",
                     [
-                        "Accounts", "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
+                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLinux", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "JSONText", "LocalIPC", "NetworkAddresses",
                         "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",

@@ -28,8 +28,10 @@ package struct BoundedPattern: Sendable {
     enum State: Sendable {
         case byte(in: ByteSet)
         case anchor(Anchor)
-        /// A branch: matching continues at the states at both of these relative offsets.
+        /// A branch: matching continues at the states at both of these relative offsets. The first is preferred.
         case fork(Int, Int)
+        /// Notes the position as the start (`2 * n`) or the end (`2 * n + 1`) of group `n`.
+        case save(Int)
     }
 
     enum Anchor: Sendable { case start, end, wordStart, wordEnd, wordBoundary, notWordBoundary }
@@ -39,9 +41,16 @@ package struct BoundedPattern: Sendable {
     /// The maximum nesting depth of groups.
     static let depthLimit = 32
 
+    /// The number of captures that are reported, counting the whole match.
+    static let captureLimit = 10
+
     private let states: [State]
 
-    package init(_ text: String) throws(Failure) { states = try PatternCompiler.compile(text) }
+    /// - Parameter isForCaptures: Whether `captures(in:)` will be called. As in the C library, which Pacemaker uses for
+    ///   such patterns, `\d` then stands for the letter.
+    package init(_ text: String, isForCaptures: Bool = false) throws(Failure) {
+        states = try PatternCompiler.compile(text, isForCaptures: isForCaptures)
+    }
 
     /// The maximum number of matching steps per byte.
     package var size: Int { states.count + 1 }
@@ -65,11 +74,51 @@ package struct BoundedPattern: Sendable {
                 case .fork(let one, let other):
                     pending.append(index + one)
                     pending.append(index + other)
+                case .save: pending.append(index + 1)
                 }
             }
             pending = advanced
         }
         return false
+    }
+
+    /// Returns the leftmost longest match, followed by its first nine groups, or `nil` if the pattern does not match. A
+    /// group that has not matched is empty. Where a match is ambiguous, earlier repetitions take as much as they can.
+    package func captures(in text: String) -> [String]? {
+        guard matches(text) else { return nil }
+        let bytes = Array(text.utf8)
+        var lastVisit = [Int](repeating: -1, count: states.count)
+        var threads: [(index: Int, saved: [Int])] = []
+        var best: [Int]?
+        for position in 0...bytes.count {
+            if best == nil { threads.append((0, [position] + [Int](repeating: -1, count: Self.captureLimit * 2 - 1))) }
+            var pending = Array(threads.reversed())
+            threads = []
+            while var (index, saved) = pending.popLast() {
+                if index == states.count {
+                    saved[1] = position
+                    if best.map({ (saved[0], -position) < ($0[0], -$0[1]) }) ?? true { best = saved }
+                    continue
+                }
+                if lastVisit[index] == position { continue }
+                lastVisit[index] = position
+                index += 1
+                switch states[index - 1] {
+                case .byte(let set):
+                    if position < bytes.count, set.contains(bytes[position]) { threads.append((index, saved)) }
+                case .anchor(let anchor): if Self.holds(anchor, at: position, in: bytes) { pending.append((index, saved)) }
+                case .fork(let one, let other): pending += [(index - 1 + other, saved), (index - 1 + one, saved)]
+                case .save(let slot):
+                    saved[slot] = position
+                    pending.append((index, saved))
+                }
+            }
+        }
+        guard let best else { return nil }
+        return (0..<Self.captureLimit).map { group in
+            let (start, end) = (best[group * 2], best[group * 2 + 1])
+            return start < 0 || end < start ? "" : String(decoding: bytes[start..<end], as: UTF8.self)
+        }
     }
 
     private static func holds(_ anchor: Anchor, at position: Int, in bytes: [UInt8]) -> Bool {

@@ -4,10 +4,12 @@ struct PatternCompiler {
     typealias Failure = BoundedPattern.Failure
 
     private var rest: ArraySlice<UInt8>
+    private let isForCaptures: Bool
+    private var groupCount = 0
 
-    static func compile(_ text: String) throws(Failure) -> [State] {
+    static func compile(_ text: String, isForCaptures: Bool) throws(Failure) -> [State] {
         guard text.utf8.count <= BoundedPattern.sizeLimit else { throw .tooLarge }
-        var compiler = PatternCompiler(rest: Array(text.utf8)[...])
+        var compiler = PatternCompiler(rest: Array(text.utf8)[...], isForCaptures: isForCaptures)
         return try compiler.alternatives(depth: 0)
     }
 
@@ -84,8 +86,13 @@ struct PatternCompiler {
         guard let byte = rest.popFirst() else { throw .invalid }
         switch Unicode.Scalar(byte) {
         case "(":
+            groupCount += 1
+            let group = groupCount
             let inner = try alternatives(depth: depth + 1)
             guard takes(")") else { throw .invalid }
+            if isForCaptures, group < BoundedPattern.captureLimit {
+                return [.save(group * 2)] + inner + [.save(group * 2 + 1)]
+            }
             // A group has a state of its own, so that repeating an empty one counts towards the limit.
             return [.fork(1, 1)] + inner
         case "[": return [.byte(in: try bracket())]
@@ -109,7 +116,7 @@ struct PatternCompiler {
         case ">": return .anchor(.wordEnd)
         case "w", "W": set = .word
         case "s", "S": set = ByteSet.classes["space"]
-        case "d", "D": set = ByteSet.classes["digit"]
+        case "d", "D": set = isForCaptures ? nil : ByteSet.classes["digit"]
         default: set = nil
         }
         guard let set else { return .byte(in: ByteSet(byte...byte)) }

@@ -1,9 +1,9 @@
 internal import Glibc
 
-/// A POSIX extended regular expression with capture groups, as used by `rsc-pattern`.
+/// A POSIX extended regular expression with capture groups, for patterns that a user gives to a tool.
 ///
-/// The C library evaluates it without time or memory limits, so only tools and the scheduler's worker process may use
-/// it. The daemon uses `BoundedPattern`.
+/// The C library evaluates it without time or memory limits, so only tools may use it. The daemon
+/// and the scheduler use `BoundedPattern`.
 ///
 /// - Source: regex(7).
 package struct PatternExpression: ~Copyable {

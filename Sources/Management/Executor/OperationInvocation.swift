@@ -80,7 +80,7 @@ struct OperationInvocation {
             arguments: [operation], environment: environment.all, timeout: request.timeout)
         if request.attributes.contains(where: { $0.value == Secret.placeholder }) {
             // All instances of a clone share the same secrets.
-            invocation.secretsResource = String(request.resource.prefix { $0 != ":" })
+            invocation.secretsResource = baseName(request.resource)
             invocation.runsWithoutSecrets = operation == "stop"
         }
         return invocation

@@ -35,7 +35,7 @@ package struct DeviceCheck: Sendable, Equatable {
     /// Returns the problem that a result indicates, or `nil` if the check succeeded.
     func complaint(_ result: FencingStep.Result) -> String? {
         switch result {
-        case .succeeded: nil
+        case .succeeded, .poweredOff: nil
         case .failed(let reason), .unable(let reason): reason
         case .timedOut: "the fence device did not respond in time"
         }

@@ -43,12 +43,33 @@ struct DeviceOptions {
     /// Returns the device's name for a node: its entry in `pcmk_host_map`, or else the node name.
     func port(of target: String) -> String { hostMap.first { NodeName(target).matches($0.name) }?.value ?? target }
 
+    var known: KnownFenceAgent { KnownFenceAgent(device.agent) }
+
+    /// The names under which a device's own parameters can identify the target.
+    static let plugParameters = ["plug", "port"]
+
+    /// Returns the outlets of a node for which the agent must be called one by one, or `[nil]` if one call will do.
+    func outlets(of target: String) -> [String?] {
+        let outlets = known.switchesOneOutlet ? plugs(of: target) : []
+        return outlets.count > 1 ? outlets : [nil]
+    }
+
+    /// Returns the outlets that must be in the device's `list` before its "off" can be believed.
+    func doubtfulOutlets(of target: String) -> [String] {
+        guard known.takesUnknownOutletForOff, device["switch"] == nil else { return [] }
+        return plugs(of: target).filter { UInt($0) != nil }
+    }
+
+    private func plugs(of target: String) -> [String] {
+        let text = Self.plugParameters.lazy.compactMap { device[$0] }.first ?? port(of: target)
+        return text.split(separator: device["plug_separator"]?.first ?? ",").map(String.init)
+    }
+
     /// The name of the agent parameter that identifies the target: `pcmk_host_argument` if it is set, and otherwise
-    /// `port` or `plug`, whichever the agent's metadata declares. `nil` means that no such parameter is passed.
+    /// `port`, unless the agent's metadata declares only `plug`. `nil` means that no such parameter is passed.
     var hostArgument: String? {
-        if let chosen = device["pcmk_host_argument"] { return chosen == "none" ? nil : chosen }
-        guard let metadata else { return "port" }
-        return ["port", "plug"].first { metadata.parameter($0) != nil }
+        if let chosen = device["pcmk_host_argument"], !chosen.isEmpty { return chosen == "none" ? nil : chosen }
+        return ["port", "plug"].first { metadata?.parameter($0) != nil } ?? "port"
     }
 
     private var hostMap: [(name: String, value: String)] { Self.pairs(device["pcmk_host_map"] ?? "") }
@@ -87,10 +108,30 @@ struct DeviceOptions {
         if let chosen = device["pcmk_\(action)_action"] ?? device["pcmk_\(action)_cmd"], !chosen.isEmpty {
             return chosen
         }
-        // Pacemaker 2 treats this legacy parameter as `pcmk_reboot_action=off`.
-        if action == "reboot", device["action"] == "off" { return "off" }
+        // Pacemaker 2 lets this legacy parameter stand in for `pcmk_reboot_action` and `pcmk_off_action`.
+        if ["reboot", "off"].contains(action), let legacy = device["action"], !["", "reboot"].contains(legacy) { return legacy }
         return action == "reboot" && metadata != nil && !supports("reboot") ? "off" : action
     }
+
+    /// Whether a reboot is nothing but `off` followed by `on`, so that recovery need not wait for the second half.
+    ///
+    /// That holds for agents that are built on the Python library of fence-agents, which gives them `power_wait`.
+    var canSplitReboot: Bool {
+        guard let metadata, metadata.parameter("power_wait") != nil, !known.hasOwnReboot, !leavesNodeRunning,
+            !isForTargetOnly("on"), !isInOtherMode, device["pcmk_reboot_action"] == nil
+        else { return false }
+        let method = device["method"] ?? metadata.parameter("method")?.defaultValue
+        return method?.lowercased() != "cycle" && ["reboot", "off", "on"].allSatisfy { supports($0) && command($0) == $0 }
+    }
+
+    /// Whether the device's `status` tells whether the node has power. For a device that cuts a node off from storage,
+    /// "off" does not mean that the node is down.
+    var reportsPower: Bool {
+        supports("status") && !leavesNodeRunning && !isForTargetOnly("on") && !known.hasUnreliableStatus && !isInOtherMode
+            && device["missing_as_off"] == nil
+    }
+
+    private var isInOtherMode: Bool { known.otherModeParameters.contains { device[$0] != nil } }
 
     /// Whether an action must run on the target node itself, as `on` must for agents that use disk reservations.
     func isForTargetOnly(_ action: String) -> Bool {
@@ -133,13 +174,21 @@ struct DeviceOptions {
         max(baseDelay(target), device["pcmk_delay_max"].flatMap { Duration(intervalText: $0) } ?? .zero)
     }
 
-    private func supports(_ action: String) -> Bool { metadata?.supports(action) ?? false }
+    /// The agent's own wait before it powers a node off.
+    var agentDelay: Duration { device["delay"].flatMap { Duration(intervalText: $0) } ?? .zero }
+
+    func supports(_ action: String) -> Bool { metadata?.supports(action) ?? false }
 }
 
 extension FencingDevice {
     /// The nodes that the device is configured to fence, or `nil` if it does not use a static list.
     package var namedHosts: [NodeName]? {
-        let options = DeviceOptions(device: self, metadata: nil)
-        return options.hostCheck == .staticList ? options.staticHosts : nil
+        let variants = parametersByNode.isEmpty ? [self] : parametersByNode.keys.sorted().map(on)
+        var hosts: [NodeName] = []
+        for options in variants.map({ DeviceOptions(device: $0, metadata: nil) }) {
+            guard options.hostCheck == .staticList else { return nil }
+            hosts += options.staticHosts.filter { !hosts.contains($0) }
+        }
+        return hosts
     }
 }

@@ -8,20 +8,25 @@ struct DeviceRunner: Sendable {
     /// The pause before a failed fence agent is run again for a manual fencing request. The device may be busy if it
     /// allows only one session. Automatic fencing is retried without a pause, unlike in Pacemaker.
     private static let pause = Duration.seconds(1)
+    /// How long fencing waits for another run of the agent before killing it. A killed agent leaves its session open, and
+    /// a BMC has only a few.
+    static let patience = Duration.seconds(2)
 
     private let settings: FencerSettings
     private var generator: SeededGenerator
     /// Pending tasks in order of arrival.
     private var tasks: [DeviceTask] = []
     private var lastTask: UInt64 = 0
-    private var lists = FenceHostListCache()
+    private var hostCheck = HostCheck()
     /// The fence devices that the executor has started on this node.
     private(set) var startedDevices: Set<String> = []
 
     /// Whether a fencing action is running or waiting to run.
     var isFencing: Bool { tasks.contains(where: \.isFencing) }
     /// The devices on which an action is running or waiting to run.
-    var busyDevices: [String] { tasks.map(\.device) }
+    var busyDevices: [String] { tasks.filter { !$0.isDelayed }.map(\.device) }
+    /// The devices on which fencing has failed and is tried again.
+    var failingDevices: [String] { tasks.filter { $0.isUrgent && $0.attempts > 1 }.map(\.device) }
 
     init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
@@ -31,10 +36,8 @@ struct DeviceRunner: Sendable {
     // MARK: - Requests
 
     /// Queues a fencing step on its device, or merges it into an identical step that is already pending.
-    ///
-    /// - Parameter pausesBeforeRetry: Whether to pause before retrying a failed attempt, as is done for manual requests.
     mutating func fence(
-        _ step: FencingStep, pausesBeforeRetry: Bool, _ context: FencerContext, _ runIDs: inout RunIDSource
+        _ step: FencingStep, _ manner: DeviceTask.Manner, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         guard context.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
@@ -42,12 +45,15 @@ struct DeviceRunner: Sendable {
         guard !step.targetIncarnation.isSpared(at: context.incarnation(of: step.target)) else {
             return [.reportStep(step.id, Self.spared(step.target))]
         }
-        for index in tasks.indices { if tasks[index].merge(step, pausesBeforeRetry: pausesBeforeRetry) { return [] } }
+        for index in tasks.indices {
+            guard tasks[index].merge(step, manner) else { continue }
+            return manner.isConfirming && tasks[index].isDelayed ? enqueue(index, context, &runIDs) : []
+        }
         let kind = DeviceTask.Kind.fence(
             target: step.target, targetIncarnation: step.targetIncarnation, action: step.action, steps: [step.id],
             delay: step.delay)
         tasks.append(DeviceTask(id: nextTask(), device: step.device, kind: kind, timeout: step.timeout))
-        tasks[tasks.count - 1].pausesBeforeRetry = pausesBeforeRetry
+        tasks[tasks.count - 1].manner = manner
         return prepare(tasks.count - 1, context, &runIDs)
     }
 
@@ -101,32 +107,29 @@ struct DeviceRunner: Sendable {
         return prepare(tasks.count - 1, context, &runIDs)
     }
 
+    /// Ends the monitors of a device that is stopped. An agent that is running may finish, but its result is ignored.
     private mutating func abandonMonitors(_ device: String) -> [Effect] {
-        tasks.removeAll { $0.device == device && $0.isMonitor && $0.isQueued }
-        var effects: [Effect] = []
-        for index in tasks.indices where tasks[index].device == device && tasks[index].isMonitor {
+        tasks.filter { $0.device == device && $0.isMonitor }.flatMap { task -> [Effect] in
+            guard let index = index(task.id) else { return [] }
             tasks[index].isAbandoned = true
-            if let run = tasks[index].run { effects.append(.terminate(run)) }
+            return task.isRunning ? [] : giveUp(index, "the fence device was stopped")
         }
-        return effects
     }
 
-    mutating func metadataArrived(_ agent: String, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
+    /// Continues with the tasks that were waiting for metadata, after it has arrived or their device has changed.
+    mutating func prepareWaitingTasks(_ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
         var effects: [Effect] = []
         for task in tasks {
-            guard case .unprepared = task.phase, context.configuration.device(task.device)?.agent == agent,
-                let index = index(task.id)
-            else { continue }
+            guard case .unprepared = task.phase, let index = index(task.id) else { continue }
             effects += prepare(index, context, &runIDs)
         }
         return effects
     }
 
-    mutating func delayOver(_ id: DeviceTask.ID, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
-        guard let index = index(id), case .delayed = tasks[index].phase else { return [] }
-        if tasks[index].began == nil { tasks[index].attempts = 0 }
-        tasks[index].phase = .queued
-        return serve(tasks[index].device, context, &runIDs)
+    mutating func timerFired(_ id: DeviceTask.ID, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
+        guard let index = index(id) else { return [] }
+        if tasks[index].isPreempted, let run = tasks[index].run { return [.terminate(run)] }
+        return tasks[index].isDelayed ? enqueue(index, context, &runIDs) : []
     }
 
     /// Handles a membership change. Pending fencing of a node that has rejoined is cancelled, unless the fence agent is
@@ -143,12 +146,12 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    /// Ends the tasks for a node that is now known to be down, unless a pending request needs them. An agent that is
-    /// waiting for an unreachable device would otherwise reboot the node after the administrator has repaired it.
-    mutating func targetIsDown(_ name: String, pending: [FencingRequest.ID]) -> [Effect] {
+    /// Ends the tasks that switch a node's power, unless a pending request needs them. An agent that is waiting for an
+    /// unreachable device would otherwise reboot the node after the administrator has repaired it.
+    mutating func endTasks(for name: String, pending: [FencingRequest.ID]) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
-            guard let index = index(id), tasks[index].takesDown(name, forNoneOf: pending) else { continue }
+            guard let index = index(id), tasks[index].switchesPower(of: name, forNoneOf: pending) else { continue }
             (tasks[index].isSpared, tasks[index].isAbandoned) = (true, true)
             if tasks[index].isRunning, let run = tasks[index].run {
                 effects.append(.terminate(run))
@@ -163,9 +166,10 @@ struct DeviceRunner: Sendable {
         .unable(reason: "\(target) has rejoined the cluster")
     }
 
-    mutating func configurationChanged(_ context: FencerContext) {
-        lists.removeAll()
+    mutating func configurationChanged(_ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
+        hostCheck.forgetLists()
         startedDevices = startedDevices.filter { context.configuration.device($0) != nil }
+        return prepareWaitingTasks(context, &runIDs)
     }
 
     // MARK: - Host checks and delays
@@ -177,56 +181,50 @@ struct DeviceRunner: Sendable {
         }
         guard options.metadata != nil || context.metadataIsSettled(options.device.agent) else { return [] }
         guard let target = tasks[index].target else { return enqueue(index, context, &runIDs) }
-        if tasks[index].isFencing, target != settings.nodeName, options.isForTargetOnly(tasks[index].action) {
-            // Running the agent here would unfence this node under the target's name.
-            return giveUp(index, "\(options.device.agent) can only unfence the node that it runs on")
+        // An agent such as fence_kdump has nothing to switch on again.
+        if options.command(tasks[index].action) == "on", options.metadata != nil, !options.supports("on") {
+            return finish(index, .succeeded, AgentOutcome(.exited(0)))
         }
-        switch options.hostCheck {
-        case .none: return delay(index, options, context, &runIDs)
-        case .staticList: return decide(index, options.staticHosts.contains(NodeName(target)), context, &runIDs)
-        case .dynamicList:
-            if let hosts = lists.hosts(of: tasks[index].device, at: context.now) {
-                return decide(index, hosts.contains(NodeName(options.port(of: target))), context, &runIDs)
-            }
-            return check(index, options, "list", nil, &runIDs)
-        case .status: return check(index, options, "status", target, &runIDs)
-        }
+        return follow(hostCheck.verdict(on: tasks[index], for: target, options, context), index, options, context, &runIDs)
     }
 
-    private mutating func check(
-        _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?,
+    private mutating func follow(
+        _ verdict: HostCheck.Verdict, _ index: Int, _ options: DeviceOptions, _ context: FencerContext,
         _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        let call = FenceAgentCall(settings: settings).invocation(
-            options, action: action, target: target, timeout: options.timeout(action) ?? .seconds(20))
-        guard let call else { return giveUp(index, noAgent(options)) }
-        let run = runIDs.next()
-        tasks[index].attempts += 1
-        tasks[index].phase = .checking(run)
-        return [.run(run, call)]
-    }
-
-    private mutating func decide(
-        _ index: Int, _ isAble: Bool, _ context: FencerContext, _ runIDs: inout RunIDSource
-    ) -> [Effect] {
-        guard isAble, let options = context.options(tasks[index].device) else {
-            let reason = "\(tasks[index].device) cannot fence \(tasks[index].target ?? "")"
-            return giveUp(index, reason)
+        switch verdict {
+        case .able:
+            tasks[index].attempts = 0
+            return delay(index, options, context, &runIDs)
+        case .unable(let reason): return giveUp(index, reason)
+        case .ask(let action):
+            let call = FenceAgentCall(settings: settings).invocation(
+                options, .init(command: options.command(action)), target: action == "list" ? nil : tasks[index].target,
+                timeout: options.timeout(action) ?? .seconds(20), context)
+            guard let call else { return giveUp(index, noAgent(options)) }
+            let run = runIDs.next()
+            tasks[index].attempts += 1
+            tasks[index].phase = .checking(run, action: action)
+            return [.run(run, call)]
         }
-        return delay(index, options, context, &runIDs)
     }
 
     /// Applies the delays that prevent two nodes from fencing each other at the same time.
     private mutating func delay(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        guard case .fence(let target, _, let action, _, let requested?) = tasks[index].kind, action != .on else {
+        guard case .fence(let target, _, let action, let steps, let requested?) = tasks[index].kind, action != .on else {
             return enqueue(index, context, &runIDs)
         }
-        let total = requested + generator.duration(in: options.baseDelay(target)...options.longestDelay(target))
+        var total = requested + generator.duration(in: options.baseDelay(target)...options.longestDelay(target))
+        var effects: [Effect] = []
+        if steps.first?.number == 1, case let concession = context.concession(to: target), concession > .zero {
+            total += concession
+            effects = [.log(.warning, "no cluster link of this node has a carrier, so it waits \(total) before fencing \(target)")]
+        }
         if total <= .zero { return enqueue(index, context, &runIDs) }
         tasks[index].phase = .delayed
-        return [.arm(.delay(task: tasks[index].id.rawValue), after: total)]
+        return effects + [.arm(.delay(task: tasks[index].id.rawValue), after: total)]
     }
 
     // MARK: - Device queue
@@ -243,7 +241,7 @@ struct DeviceRunner: Sendable {
         while let index = nextQueued(device) {
             let running = tasks.indices.filter { tasks[$0].device == device && tasks[$0].isRunning }
             if running.count >= options.actionLimit {
-                if tasks[index].isFencing { effects += preemptMonitors(running) }
+                if tasks[index].isUrgent { effects += preempt(running) }
                 break
             }
             effects += attempt(index, options, context, &runIDs)
@@ -253,22 +251,20 @@ struct DeviceRunner: Sendable {
 
     private func nextQueued(_ device: String) -> Int? {
         let queued = tasks.indices.filter { tasks[$0].device == device && tasks[$0].isQueued }
-        return queued.first { tasks[$0].isFencing } ?? queued.first
+        return queued.first { tasks[$0].isUrgent } ?? queued.first
     }
 
-    private mutating func preemptMonitors(_ running: [Int]) -> [Effect] {
-        var effects: [Effect] = []
-        for index in running where !tasks[index].isFencing && !tasks[index].isPreempted {
-            guard let run = tasks[index].run else { continue }
+    private mutating func preempt(_ running: [Int]) -> [Effect] {
+        running.filter { !tasks[$0].isUrgent && !tasks[$0].isPreempted }.map { index in
             tasks[index].isPreempted = true
-            effects.append(.terminate(run))
+            return .arm(.delay(task: tasks[index].id.rawValue), after: Self.patience)
         }
-        return effects
     }
 
     private mutating func attempt(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
+        if tasks[index].calls.isEmpty { tasks[index].planCalls(options, mayDeferPowerOn: context.isCurrent) }
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
             context.pacemakerNodes.contains(target)
@@ -277,9 +273,7 @@ struct DeviceRunner: Sendable {
         }
         let spent = task.began.map { context.now - $0 } ?? .zero
         let call = FenceAgentCall(settings: settings).invocation(
-            options, action: task.action, target: task.target,
-            number: context.configuration.nodes.first { $0.name == task.target }?.number,
-            timeout: max(.seconds(1), task.timeout - spent))
+            options, task.calls[0], target: task.target, timeout: max(.seconds(1), task.timeout - spent), context)
         guard let call else { return giveUp(index, noAgent(options)) }
         let run = runIDs.next()
         tasks[index].began = task.began ?? context.now
@@ -301,46 +295,36 @@ struct DeviceRunner: Sendable {
         let device = tasks[index].device
         switch tasks[index].phase {
         case .unprepared, .delayed, .queued: return []
-        case .checking: return checked(index, outcome, context, &runIDs)
+        case .checking(_, let action):
+            if tasks[index].isSpared { return giveUp(index, "it is no longer needed") }
+            guard let options = context.options(device), let target = tasks[index].target else {
+                return giveUp(index, "the fence device was removed from the configuration")
+            }
+            let verdict = hostCheck.answered(action, outcome, on: tasks[index], for: target, options, context)
+            return follow(verdict, index, options, context, &runIDs)
         case .running:
-            let effects = conclude(index, outcome, context, &runIDs)
+            let effects = conclude(index, outcome, context)
             return effects + serve(device, context, &runIDs)
         }
     }
 
-    private mutating func checked(
-        _ index: Int, _ outcome: AgentOutcome, _ context: FencerContext, _ runIDs: inout RunIDSource
-    ) -> [Effect] {
-        guard let options = context.options(tasks[index].device), let target = tasks[index].target else {
-            return giveUp(index, "the fence device was removed from the configuration")
-        }
-        let (action, subject) = options.hostCheck == .status ? ("status", target) : ("list", nil)
-        // Exit status 2 means "off", so the device does know the node.
-        if case .exited(let code) = outcome.ending, code != 0, code != 2 || subject == nil,
-            tasks[index].attempts < options.attempts(action)
-        {
-            return check(index, options, action, subject, &runIDs)
-        }
-        if subject != nil {
-            return decide(index, outcome.ending == .exited(0) || outcome.ending == .exited(2), context, &runIDs)
-        }
-        guard outcome.ending == .exited(0) else {
-            let reason = "the list action of \(tasks[index].device) failed: \(outcome.fencingFailure)"
-            return giveUp(index, reason)
-        }
-        let hosts = lists.store(outcome.output, of: tasks[index].device, at: context.now)
-        return decide(index, hosts.contains(NodeName(options.port(of: target))), context, &runIDs)
-    }
-
-    private mutating func conclude(
-        _ index: Int, _ outcome: AgentOutcome, _ context: FencerContext, _ runIDs: inout RunIDSource
-    ) -> [Effect] {
+    private mutating func conclude(_ index: Int, _ outcome: AgentOutcome, _ context: FencerContext) -> [Effect] {
         if tasks[index].isAbandoned { return finish(index, .failed(reason: "it is no longer needed"), outcome) }
-        if tasks[index].isPreempted {
+        if tasks[index].isPreempted, outcome.ending == .terminated {
             tasks[index].requeue()
             return []
         }
-        if outcome.ending == .exited(0) { return finish(index, .succeeded, outcome) }
+        tasks[index].isPreempted = false
+        let options = context.options(tasks[index].device)
+        if outcome.ending == .exited(0) || tasks[index].calls[0].mayFail {
+            tasks[index].calls.removeFirst()
+            if tasks[index].defersPowerOn, !context.isCurrent, let options { tasks[index].appendPowerOn(options) }
+            if tasks[index].calls.isEmpty {
+                return finish(index, tasks[index].defersPowerOn ? .poweredOff : .succeeded, outcome)
+            }
+            (tasks[index].attempts, tasks[index].phase) = (0, .queued)
+            return []
+        }
         switch outcome.ending {
         case .notStarted(.missing), .notStarted(.notExecutable):
             // Retrying cannot help if the agent is not installed.
@@ -355,14 +339,15 @@ struct DeviceRunner: Sendable {
             return finish(index, isUp ? .failed(reason: reason) : .succeeded, outcome)
         }
         let spent = task.began.map { context.now - $0 } ?? .zero
-        let attempts = context.options(task.device)?.attempts(task.action) ?? 1
+        let attempts = options?.attempts(task.action) ?? 1
         if outcome.ending != .timedOut, task.mayRetry(limit: attempts, spent: spent) {
-            let pauses = task.pausesBeforeRetry && spent + Self.pause < task.timeout
+            let pauses = task.manner.pausesBeforeRetry && spent + Self.pause < task.timeout
             tasks[index].phase = pauses ? .delayed : .queued
             return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []
         }
         if outcome.ending == .timedOut { return finish(index, .timedOut, outcome) }
-        return finish(index, .failed(reason: outcome.fencingFailure), outcome)
+        let remedy = options?.known.remedy.flatMap { outcome.fencingFailure.contains($0.symptom) ? ". " + $0.advice : nil }
+        return finish(index, .failed(reason: outcome.fencingFailure + (remedy ?? "")), outcome)
     }
 
     private mutating func finish(_ index: Int, _ result: FencingStep.Result, _ outcome: AgentOutcome) -> [Effect] {

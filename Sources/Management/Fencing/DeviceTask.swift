@@ -27,7 +27,7 @@ struct DeviceTask: Sendable {
         /// The task is waiting for the agent's metadata.
         case unprepared
         /// The host check is running, to find out whether the device can fence the target.
-        case checking(AgentRunID)
+        case checking(AgentRunID, action: String)
         case delayed
         case queued
         case running(AgentRunID, since: Instant)
@@ -42,34 +42,71 @@ struct DeviceTask: Sendable {
     var attempts = 0
     /// When the first attempt began.
     var began: Instant?
-    /// Whether this monitor is being killed to make way for fencing. It is queued again afterward.
+    /// The runs of the agent that are left, or none before the first attempt.
+    var calls: [FenceAgentCall.Call] = []
+    /// Whether the calls are only the first half of a reboot.
+    var defersPowerOn = false
+    /// Whether fencing is waiting for this task's agent, which is killed unless it ends soon. The task is then queued again.
     var isPreempted = false
-    /// Whether the agent is being killed because its device was stopped or its target is down. It is not run again.
+    /// Whether nothing needs the result, because the device was stopped or the target is down. It is not run again.
     var isAbandoned = false
     /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false
-    /// Whether to pause before a retry. This is set for manual requests, where no resource recovery is waiting.
-    var pausesBeforeRetry = false
+    /// What the request behind a fencing step asks for.
+    var manner = Manner()
+
+    struct Manner: Sendable {
+        /// Whether to pause before a retry. This is set for manual requests, where no resource recovery is waiting.
+        var pausesBeforeRetry = false
+        /// See `FencingOperation.isConfirming`.
+        var isConfirming = false
+        /// See `FencingRequest.completesReboot`.
+        var completesReboot = false
+    }
 
     /// Adds a step to this task if it asks for the same action, and returns whether it did.
-    mutating func merge(_ step: FencingStep, pausesBeforeRetry: Bool) -> Bool {
+    mutating func merge(_ step: FencingStep, _ other: Manner) -> Bool {
         guard device == step.device, !isSpared,
             case .fence(step.target, let incarnation, step.action, var steps, let delay) = kind
         else { return false }
         if !steps.contains(step.id) { steps.append(step.id) }
-        if !pausesBeforeRetry { self.pausesBeforeRetry = false }
+        manner = Manner(
+            pausesBeforeRetry: manner.pausesBeforeRetry && other.pausesBeforeRetry,
+            isConfirming: manner.isConfirming || other.isConfirming,
+            completesReboot: manner.completesReboot && other.completesReboot)
         kind = .fence(
-            target: step.target, targetIncarnation: incarnation, action: step.action, steps: steps, delay: delay)
+            target: step.target, targetIncarnation: incarnation, action: step.action, steps: steps,
+            delay: other.isConfirming ? nil : delay)
         return true
+    }
+
+    /// Decides which runs of the agent the task needs.
+    ///
+    /// - Parameter mayDeferPowerOn: Whether the members can power the node on after a reboot has switched it off.
+    mutating func planCalls(_ options: DeviceOptions, mayDeferPowerOn: Bool) {
+        let outlets = target.map(options.outlets) ?? [nil]
+        let command = options.command(action)
+        defersPowerOn = action == "reboot" && mayDeferPowerOn && options.canSplitReboot
+        // A node with several outlets is down only while all of them are off.
+        let isSplit = defersPowerOn || command == "reboot" && outlets.count > 1
+        calls = outlets.map { .init(command: isSplit ? "off" : command, outlet: $0) }
+        for index in calls.indices { calls[index].skipsDelay = manner.isConfirming || index > 0 }
+        if isSplit, !defersPowerOn { appendPowerOn(options) }
+    }
+
+    /// Makes this task carry out the second half of its reboot itself.
+    mutating func appendPowerOn(_ options: DeviceOptions) {
+        defersPowerOn = false
+        calls += (target.map(options.outlets) ?? []).map { .init(command: "on", outlet: $0, mayFail: true) }
     }
 
     /// Queues a preempted task again, as if it had never run.
     mutating func requeue() { (isPreempted, attempts, began, phase) = (false, 0, nil, .queued) }
 
-    /// Returns whether this task powers off or reboots a node, on behalf of none of these requests.
-    func takesDown(_ node: String, forNoneOf requests: [FencingRequest.ID]) -> Bool {
+    /// Returns whether this task powers off or reboots a node, or completes a reboot, for none of these requests.
+    func switchesPower(of node: String, forNoneOf requests: [FencingRequest.ID]) -> Bool {
         guard case .fence(node, _, let action, let steps, _) = kind else { return false }
-        return action != .on && !steps.contains { requests.contains($0.request) }
+        return (action != .on || manner.completesReboot) && !steps.contains { requests.contains($0.request) }
     }
 
     /// Returns whether another attempt is allowed, and a reasonable part of the timeout remains for it.
@@ -77,6 +114,14 @@ struct DeviceTask: Sendable {
 
     var isFencing: Bool {
         if case .fence = kind { return true }
+        return false
+    }
+
+    /// Whether recovery or a user may be waiting for it.
+    var isUrgent: Bool { isFencing && !manner.completesReboot }
+
+    var isDelayed: Bool {
+        if case .delayed = phase { return true }
         return false
     }
 
@@ -97,7 +142,7 @@ struct DeviceTask: Sendable {
 
     var run: AgentRunID? {
         switch phase {
-        case .checking(let run), .running(let run, since: _): run
+        case .checking(let run, action: _), .running(let run, since: _): run
         case .unprepared, .delayed, .queued: nil
         }
     }

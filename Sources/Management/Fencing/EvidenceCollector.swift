@@ -1,32 +1,44 @@
 internal import Agents
 internal import ClusterTypes
 
-/// Asks fence devices whether a suspected node is down, so that the cluster need not wait for the token timeout.
+/// Asks fence devices whether one node is down, so that the cluster need not wait for the token timeout, a fencing delay
+/// or a fencing level that does not answer.
 ///
 /// A device's "off" counts only if the device has recently reported "on" while the node was running. Otherwise a device
 /// that controls the wrong outlet, or the hypervisor that a virtual machine has left, would turn every short delay into
 /// a node failure.
 ///
-/// A collector can instead ask about a node that is late in joining, which ends the wait for that node. Its devices need
-/// no verification, because they would be trusted to fence the node after that wait anyway.
-///
-/// Queries have the lowest priority. They are rate-limited, never occupy a device's queue, and are killed as soon as
-/// their device is needed for anything else or any node is being fenced.
+/// Queries are rate-limited and never occupy a device's queue. One whose answer no longer matters may still finish,
+/// because a killed agent leaves its session open. It is killed only if fencing fails on its device meanwhile.
 struct EvidenceCollector: Sendable {
     typealias Effect = Fencer.Effect
+
+    /// Why the node is of interest.
+    enum Subject {
+        /// It is the member that this node watches, and is asked about while it is suspected.
+        case member
+        /// It was that member, and is asked about while it is being fenced.
+        case lost
+        /// It has not joined yet. Its devices need no verification, because they would be trusted to fence it anyway.
+        case late
+    }
 
     /// What else the fencer is doing.
     struct Activity {
         var isFencing: Bool
+        /// The nodes whose fencing could be shortened.
+        var targets: [String]
         var busyDevices: [String]
+        var failingDevices: [String]
     }
 
     private struct Query {
         enum Purpose { case verification, powerStatus, crashMessage }
 
         let run: AgentRunID
-        let device: String
+        let source: PowerSource
         let purpose: Purpose
+        var isWanted = true
     }
 
     /// The result of asking a device about the watched node while it was known to be running.
@@ -43,24 +55,26 @@ struct EvidenceCollector: Sendable {
     private static let firstRepeat: Duration = .milliseconds(50)
     /// A crash kernel needs longer than this to boot, so shorter suspicions start no listener.
     private static let crashMessageDelay: Duration = .milliseconds(500)
+    /// How long a finding may shorten fencing. The node may be powered on again later.
+    private static let findingLifetime: Duration = .seconds(30)
+    private static let fullBudget = TokenBucket(capacity: 6, refill: .seconds(15))
 
     private let settings: FencerSettings
     private var generator: SeededGenerator
-    private var node: String?
+    private(set) var subject = Subject.member
+    private(set) var node: String?
     private var suspicion: Suspicion?
-    /// The latest verification of each device.
-    private var verifications: [String: Verification] = [:]
+    private var verifications: [PowerSource: Verification] = [:]
     private var queries: [Query] = []
-    /// The devices that have yet to report "off" in the current round of queries, and all devices of that round.
-    private var round: (awaited: [String], devices: [String]) = ([], [])
+    /// The sources whose latest query has answered "off".
+    private var reportedOff: Set<PowerSource> = []
+    private var found: (evidence: FailureEvidence, at: Instant)?
     private var nextQueryAt = Instant.origin
     private var repeatDelay = Self.firstRepeat
     /// When to start listening for a crash kernel; `nil` if that has been done for this suspicion.
     private var listenAt: Instant?
-    private var budget = TokenBucket(capacity: 6, refill: .seconds(15))
+    private var budget = Self.fullBudget
     private var armedFor: Instant?
-    /// The node that has not joined, if this collector asks about one instead of a member.
-    private(set) var lateNode: String?
 
     init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
@@ -70,171 +84,170 @@ struct EvidenceCollector: Sendable {
     /// Creates a collector that asks about a late node, every few seconds until its power is off.
     init(lateNode: String, settings: FencerSettings) {
         self.init(settings: settings, generator: SeededGenerator(seed: 0))
-        (self.lateNode, node, repeatDelay) = (lateNode, lateNode, .seconds(1))
+        (subject, node, repeatDelay) = (.late, lateNode, .seconds(1))
+    }
+
+    var timer: Fencer.Timer { subject == .member ? .evidence : .absentNode(node ?? "") }
+
+    /// Returns what has recently shown that the node is down.
+    func finding(at now: Instant) -> FailureEvidence? {
+        found.flatMap { now - $0.at < Self.findingLifetime ? $0.evidence : nil }
     }
 
     // MARK: - Events. The caller must call `advance` after each of them.
 
     /// Sets the member that this node watches, or `nil` for none.
-    mutating func watch(_ name: String?, at now: Instant) -> [Effect] {
-        guard name != node else { return [] }
-        node = name
-        verifications = [:]
-        return suspect(nil, at: now)
+    ///
+    /// - Returns: Also a collector for the previous one, which may have been lost, if anything is known about it.
+    mutating func watch(_ name: String?, at now: Instant) -> (effects: [Effect], previous: EvidenceCollector?) {
+        guard name != node else { return ([], nil) }
+        let effects = suspect(nil, at: now)
+        var previous = self
+        (previous.subject, previous.armedFor, previous.budget) = (.lost, nil, Self.fullBudget)
+        (previous.nextQueryAt, previous.repeatDelay) = (now, .milliseconds(500))
+        (node, verifications, queries, found) = (name, [:], [], nil)
+        return (effects, previous.verifications.isEmpty && previous.found == nil ? nil : previous)
     }
 
     mutating func suspect(_ new: Suspicion?, at now: Instant) -> [Effect] {
-        suspicion = new
-        repeatDelay = Self.firstRepeat
+        (suspicion, repeatDelay, reportedOff) = (new, Self.firstRepeat, [])
+        if new != nil { found = nil }
         listenAt = new == nil ? nil : now + Self.crashMessageDelay
         nextQueryAt = new == nil ? now + generator.duration(in: Self.verificationDelay) : now
-        return cancel { _ in true }
+        for index in queries.indices { queries[index].isWanted = false }
+        return kill { $0.purpose == .crashMessage }
     }
 
-    mutating func devicesChanged(at now: Instant) -> [Effect] {
-        verifications = [:]
+    /// Distrusts the devices that have changed.
+    mutating func devicesChanged(_ changed: [String], at now: Instant) -> [Effect] {
+        verifications = verifications.filter { !changed.contains($0.key.device) }
+        found = nil
         return suspect(nil, at: now)
     }
 
     mutating func timerFired() { armedFor = nil }
 
     /// Handles the end of an agent run. Returns `nil` if the run is not one of this collector's queries.
-    mutating func agentFinished(_ run: AgentRunID, _ outcome: AgentOutcome, at now: Instant) -> [Effect]? {
-        guard let index = queries.firstIndex(where: { $0.run == run }), let node else { return nil }
-        let query = queries.remove(at: index)
+    mutating func agentFinished(_ run: AgentRunID, _ outcome: AgentOutcome, _ context: FencerContext) -> [Effect]? {
+        guard let index = queries.firstIndex(where: { $0.run == run }) else { return nil }
+        let (query, now) = (queries.remove(at: index), context.now)
+        guard query.isWanted, let node else { return [] }
         // The Fence Agent API defines the exit status of `status` as 0 for "on" and 2 for "off".
         switch (query.purpose, outcome.ending) {
         case (.verification, let ending):
             let new = Verification(reportedOn: ending == .exited(0), repeatAt: now + Self.verificationInterval)
-            let previous = verifications.updateValue(new, forKey: query.device)
-            if new.reportedOn, previous?.reportedOn == true { return [] }
-            guard ending == .exited(2) else {
-                let text =
-                    new.reportedOn
-                    ? "reports that \(node) is on, and will be asked again if that node stops responding"
-                    : "cannot report the power status of \(node) (\(outcome.fencingFailure)), so it will not speed up failure detection"
-                return [.log(.info, "fence device \(query.device) \(text)")]
-            }
-            let text =
-                "fence device \(query.device) reports that \(node) is off, but the node is running. The device may "
-                + "control the wrong host. To check it, run: crm fencing test \(node)"
-            return [.log(.warning, text)]
+            let previous = verifications.updateValue(new, forKey: query.source)
+            return new.reportedOn && previous?.reportedOn == true ? [] : [query.source.report(outcome, about: node)]
         case (.powerStatus, .exited(2)):
-            round.awaited.removeAll { $0 == query.device }
-            return round.awaited.isEmpty ? conclude(.poweredOff(devices: round.devices), at: now) : []
-        case (.crashMessage, .exited(0)): return conclude(.kernelPanic(device: query.device), at: now)
+            reportedOff.insert(query.source)
+            let levels = trustedLevels(EvidenceSources(target: node, context))
+            guard let level = levels.first(where: reportedOff.isSuperset) else { return [] }
+            return conclude(.poweredOff(devices: PowerSource.devices(of: level)), at: now)
+        case (.crashMessage, .exited(0)): return conclude(.kernelPanic(device: query.source.device), at: now)
         case (.powerStatus, _):
             nextQueryAt = now + repeatDelay
             return []
         case (.crashMessage, _):
             let reason = outcome.fencingFailure
-            return [.log(.warning, "fence device \(query.device) cannot listen for a crash of \(node) (\(reason))")]
+            return [.log(.warning, "fence device \(query.source.device) cannot listen for a crash of \(node) (\(reason))")]
         }
     }
 
     private mutating func conclude(_ evidence: FailureEvidence, at now: Instant) -> [Effect] {
-        if let lateNode, node.take() != nil { return [.lateNodeIsOff(lateNode)] }
-        guard let suspicion else { return [] }
-        return [.failureProved(suspicion, evidence)] + suspect(nil, at: now)
+        found = (evidence, now)
+        let proved = suspicion.map { [Effect.failureProved($0, evidence)] } ?? []
+        return (subject == .late ? [.lateNodeIsOff(node ?? "")] : proved) + suspect(nil, at: now)
     }
 
     // MARK: - Queries
 
     /// Kills the queries that are in the way, starts those that are due, and sets the timer for the next one.
     mutating func advance(_ activity: Activity, _ context: FencerContext, _ runIDs: inout RunIDSource) -> [Effect] {
-        guard let node, context.configuration.seeksEvidence, !activity.isFencing,
-            lateNode != nil || context.incarnation(of: node) != nil
-        else { return cancel { _ in true } }
-        var effects = cancel { activity.busyDevices.contains($0.device) }
-        let sources = EvidenceSources(target: node, localNode: settings.nodeName, context)
-        let (purpose, devices, earliest) = nextQuery(sources)
-        var wakeUps: [Instant] = []
-        if !devices.isEmpty, queries.allSatisfy({ $0.purpose == .crashMessage }) {
-            if context.now < earliest {
-                wakeUps.append(earliest)
-            } else if !devices.contains(where: activity.busyDevices.contains) {
-                if purpose == .powerStatus { beginRound(devices, at: context.now) }
-                for device in devices { effects += start(purpose, device, node, context, &runIDs) }
-            }
+        // Two listeners cannot share their port.
+        var effects = kill {
+            $0.purpose == .crashMessage ? activity.isFencing : activity.failingDevices.contains($0.source.device)
+        }
+        guard let node, context.configuration.seeksEvidence, mayAsk(about: node, activity, context) else { return effects }
+        let sources = EvidenceSources(target: node, context)
+        let busy = activity.busyDevices + queries.map(\.source.device)
+        let (purpose, due, earliest) = nextQuery(sources, busy: busy)
+        var wakeUps = !due.isEmpty && context.now < earliest ? [earliest] : []
+        if !due.isEmpty, context.now >= earliest {
+            if purpose == .powerStatus { beginRound(due, at: context.now) }
+            for source in due { effects += start(purpose, source, node, context, &runIDs) }
         }
         if let time = listenAt, let device = sources.crashListener {
             if context.now < time {
                 wakeUps.append(time)
-            } else if !activity.busyDevices.contains(device) {
+            } else if !busy.contains(device) {
                 listenAt = nil
-                effects += start(.crashMessage, device, node, context, &runIDs)
+                effects += start(.crashMessage, PowerSource(device: device), node, context, &runIDs)
             }
         }
         guard let wakeUp = wakeUps.min(), wakeUp != armedFor else { return effects }
         armedFor = wakeUp
-        return effects + [.arm(lateNode.map { .lateNode($0) } ?? .evidence, after: wakeUp - context.now)]
+        return effects + [.arm(timer, after: wakeUp - context.now)]
     }
 
-    /// Returns the devices to query next, which may be none, and the earliest time for doing so.
-    private func nextQuery(_ sources: EvidenceSources) -> (Query.Purpose, [String], earliest: Instant) {
-        if lateNode != nil {
-            return (.powerStatus, sources.powerLevels.first ?? [], max(nextQueryAt, budget.availableAt))
+    private func mayAsk(about node: String, _ activity: Activity, _ context: FencerContext) -> Bool {
+        switch subject {
+        case .member: !activity.isFencing && context.incarnation(of: node) != nil
+        case .lost: activity.targets.contains(node) && finding(at: context.now) == nil
+        case .late: !activity.isFencing && found == nil
         }
-        let verified = sources.powerLevels.first { $0.allSatisfy { verifications[$0]?.reportedOn == true } }
-        if suspicion != nil { return (.powerStatus, verified ?? [], max(nextQueryAt, budget.availableAt)) }
-        let candidates = (verified ?? Array(sources.powerLevels.joined())).map {
-            (device: $0, at: verifications[$0]?.repeatAt ?? .origin)
-        }
-        guard let next = candidates.min(by: { $0.at < $1.at }) else { return (.verification, [], .origin) }
-        return (.verification, [next.device], max(nextQueryAt, next.at))
     }
 
-    private mutating func beginRound(_ devices: [String], at now: Instant) {
+    private func trustedLevels(_ sources: EvidenceSources) -> [[PowerSource]] {
+        if subject == .late { return Array(sources.powerLevels.prefix(1)) }
+        return sources.powerLevels.filter { $0.allSatisfy { verifications[$0]?.reportedOn == true } }
+    }
+
+    /// Returns the sources to query next, which may be none, and the earliest time for doing so. All levels are asked
+    /// at once, because a BMC is silent if its host has lost all power.
+    private func nextQuery(_ sources: EvidenceSources, busy: [String]) -> (Query.Purpose, [PowerSource], earliest: Instant) {
+        if subject != .member || suspicion != nil {
+            var due: [PowerSource] = []
+            for level in trustedLevels(sources) where !level.contains(where: { busy.contains($0.device) }) {
+                due += level.filter { !due.contains($0) }
+            }
+            return (.powerStatus, due, max(nextQueryAt, budget.availableAt))
+        }
+        let candidates = sources.powerLevels.joined().filter { !busy.contains($0.device) }.map {
+            (source: $0, at: verifications[$0]?.repeatAt ?? .origin)
+        }
+        // One outlet of each device is asked at a time.
+        guard let time = candidates.map(\.at).min() else { return (.verification, [], .origin) }
+        var due: [PowerSource] = []
+        for (source, at) in candidates where at == time && !due.contains(where: { $0.device == source.device }) {
+            due.append(source)
+        }
+        return (.verification, due, max(nextQueryAt, time))
+    }
+
+    private mutating func beginRound(_ sources: [PowerSource], at now: Instant) {
         budget.take(at: now)
-        round = (devices, devices)
+        reportedOff.subtract(sources)
         repeatDelay = min(repeatDelay * 2, .seconds(5))
     }
 
     private mutating func start(
-        _ purpose: Query.Purpose, _ device: String, _ node: String, _ context: FencerContext,
+        _ purpose: Query.Purpose, _ source: PowerSource, _ node: String, _ context: FencerContext,
         _ runIDs: inout RunIDSource
     ) -> [Effect] {
         // The `off` action of fence_kdump only waits for a message. It does nothing to the node.
         let (action, timeout) = purpose == .crashMessage ? ("off", Duration.seconds(60)) : ("status", .seconds(20))
-        guard let options = context.options(device),
+        guard let options = context.options(source.device),
             let call = FenceAgentCall(settings: settings).invocation(
-                options, action: action, target: node,
-                number: context.configuration.nodes.first { $0.name == node }?.number,
-                timeout: options.timeout(action) ?? timeout)
+                options, .init(command: options.command(action), outlet: source.outlet), target: node,
+                timeout: options.timeout(action) ?? timeout, context)
         else { return [] }
         let run = runIDs.next()
-        queries.append(Query(run: run, device: device, purpose: purpose))
+        queries.append(Query(run: run, source: source, purpose: purpose))
         return [.run(run, call)]
     }
 
-    private mutating func cancel(where isCancelled: (Query) -> Bool) -> [Effect] {
-        defer { queries.removeAll(where: isCancelled) }
-        return queries.filter(isCancelled).map { .terminate($0.run) }
-    }
-}
-
-/// The fence devices that can tell this node whether a target is down.
-private struct EvidenceSources {
-    /// The groups of devices that control the target's power, in the order of the fencing topology. A node with several
-    /// power supplies is off only if all devices of a group say so.
-    let powerLevels: [[String]]
-    /// A fence_kdump device for the target, if there is one.
-    let crashListener: String?
-
-    init(target: String, localNode: String, _ context: FencerContext) {
-        let usable = context.configuration.devices.filter {
-            context.mayFence($0.id, target) && !$0.bannedNodes.contains(localNode)
-        }
-        let ways = FencingTopologyPlan(
-            context.configuration, target: target, action: .off, candidates: usable.map(\.id)
-        )
-        .ways.map { $0.map(\.device) }
-        let reportsPower = usable.filter { device in
-            // For a device that cuts a node off from storage, "off" does not mean that the node is down.
-            guard !device.unfences, let options = context.options(device.id) else { return false }
-            return options.metadata?.supports("status") == true && !options.isForTargetOnly("on")
-        }.map(\.id)
-        powerLevels = ways.filter { !$0.isEmpty && $0.allSatisfy(reportsPower.contains) }
-        crashListener = usable.first { $0.agent == "fence_kdump" && ways.joined().contains($0.id) }?.id
+    private mutating func kill(where isInTheWay: (Query) -> Bool) -> [Effect] {
+        defer { queries.removeAll(where: isInTheWay) }
+        return queries.filter(isInTheWay).map { .terminate($0.run) }
     }
 }

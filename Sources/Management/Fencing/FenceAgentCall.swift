@@ -12,20 +12,36 @@ struct FenceAgentCall {
         invocation(agent, options: [("action", "metadata")], timeout: .seconds(10), outputLimit: 1 << 20)
     }
 
-    /// Returns the invocation for an action, optionally on a target node, or `nil` if the agent name is invalid.
-    ///
-    /// - Parameter number: The target's node ID, for agents that have a `nodeid` parameter.
+    /// One run of an agent.
+    struct Call: Sendable {
+        /// The action as the agent knows it.
+        var command: String
+        /// The one outlet to use in place of all those of the target.
+        var outlet: String?
+        /// Whether the task succeeds even if this call fails, as it does if a node cannot be powered on again.
+        var mayFail = false
+        /// Whether to withhold the agent's own `delay`.
+        var skipsDelay = false
+    }
+
+    /// Returns the invocation for a call, optionally on a target node, or `nil` if the agent name is invalid.
     func invocation(
-        _ options: DeviceOptions, action: String, target: String?, number: UInt32? = nil, timeout: Duration
+        _ options: DeviceOptions, _ planned: Call, target: String?, timeout: Duration, _ context: FencerContext
     ) -> AgentInvocation? {
-        let device = options.device
-        var lines: [(String, String)] = [("action", options.command(action))]
+        var device = options.device
+        if planned.skipsDelay { device.parameters.removeAll { $0.name == "delay" } }
+        if planned.outlet != nil { device.parameters.removeAll { DeviceOptions.plugParameters.contains($0.name) } }
+        var lines: [(String, String)] = [("action", planned.command)]
         if let target {
-            lines.append(("nodename", target))
-            if let number, options.metadata?.parameter("nodeid") != nil, device["nodeid"] == nil {
+            if device["nodename"] == nil, options.hostArgument != "nodename" { lines.append(("nodename", target)) }
+            if options.metadata?.parameter("nodeid") != nil, device["nodeid"] == nil,
+                let number = context.configuration.nodes.first(where: { $0.name == target })?.number
+            {
                 lines.append(("nodeid", String(number)))
             }
-            if let argument = options.hostArgument, device[argument] == nil {
+            if let outlet = planned.outlet {
+                lines.append((options.hostArgument ?? "plug", outlet))
+            } else if let argument = options.hostArgument, device[argument] == nil {
                 lines.append((argument, options.port(of: target)))
             }
         }
@@ -49,6 +65,8 @@ struct FenceAgentCall {
         }
         var environment: [AgentInvocation.Variable] = [
             .init("PATH", AgentInvocation.standardPath), .init("LC_ALL", "C"),
+            // This makes the agents drop their own timeouts of a few seconds, and rely on ours.
+            .init("PCMK_service", "pacemaker-fenced"),
         ]
         if let root = settings.root { environment.append(.init("LOCKSTEP_ROOT", root)) }
         for variable in settings.extraEnvironment {
@@ -64,6 +82,6 @@ struct FenceAgentCall {
     /// Whether a parameter is meant for the fencer and must not be passed to the agent.
     private func isFencerParameter(_ name: String) -> Bool {
         name == "action" || name.hasPrefix("pcmk_") || name.hasPrefix("CRM_meta_")
-            || ["crm_feature_set", "provides", "stonith-timeout", "nodename"].contains(name)
+            || ["crm_feature_set", "provides", "stonith-timeout"].contains(name)
     }
 }

@@ -26,7 +26,7 @@ package struct Fencer: Sendable {
         /// The nodes that are running Pacemaker. They must not be fenced.
         case pacemakerNodesChanged([String])
         /// A node must be fenced or unfenced. All members receive this event in the same order, as they do
-        /// `confirmedManually`, `stepRequested`, `stepFinished` and `outcomeAnnounced`.
+        /// `confirmedManually`, `stepRequested`, `stepFinished`, `evidenceReported` and `outcomeAnnounced`.
         case fencingRequested(FencingRequest)
         /// An administrator confirmed that the node is down. This completes pending requests and counts as successful
         /// fencing.
@@ -34,6 +34,7 @@ package struct Fencer: Sendable {
         case stepRequested(FencingStep, executor: String)
         case stepFinished(FencingStep.ID, FencingStep.Result)
         case outcomeAnnounced(FencingOutcome)
+        case evidenceReported(FencingEvidence)
         /// The executor requests a `start`, `stop` or `monitor` of a `stonith` resource. The run ID is the executor's,
         /// and is returned in `deviceOperationFinished`.
         case deviceOperationRequested(AgentRunID, DeviceOperation)
@@ -51,6 +52,8 @@ package struct Fencer: Sendable {
         /// The absent nodes that are not fenced yet because they may still join. Their fence devices are asked whether
         /// they are off.
         case lateNodesChanged([String])
+        /// Whether any of this node's cluster links has a carrier.
+        case carrierRead(Bool)
     }
 
     package enum Effect: Sendable, Equatable {
@@ -58,10 +61,11 @@ package struct Fencer: Sendable {
         case terminate(AgentRunID)
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// Asks the node `executor` to run one action on one fence device. Like `reportStep` and `announce`, this is
-        /// multicast to all members, including this node.
+        /// Asks the node `executor` to run one action on one fence device. Like the next three, this is multicast
+        /// to all members, including this node.
         case requestStep(FencingStep, executor: String)
         case reportStep(FencingStep.ID, FencingStep.Result)
+        case reportEvidence(FencingEvidence)
         case announce(FencingOutcome)
         /// A fencing operation has ended, and all members have received its outcome. The outcome lists every request
         /// that it completes.
@@ -81,12 +85,12 @@ package struct Fencer: Sendable {
         case answer(FencingStep.ID)
         /// The target's watchdog must have reset it by now.
         case reset(FencingStep.ID)
-        /// The delay before a task's first or next attempt has ended.
+        /// The delay before a task's first or next attempt has ended, or fencing has waited long enough for the task.
         case delay(task: UInt64)
         /// A query about the member that this node watches is due.
         case evidence
-        /// A query about this late node is due.
-        case lateNode(String)
+        /// A query about this absent node is due.
+        case absentNode(String)
     }
 
     private let settings: FencerSettings
@@ -97,8 +101,8 @@ package struct Fencer: Sendable {
     private var pacemakerNodes: [String] = []
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
-    private var evidence: EvidenceCollector
-    private var lateNodes: [EvidenceCollector] = []
+    private var evidence: EvidenceCollectors
+    private var hasCarrier = true
     private var resets = WatchdogWaits()
     private var runIDs = RunIDSource()
     /// What each node may still hold. The fencer records membership changes and fencing, and its owner the rest.
@@ -115,7 +119,7 @@ package struct Fencer: Sendable {
         self.settings = settings
         coordinator = FencingCoordinator(nodeName: settings.nodeName)
         runner = DeviceRunner(settings: settings, generator: generator)
-        evidence = EvidenceCollector(settings: settings, generator: generator)
+        evidence = EvidenceCollectors(settings: settings, generator: generator)
     }
 
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
@@ -123,13 +127,8 @@ package struct Fencer: Sendable {
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
         var effects = handle(event, now, wallTime)
         if resets.isPeerDown { effects += coordinator.peerWasReset(context(now, wallTime)) }
-        let activity = EvidenceCollector.Activity(
-            isFencing: !targets.isEmpty || runner.isFencing, busyDevices: runner.busyDevices)
         // A query that is in the way must be killed before another agent starts.
-        let context = context(now, wallTime)
-        var queries = evidence.advance(activity, context, &runIDs)
-        for index in lateNodes.indices { queries += lateNodes[index].advance(activity, context, &runIDs) }
-        return queries + effects
+        return evidence.advance(coordinator.operations, runner, context(now, wallTime), &runIDs) + effects
     }
 
     private mutating func handle(_ event: Event, _ now: Instant, _ wallTime: WallTime) -> [Effect] {
@@ -151,15 +150,24 @@ package struct Fencer: Sendable {
         case .pacemakerNodesChanged(let nodes):
             pacemakerNodes = nodes
             return []
-        case .fencingRequested(let request): return coordinator.request(request, context)
+        case .fencingRequested(let request):
+            let effects = coordinator.request(request, context)
+            return runner.endTasks(for: request.target, pending: operations.flatMap(\.requests)) + effects
+        case .evidenceReported(let report): return coordinator.evidenceDelivered(report, context)
         case .confirmedManually(let request): return coordinator.confirm(request, context)
         case .stepFinished(let id, let result): return coordinator.stepFinished(id, result, context)
         case .stepRequested(let step, let executor):
             coordinator.stepRequested(step, executor)
             guard executor == settings.nodeName else { return [] }
-            let request = operations.first { $0.request.id == step.id.request }?.request
+            let operation = operations.first { $0.request.id == step.id.request }
+            let request = operation?.request
             guard step.device == FencingConfiguration.watchdog else {
-                return runner.fence(step, pausesBeforeRetry: request?.purpose == .order, context, &runIDs)
+                // The operation has ended while the step was on its way.
+                if operation == nil { return [] }
+                let manner = DeviceTask.Manner(
+                    pausesBeforeRetry: request?.purpose == .order, isConfirming: operation?.isConfirming == true,
+                    completesReboot: request?.completesReboot == true)
+                return runner.fence(step, manner, context, &runIDs)
             }
             return resets.begin(step, objection: request.flatMap(context.objectionToWatchdog))
         case .outcomeAnnounced(let outcome): return outcomeDelivered(outcome, context)
@@ -171,14 +179,16 @@ package struct Fencer: Sendable {
         case .timerFired(.answer(let id)): return [.reportStep(id, .timedOut)]
         case .timerFired(.reset(let id)): return resets.timerFired(id, context)
         case .timerFired(.delay(let task)):
-            return runner.delayOver(DeviceTask.ID(rawValue: task), context, &runIDs)
-        case .timerFired(.evidence):
-            evidence.timerFired()
+            return runner.timerFired(DeviceTask.ID(rawValue: task), context, &runIDs)
+        case .timerFired(let timer):
+            evidence.timerFired(timer)
             return []
-        case .timerFired(.lateNode(let name)):
-            for index in lateNodes.indices where lateNodes[index].lateNode == name { lateNodes[index].timerFired() }
+        case .lateNodesChanged(let names):
+            evidence.setLateNodes(names)
             return []
-        case .lateNodesChanged(let names): return askAbout(lateNodes: names, at: now)
+        case .carrierRead(let isPresent):
+            hasCarrier = isPresent
+            return []
         case .successorChanged(let name): return evidence.watch(name, at: now)
         case .suspicionChanged(let suspicion): return evidence.suspect(suspicion, at: now)
         case .retryMaySucceed:
@@ -196,11 +206,12 @@ package struct Fencer: Sendable {
         var effects: [Effect] = []
         if new.devices != configuration.devices || new.levels != configuration.levels {
             backoff.reset()
-            effects = evidence.devicesChanged(at: now)
+            effects = evidence.devicesChanged(
+                configuration.devices.filter { old in new.device(old.id).map { !$0.isSameDevice(as: old) } ?? true }.map(\.id), at: now)
         }
         configuration = new
-        runner.configurationChanged(context(now, wallTime))
-        return effects + fetchMetadata()
+        effects += fetchMetadata()
+        return effects + runner.configurationChanged(context(now, wallTime), &runIDs)
     }
 
     private mutating func change(
@@ -211,28 +222,23 @@ package struct Fencer: Sendable {
         }
         members = new.sorted { $0.name < $1.name }
         holdings.membersChanged(members)
+        evidence.membersChanged(members)
         if !joined.isEmpty { backoff.reset() }
         for member in joined { backoff.forget(member.name) }
         let context = context(now, wallTime)
         return coordinator.membersChanged(controller: controller, context) + runner.membersChanged(context)
     }
 
-    private mutating func askAbout(lateNodes names: [String], at now: Instant) -> [Effect] {
-        var effects: [Effect] = []
-        for index in lateNodes.indices where !names.contains(where: { $0 == lateNodes[index].lateNode }) {
-            effects += lateNodes[index].watch(nil, at: now)
-        }
-        lateNodes = names.map { name in
-            lateNodes.first { $0.lateNode == name } ?? EvidenceCollector(lateNode: name, settings: settings)
-        }
-        return effects
-    }
-
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
         if let proof { holdings.release(outcome.target, by: proof) }
         if outcome.result == .succeeded, outcome.action != .on {
-            effects += runner.targetIsDown(outcome.target, pending: operations.flatMap(\.requests))
+            effects += runner.endTasks(for: outcome.target, pending: operations.flatMap(\.requests))
+        }
+        if outcome.action == .on, outcome.client == FencingRequest.rebootCompletion {
+            guard outcome.result != .succeeded else { return effects + [.log(.info, "\(outcome.target) was powered on again")] }
+            remember(outcome)
+            return effects + [.log(.error, "\(outcome.target) was fenced, but could not be powered on again: \(outcome.result)")]
         }
         let present = context.incarnation(of: complete.target)
         complete.wasTargetGone = present == nil || complete.targetIncarnation.hasRestarted(at: present)
@@ -244,14 +250,9 @@ package struct Fencer: Sendable {
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
-        if let effects = evidence.agentFinished(run, outcome, at: now) { return effects }
-        for index in lateNodes.indices {
-            if let effects = lateNodes[index].agentFinished(run, outcome, at: now) { return effects }
-        }
-        guard let agent = metadata.store(outcome, of: run) else {
-            return runner.agentFinished(run, outcome, context(now, wallTime), &runIDs)
-        }
-        return runner.metadataArrived(agent, context(now, wallTime), &runIDs)
+        if metadata.store(outcome, of: run) != nil { return runner.prepareWaitingTasks(context(now, wallTime), &runIDs) }
+        let context = context(now, wallTime)
+        return evidence.agentFinished(run, outcome, context) ?? runner.agentFinished(run, outcome, context, &runIDs)
     }
 
     /// Clears the fencing history of one node, or of all nodes if `target` is `nil`.
@@ -284,10 +285,10 @@ package struct Fencer: Sendable {
         var configuration = configuration
         if !resets.hasMajority { configuration.watchdogResetWait = nil }
         return FencerContext(
-            configuration: configuration, metadata: metadata, startedDevices: startedDevices,
+            nodeName: settings.nodeName, configuration: configuration, metadata: metadata, startedDevices: startedDevices,
             hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, holdings: holdings,
             hasWitness: resets.hasWitness, hasMajority: resets.hasMajority, pacemakerNodes: pacemakerNodes,
-            now: now, wallTime: wallTime)
+            hasCarrier: hasCarrier, now: now, wallTime: wallTime)
     }
 }
 
@@ -317,7 +318,9 @@ extension Fencer {
     package var operations: [FencingOperation] { coordinator.operations }
 
     /// Whether a fencing operation is pending for a node.
-    package func isFencing(_ target: String) -> Bool { operations.contains { $0.request.target == target } }
+    package func isFencing(_ target: String) -> Bool {
+        operations.contains { $0.request.target == target && !$0.request.completesReboot }
+    }
 
     /// The nodes that are being powered off or rebooted.
     package var targets: [String] { operations.filter { $0.request.action != .on }.map(\.request.target) }

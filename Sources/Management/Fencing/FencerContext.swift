@@ -2,6 +2,7 @@ internal import ClusterTypes
 
 /// The read-only context that the parts of the fencer share while handling one event.
 struct FencerContext {
+    let nodeName: String
     let configuration: FencingConfiguration
     let metadata: FenceAgentMetadataCache
     /// For each fence device ID, the nodes on which it is started.
@@ -15,8 +16,13 @@ struct FencerContext {
     /// Whether no other partition can be quorate.
     let hasMajority: Bool
     let pacemakerNodes: [String]
+    /// Whether any of this node's cluster links has a carrier.
+    let hasCarrier: Bool
     let now: Instant
     let wallTime: WallTime
+
+    /// Whether all members speak protocol version 4 or later.
+    var isCurrent: Bool { members.allSatisfy { $0.details != nil } }
 
     /// Returns the number of the current run (incarnation) of a node's daemon, or `nil` if the node is not a member.
     func incarnation(of name: String) -> UInt64? { members.first { $0.name == name }?.incarnation }
@@ -43,20 +49,48 @@ struct FencerContext {
     /// Whether an agent's metadata has been read or is known to be unavailable.
     func metadataIsSettled(_ agent: String) -> Bool { metadata.isSettled(agent) }
 
-    func options(_ device: String) -> DeviceOptions? {
-        configuration.device(device).map { DeviceOptions(device: $0, metadata: metadata[$0.agent]) }
+    /// Returns a device's options as a node sees them, by default this one.
+    func options(_ device: String, on node: String? = nil) -> DeviceOptions? {
+        configuration.device(device).map { DeviceOptions(device: $0.on(node ?? nodeName), metadata: metadata[$0.agent]) }
     }
 
     /// Returns whether a device might be able to fence a node, based only on its configuration.
     func mayFence(_ device: String, _ target: String) -> Bool {
-        guard let options = options(device), options.device.agent != FencingConfiguration.watchdogAgent else {
+        guard let device = configuration.device(device), device.agent != FencingConfiguration.watchdogAgent else {
             return false
         }
-        switch options.hostCheck {
-        case .staticList: return options.staticHosts.contains(NodeName(target))
-        case .dynamicList, .status, .none: return true
-        }
+        return device.namedHosts?.contains(NodeName(target)) ?? true
+    }
+
+    /// Returns the delay that lets the other node of a partitioned pair go first if this node has lost its carrier.
+    func concession(to target: String) -> Duration {
+        guard !hasCarrier, !hasMajority, holdings[target]?.state == .lost else { return .zero }
+        return FencingRace(configuration)?.concession ?? .zero
     }
 
     func isStarted(_ device: String, _ node: String) -> Bool { startedDevices[device]?.contains(node) ?? false }
+
+    // MARK: - Choosing nodes
+
+    /// Chooses the node that coordinates the fencing of `target`: normally the DC. If the DC is the target, another
+    /// member is chosen, and the target itself only if it is the sole member.
+    func coordinator(for target: String, controller: String) -> String {
+        if controller != target, members.contains(where: { $0.name == controller }) { return controller }
+        return members.first { $0.name != target }?.name ?? target
+    }
+
+    /// Returns the nodes that may run a device, in order of preference: nodes where it is started, the coordinator,
+    /// other members, and finally the target. Some actions can run only on the target (see
+    /// `DeviceOptions.isForTargetOnly`).
+    func executors(of device: String, target: String, coordinator: String) -> [String] {
+        if device == FencingConfiguration.watchdog {
+            return !configuration.hasWatchdog(target) || coordinator == target
+                ? [] : [coordinator]
+        }
+        guard let banned = configuration.device(device)?.bannedNodes else { return [] }
+        let rank = { (name: String) in
+            name == target ? 3 : isStarted(device, name) ? 0 : name == coordinator ? 1 : 2
+        }
+        return members.map(\.name).filter { !banned.contains($0) }.sorted { (rank($0), $0) < (rank($1), $1) }
+    }
 }

@@ -1,50 +1,34 @@
+package import CIBReading
 internal import ClusterTypes
-package import XMLTree
+internal import XMLTree
 
 extension FencingConfiguration {
-    /// Reads the `stonith` primitives, `fencing-topology` and `nodes` from the CIB's `configuration` section.
+    /// Reads the `stonith` primitives, `fencing-topology` and `nodes`.
     ///
-    /// Devices disabled with `target-role=Stopped` are omitted, as are levels without a target or devices. Attribute
-    /// sets with rules are ignored, because fencing must not depend on the time of day.
-    ///
-    /// - Parameter bans: Returns, for each of the given devices, the nodes that must not use it.
-    package init(configuration: XMLElement, bans: ([String]) -> [String: [String]] = { _ in [:] }) {
+    /// Devices whose `target-role` is `Stopped` are omitted, as are levels without a target or devices.
+    package init(_ reader: ConfigurationReader) {
         self.init()
-        let templates = configuration.child("resources")?.children("template") ?? []
-        configuration.child("resources")?.forEachDescendant { element in
-            guard element.name == "primitive", let device = Self.device(element, templates) else { return }
-            devices.append(device)
-        }
-        let bans = bans(devices.map(\.id))
-        for index in devices.indices { devices[index].bannedNodes = bans[devices[index].id] ?? [] }
-        levels = (configuration.child("fencing-topology")?.children("fencing-level") ?? []).compactMap(
-            TopologyLevel.init)
-        nodes = (configuration.child("nodes")?.children("node") ?? []).compactMap { element in
-            element["uname"].map { name in
-                Node(
-                    name: name, number: element.id.flatMap { UInt32($0) },
-                    attributes: element.pairs(in: "instance_attributes"))
+        nodes = reader.nodes.compactMap { element in
+            let attributes = reader.values(of: element, in: "instance_attributes").sorted { $0.key < $1.key }
+            return element["uname"].map { name in
+                Node(name: name, number: element.id.flatMap { UInt32($0) }, attributes: attributes.map { .init($0, $1) })
             }
         }
-    }
-
-    private static func device(_ primitive: XMLElement, _ templates: [XMLElement]) -> FencingDevice? {
-        let template = primitive["template"].flatMap { name in templates.first { $0.id == name } }
-        guard let id = primitive.id, (primitive["class"] ?? template?["class"]) == "stonith",
-            let agent = primitive["type"] ?? template?["type"]
-        else { return nil }
-        let sources = [primitive] + (template.map { [$0] } ?? [])
-        let meta = sources.flatMap { $0.pairs(in: "meta_attributes") }
-        // The first value wins, so a resource's own setting overrides its template's.
-        if meta.first(where: { $0.name == "target-role" })?.value.lowercased() == "stopped" { return nil }
-        var parameters: [XMLElement.Attribute] = []
-        for pair in sources.flatMap({ $0.pairs(in: "instance_attributes") })
-        where !parameters.contains(where: { $0.name == pair.name }) {
-            parameters.append(pair)
+        devices = reader.primitives { $0["class"] == "stonith" }.compactMap { primitive in
+            guard !primitive.isDisabled, let agent = primitive.element["type"] else { return nil }
+            var device = FencingDevice(
+                id: primitive.id, agent: agent, parameters: reader.parameters(of: primitive),
+                bannedNodes: reader.bannedNodes(of: primitive))
+            device.unfences = primitive.meta["provides"]?.lowercased() == "unfencing"
+            device.automaticDelay = primitive.meta[FencingRace.automaticDelayAttribute]
+            for node in nodes where reader.usesRules(primitive) {
+                device.parametersByNode[node.name] = reader.parameters(of: primitive, on: node.name)
+            }
+            return device
         }
-        var device = FencingDevice(id: id, agent: agent, parameters: parameters)
-        device.unfences = meta.first { $0.name == "provides" }?.value.lowercased() == "unfencing"
-        return device
+        levels = (reader.configuration.child("fencing-topology")?.children("fencing-level") ?? []).compactMap(
+            TopologyLevel.init)
+        priorityDelay = reader.option("priority-fencing-delay").flatMap { Duration(intervalText: $0) } ?? .zero
     }
 }
 
@@ -64,17 +48,5 @@ extension TopologyLevel {
             return nil
         }
         self.init(index: index, target: target, devices: devices)
-    }
-}
-
-extension XMLElement {
-    /// Returns the name/value pairs of all sets of the given kind that have no rule.
-    fileprivate func pairs(in sets: String) -> [XMLElement.Attribute] {
-        children(sets).filter { $0.child("rule") == nil }.flatMap { set in
-            set.children("nvpair").compactMap { pair in
-                guard let name = pair["name"], let value = pair["value"] else { return nil }
-                return Attribute(name, value)
-            }
-        }
     }
 }

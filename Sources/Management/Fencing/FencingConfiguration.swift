@@ -13,6 +13,8 @@ package struct FencingConfiguration: Sendable, Equatable {
     package var watchdogResetWait: Duration?
     /// Whether fence devices are asked about suspected nodes (`fencing-evidence`).
     package var seeksEvidence = true
+    /// `priority-fencing-delay`.
+    package var priorityDelay = Duration.zero
 
     /// The pseudo device name that stands for watchdog self-fencing wherever fence devices are listed, as in a topology
     /// level.
@@ -30,7 +32,7 @@ package struct FencingConfiguration: Sendable, Equatable {
         package var name: String
         /// The node ID, or `nil` for a remote node.
         package var number: UInt32?
-        /// The node's permanent attributes, in document order.
+        /// The node's permanent attributes, sorted by name.
         package var attributes: [XMLElement.Attribute]
 
         package init(name: String, number: UInt32? = nil, attributes: [XMLElement.Attribute] = []) {
@@ -51,6 +53,35 @@ package struct FencingConfiguration: Sendable, Equatable {
         return hosts.isEmpty ? isClusterNode : hosts.contains(NodeName(target))
     }
 
+    /// Returns what `KnownFenceAgent` says is wrong with the devices.
+    package var knownProblems: [String] {
+        devices.flatMap { device -> [String] in
+            let hosts = nodes.map(\.name).filter { device.namedHosts?.contains(NodeName($0)) == true }
+            var problems = hosts.compactMap { ambiguity(of: device, for: $0) }.prefix(1).map { $0 + ", so it will not be used" }
+            if let value = device["missing_as_off"], Bool(flagText: value) == false {
+                problems.append(
+                    "\(device.id): missing_as_off=\(value) has the same effect as missing_as_off=1. Remove the parameter")
+            }
+            return problems
+        }
+    }
+
+    /// Returns why a device may power off another host than `target`, or `nil` if nothing suggests that.
+    package func ambiguity(of device: FencingDevice, for target: String) -> String? {
+        func address(_ device: FencingDevice, _ node: String) -> [String?] {
+            [device["ip"] ?? device["ipaddr"] ?? DeviceOptions(device: device, metadata: nil).port(of: node), device["ipport"]]
+        }
+        guard let selector = KnownFenceAgent(device.agent).hostSelector, device[selector] == nil else { return nil }
+        for other in devices where other.agent == device.agent && other[selector] == nil {
+            for node in nodes.map(\.name) where !NodeName(node).matches(target) {
+                guard other.namedHosts?.contains(NodeName(node)) == true, address(other, node) == address(device, target)
+                else { continue }
+                return "\(device.id) cannot tell \(target) from \(node), because they have one address and no \(selector)"
+            }
+        }
+        return nil
+    }
+
     package func device(_ id: String) -> FencingDevice? { devices.first { $0.id == id } }
 }
 
@@ -59,18 +90,38 @@ package struct FencingDevice: Sendable, Equatable {
     package var id: String
     /// The fence agent's file name, such as `fence_ipmilan`.
     package var agent: String
-    /// The instance attributes in CIB order, including `pcmk_*`.
+    /// The instance attributes, including `pcmk_*`, that do not depend on the node that runs the agent.
     package var parameters: [XMLElement.Attribute]
+    /// The instance attributes on each node. It is empty unless rules select them.
+    package var parametersByNode: [String: [XMLElement.Attribute]] = [:]
     /// The nodes that location constraints ban from running the device.
     package var bannedNodes: [String]
     /// Whether nodes must be unfenced by this device before they use shared resources (`provides=unfencing`).
     package var unfences = false
+    /// See `FencingRace.automaticDelayAttribute`.
+    package var automaticDelay: String?
 
     package init(id: String, agent: String, parameters: [XMLElement.Attribute], bannedNodes: [String] = []) {
         self.id = id
         self.agent = agent
         self.parameters = parameters
         self.bannedNodes = bannedNodes
+    }
+
+    /// Whether both control the same hosts in the same way, whatever their delays are.
+    func isSameDevice(as other: FencingDevice) -> Bool {
+        func settings(_ device: FencingDevice) -> [XMLElement.Attribute] {
+            device.parameters.filter { !$0.name.hasPrefix("pcmk_delay") }
+        }
+        return agent == other.agent && settings(self) == settings(other) && parametersByNode == other.parametersByNode
+    }
+
+    /// Returns the device as the node that runs its agent sees it.
+    package func on(_ node: String) -> FencingDevice {
+        guard let own = parametersByNode[node] else { return self }
+        var device = self
+        (device.parameters, device.parametersByNode) = (own, [:])
+        return device
     }
 
     /// The value of a parameter.

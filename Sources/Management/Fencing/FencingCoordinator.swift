@@ -32,7 +32,21 @@ struct FencingCoordinator: Sendable {
             operations[index].join(request)
             return []
         }
-        return begin(request, endsAs: resultWithoutFencing(of: request, context), context)
+        let result = resultWithoutFencing(of: request, context)
+        guard result == nil, request.action != .on else { return begin(request, endsAs: result, context) }
+        // An earlier reboot must not power the node on while this request is switching it off.
+        let outdated = operations.filter { $0.request.completesReboot && $0.request.target == request.target }
+        operations.removeAll(where: outdated.contains)
+        return outdated.compactMap(\.openStep).map { .cancel(.answer($0.id)) } + begin(request, endsAs: nil, context)
+    }
+
+    mutating func evidenceDelivered(_ report: FencingEvidence, _ context: FencerContext) -> [Effect] {
+        guard let index = operations.firstIndex(where: { $0.request.id == report.request }),
+            let step = operations[index].openStep
+        else { return [] }
+        operations[index].apply(report.evidence, context)
+        if operations[index].openStep == step { return [] }
+        return [.cancel(.answer(step.id))] + nextEffects(operations[index], context)
     }
 
     /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
@@ -72,7 +86,7 @@ struct FencingCoordinator: Sendable {
                 context.configuration.nodes.contains(where: { $0.name == request.target && $0.number != nil }),
                 context.objectionToWatchdog(for: request) == nil
             else { continue }
-            operations[index].targetWasReset()
+            operations[index].targetWasReset(context)
             effects += [.cancel(.answer(step.id))] + nextEffects(operations[index], context)
         }
         return effects
@@ -141,7 +155,23 @@ struct FencingCoordinator: Sendable {
         complete.requests += operation.requests.filter { !outcome.requests.contains($0) }
         complete.lackedDevice = operation.lackedDevice
         complete.isFencingTest = operation.request.purpose == .trial
-        return (complete, proof, operation.openStep.map { [.cancel(.answer($0.id))] } ?? [])
+        complete.duration = context.now - (operation.crashWaitEnded ?? operation.began)
+        let timers = operation.openStep.map { [Effect.cancel(.answer($0.id))] } ?? []
+        return (complete, proof, timers + powerOn(after: operation, context))
+    }
+
+    /// Begins the second half of a reboot. It is an operation like any other, so it survives its coordinator.
+    private mutating func powerOn(after reboot: FencingOperation, _ context: FencerContext) -> [Effect] {
+        reboot.devicesToPowerOn.flatMap { device in
+            let request = FencingRequest(
+                id: .init("\(reboot.request.id)/\(device)"), target: reboot.request.target, purpose: .order, action: .on,
+                timeout: context.options(device, on: controller)?.timeout("reboot") ?? reboot.request.timeout, delay: nil,
+                origin: reboot.request.origin, client: FencingRequest.rebootCompletion)
+            var operation = FencingOperation(request, controller: controller, device: device, context)
+            operation.beganQuorate = false
+            operations.append(operation)
+            return nextEffects(operation, context)
+        }
     }
 
     // MARK: - Coordinating
@@ -180,15 +210,16 @@ struct FencingCoordinator: Sendable {
             let request = isDelivered ? [] : [Effect.requestStep(step, executor: executor)]
             // The coordinator times the watchdog wait itself, and restarts it on every new ring.
             if step.device == FencingConfiguration.watchdog { return request }
-            return request + [.arm(.answer(step.id), after: limit(of: step, context))]
+            return request + [.arm(.answer(step.id), after: limit(of: step, on: executor, context))]
         case .ended(let result): return [.announce(operation.outcome(result, at: context.wallTime))]
         }
     }
 
     /// Returns how long the coordinator waits for a step's result. As in Pacemaker, it adds 20% to the step's timeout
-    /// for the round trip.
-    private func limit(of step: FencingStep, _ context: FencerContext) -> Duration {
-        let delay = step.delay.map { $0 + (context.options(step.device)?.longestDelay(step.target) ?? .zero) } ?? .zero
-        return delay + step.timeout + step.timeout / 5 + .seconds(1)
+    /// for the round trip. The step may also have to wait for a query.
+    private func limit(of step: FencingStep, on executor: String, _ context: FencerContext) -> Duration {
+        let own = context.options(step.device, on: executor)?.longestDelay(step.target) ?? .zero
+        let delay = step.delay.map { $0 + own + context.concession(to: step.target) } ?? .zero
+        return delay + step.timeout + step.timeout / 5 + DeviceRunner.patience
     }
 }

@@ -22,14 +22,18 @@ package struct FencingOperation: Sendable, Equatable {
     private(set) var stage: Stage
     /// When this member learned of the operation.
     package var began: Instant
+    /// When a device gave up waiting for the target's crash kernel. Both sides of a partition wait equally long.
+    private(set) var crashWaitEnded: Instant?
     /// Whether the target has restarted since the request.
     private(set) var hasRestarted = false
     /// Whether the partition had quorum when the operation began.
     var beganQuorate = true
     /// Whether fencing is no longer needed, because the target has rejoined or restarted.
     private(set) var isSpared = false
+    /// Whether the devices have reported that the target is off, so that they only confirm it, without any delay.
+    private(set) var isConfirming = false
 
-    private let plan: FencingTopologyPlan
+    private var plan: FencingTopologyPlan
     private var way = 0
     private var call = 0
     /// The nodes that have not been asked yet to run the current fence device action, in order of preference.
@@ -44,20 +48,22 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Creates the operation for a request and chooses its first step.
     ///
-    /// - Parameter foregone: The result if it is already known and no device needs to be run, and otherwise `nil`.
+    /// - Parameters:
+    ///   - knownResult: The result if it is already known and no device needs to be run, and otherwise `nil`.
+    ///   - device: The only device to use, or `nil` to follow the topology.
     init(
         _ request: FencingRequest, controller: String, endsAs knownResult: FencingOutcome.Result? = nil,
-        _ context: FencerContext
+        device: String? = nil, _ context: FencerContext
     ) {
         self.request = request
         requests = [request.id]
-        coordinator = Self.coordinator(for: request.target, among: context.members, controller: controller)
+        coordinator = context.coordinator(for: request.target, controller: controller)
         began = context.now
         let candidates = context.configuration.devices.map(\.id).filter { context.mayFence($0, request.target) }
+        let only = request.isForWatchdogOnly ? FencingConfiguration.watchdog : device
         plan =
-            request.isForWatchdogOnly
-            ? .watchdog(request.action)
-            : FencingTopologyPlan(
+            only.map { .single($0, request.action) }
+            ?? FencingTopologyPlan(
                 context.configuration, target: request.target, action: request.action, candidates: candidates)
         stage = .ended(knownResult ?? .noDevice)
         invariant(
@@ -73,7 +79,7 @@ package struct FencingOperation: Sendable, Equatable {
     func serves(_ other: FencingRequest) -> Bool {
         let isStillWanted =
             !isSpared || (openStep != nil && !hasRestarted && other.targetIncarnation == request.targetIncarnation)
-        guard other.target == request.target, isStillWanted else { return false }
+        guard other.target == request.target, isStillWanted, !request.completesReboot else { return false }
         if request.isForWatchdogOnly { return other.isForWatchdogOnly }
         if other.action == request.action { return true }
         return other.purpose == .safety && other.action != .on && request.action != .on
@@ -96,6 +102,18 @@ package struct FencingOperation: Sendable, Equatable {
     /// target.
     var lackedDevice: Bool { stage == .ended(lastFailure) && !wasTried }
 
+    /// The devices that have switched the target off for a reboot, if the operation has ended without powering it on.
+    var devicesToPowerOn: [String] {
+        guard stage == .ended(.succeeded), way < plan.ways.count else { return [] }
+        return plan.ways[way].dropFirst(call).filter(\.mayFail).map(\.device)
+    }
+
+    /// Whether it would help to know that the target is down already.
+    var wantsEvidence: Bool {
+        request.action != .on && !request.isForWatchdogOnly && openStep != nil && !isSpared && !hasDeviceSucceeded
+            && !isConfirming
+    }
+
     /// The step that is waiting for a result.
     var openStep: FencingStep? {
         if case .calling(let step, _, _) = stage { return step }
@@ -110,18 +128,9 @@ package struct FencingOperation: Sendable, Equatable {
             completed: time)
     }
 
-    // MARK: - Choosing the coordinator
-
-    /// Chooses the node that coordinates the fencing of `target`: normally the DC. If the DC is the target, another
-    /// member is chosen, and the target itself only if it is the sole member.
-    static func coordinator(for target: String, among members: [FencingMember], controller: String) -> String {
-        if controller != target, members.contains(where: { $0.name == controller }) { return controller }
-        return members.first { $0.name != target }?.name ?? target
-    }
-
     /// Chooses a new coordinator after the current one has left or restarted.
     mutating func findSuccessor(controller: String, _ context: FencerContext) {
-        coordinator = Self.coordinator(for: request.target, among: context.members, controller: controller)
+        coordinator = context.coordinator(for: request.target, controller: controller)
         // If only the target remains, it does not fence itself on behalf of the nodes that left.
         if coordinator == request.target {
             stage = .ended(.failed(reason: "all nodes that could fence it have left the cluster"))
@@ -156,7 +165,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// watchdog in the meantime. The new wait gets a new `FencingStep.ID`, so a late result of the old wait is
     /// ignored.
     mutating func restartWatchdogWait(_ context: FencerContext) {
-        executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, context)
+        executors = isSpared ? [] : context.executors(of: FencingConfiguration.watchdog, target: request.target, coordinator: coordinator)
         guard executors.isEmpty else { return tryNext(context) }
         record(
             .unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), context
@@ -164,11 +173,31 @@ package struct FencingOperation: Sendable, Equatable {
     }
 
     /// Ends the operation successfully, because the target's watchdog has reset it.
-    mutating func targetWasReset() {
+    mutating func targetWasReset(_ context: FencerContext) {
+        // The device may have cut the power already.
+        if let step = openStep, step.action == .reboot, context.options(step.device)?.canSplitReboot == true {
+            plan.powerOn(step.device, in: way)
+        }
         invariant(request.action != .on, "a reset counts as unfencing \(request.target)")
         (stage, lastExecutor, usedDevices, wasTried) = (
             .ended(.succeeded), coordinator, [FencingConfiguration.watchdog], true
         )
+    }
+
+    /// Goes straight to the level whose devices have shown that the target is down.
+    mutating func apply(_ evidence: FailureEvidence, _ context: FencerContext) {
+        switch evidence {
+        case .poweredOff(let devices):
+            guard wantsEvidence, plan.prefer(devices) else { return }
+            (way, call, isConfirming) = (0, 0, true)
+            beginCall(context)
+        case .kernelPanic(let device):
+            // The crash kernel repeats its message only every ten seconds, so the device is not run again.
+            guard wantsEvidence, plan.prefer([device]) else { return }
+            (way, call, hasDeviceSucceeded, wasTried, lastExecutor) = (0, 0, true, true, coordinator)
+            if !usedDevices.contains(device) { usedDevices.append(device) }
+            advance(context)
+        }
     }
 
     /// Returns which of the devices in a successful outcome fenced the target. The others belong to levels that failed.
@@ -187,11 +216,13 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Records the result of the pending step, and moves on to the next node, device or topology level.
     mutating func record(_ result: FencingStep.Result, _ context: FencerContext) {
-        guard case .calling(_, let executor, _) = stage else { return }
+        guard case .calling(let step, let executor, _) = stage else { return }
+        if context.options(step.device)?.known.listensForCrash == true { crashWaitEnded = context.now }
         lastExecutor = executor
         if case .unable = result {} else { wasTried = true }
         switch result {
-        case .succeeded:
+        case .succeeded, .poweredOff:
+            if result == .poweredOff { plan.powerOn(plan.ways[way][call].device, in: way) }
             hasDeviceSucceeded = true
             advance(context)
             return
@@ -222,7 +253,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// Ends the operation if none is left.
     private mutating func beginCall(_ context: FencerContext) {
         while way < plan.ways.count {
-            executors = candidates(for: plan.ways[way][call].device, context)
+            executors = context.executors(of: plan.ways[way][call].device, target: request.target, coordinator: coordinator)
             if !executors.isEmpty {
                 tryNext(context)
                 return
@@ -239,7 +270,8 @@ package struct FencingOperation: Sendable, Equatable {
 
     private mutating func advance(_ context: FencerContext) {
         call += 1
-        if call < plan.ways[way].count {
+        // Recovery does not wait for the node to be powered on. Older releases would leave it off.
+        if call < plan.ways[way].count, !(plan.ways[way][call].mayFail && context.isCurrent) {
             beginCall(context)
         } else {
             invariant(hasDeviceSucceeded, "fencing of \(request.target) succeeded although no device did")
@@ -250,7 +282,8 @@ package struct FencingOperation: Sendable, Equatable {
     /// Asks the next candidate node to run the current fence device action, by creating a new step for it.
     private mutating func tryNext(_ context: FencerContext) {
         let planned = plan.ways[way][call]
-        let isFirst = stepCount == 0
+        // The request's delay applies once, and each device's own delay on its first use.
+        let delay = stepCount == 0 ? request.delay : usedDevices.contains(planned.device) ? nil : request.delay.map { _ in .zero }
         stepCount += 1
         let step = FencingStep(
             id: FencingStep.ID(request: request.id, number: stepCount), device: planned.device, target: request.target,
@@ -260,28 +293,13 @@ package struct FencingOperation: Sendable, Equatable {
             action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
                 ? context.configuration.watchdogResetWait ?? request.timeout
-                : context.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,
-            delay: isFirst ? request.delay : nil)
+                : context.options(planned.device, on: executors.first)?.timeout(planned.action.rawValue) ?? request.timeout,
+            delay: isConfirming ? nil : delay)
         invariant(
             step.device != FencingConfiguration.watchdog || executors.first != request.target,
             "\(request.target) waits for its own watchdog")
         if !usedDevices.contains(planned.device) { usedDevices.append(planned.device) }
         stage = .calling(step, executor: executors.removeFirst(), isDelivered: false)
-    }
-
-    /// Returns the nodes that may run a device, in order of preference: nodes where it is started, the coordinator,
-    /// other members, and finally the target. Some actions can run only on the target (see
-    /// `DeviceOptions.isForTargetOnly`).
-    private func candidates(for device: String, _ context: FencerContext) -> [String] {
-        if device == FencingConfiguration.watchdog {
-            return !context.configuration.hasWatchdog(request.target) || coordinator == request.target
-                ? [] : [coordinator]
-        }
-        guard let banned = context.configuration.device(device)?.bannedNodes else { return [] }
-        let rank = { (name: String) in
-            name == request.target ? 3 : context.isStarted(device, name) ? 0 : name == coordinator ? 1 : 2
-        }
-        return context.members.map(\.name).filter { !banned.contains($0) }.sorted { (rank($0), $0) < (rank($1), $1) }
     }
 }
 

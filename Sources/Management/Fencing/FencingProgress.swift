@@ -38,7 +38,7 @@ extension Fencer {
     /// - Parameter limit: `stonith-max-attempts`.
     package func progress(limit: Int, at now: Instant) -> [FencingProgress] {
         var result: [FencingProgress] = []
-        for operation in operations {
+        for operation in operations where !operation.request.completesReboot {
             guard case .calling(let step, let executor, _) = operation.stage else { continue }
             let earlier = backoff.attempts(on: step.target, operation.request.action)
             result.append(

@@ -20,6 +20,9 @@ package struct FencingRequest: Sendable, Equatable {
     /// The client name of a request that is made so that a lost node's locks can pass on. Such a request may be made in
     /// maintenance mode, so it runs no device and only waits for the node's watchdog. Since protocol version 4.
     package static let lockService = "the lock service"
+    /// The client name of the request that powers a node on again, after a reboot has switched it off and recovery has
+    /// begun. Since protocol version 4.
+    package static let rebootCompletion = "reboot"
 
     /// Parses a client's timeout or delay in seconds, capped at one day. Returns `nil` unless it is a positive number.
     package static func time(seconds: String?) -> Duration? {
@@ -59,6 +62,9 @@ package struct FencingRequest: Sendable, Equatable {
     package var client: String
 
     var isForWatchdogOnly: Bool { client == Self.lockService }
+
+    /// Whether this is the second half of a reboot, rather than fencing or unfencing.
+    package var completesReboot: Bool { action == .on && client == Self.rebootCompletion }
 
     package init(
         id: ID, target: String, targetIncarnation: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety,
@@ -121,6 +127,8 @@ package struct FencingOutcome: Sendable, Equatable {
     package var lackedDevice = false
     /// Whether the operation was a fencing test.
     package var isFencingTest = false
+    /// How long the operation took, as this member saw it, without the wait for a crash kernel.
+    package var duration = Duration.zero
 
     /// Whether this was a successful test in which the intended node went down.
     package var isSuccessfulTest: Bool { isFencingTest && result == .succeeded && wasTargetGone }
@@ -165,6 +173,9 @@ package struct FencingStep: Sendable, Equatable {
 
     package enum Result: Sendable, Equatable {
         case succeeded
+        /// The device has carried out the first half of a reboot, and must be told to power the node on. Since protocol
+        /// version 4.
+        case poweredOff
         case failed(reason: String)
         case timedOut
         /// The step was not attempted, for example because the device cannot fence the target or does not exist on the
@@ -194,5 +205,16 @@ package struct FencingStep: Sendable, Equatable {
         self.action = action
         self.timeout = timeout
         self.delay = delay
+    }
+}
+
+/// Fence devices have shown that the target of a pending operation is down already. Since protocol version 4.
+package struct FencingEvidence: Sendable, Equatable {
+    package var request: FencingRequest.ID
+    package var evidence: FailureEvidence
+
+    package init(request: FencingRequest.ID, evidence: FailureEvidence) {
+        self.request = request
+        self.evidence = evidence
     }
 }

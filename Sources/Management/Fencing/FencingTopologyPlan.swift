@@ -14,12 +14,26 @@ struct FencingTopologyPlan: Sendable, Equatable {
         let mayFail: Bool
     }
 
-    let ways: [[Call]]
+    private(set) var ways: [[Call]]
 
     init(ways: [[Call]]) { self.ways = ways }
 
-    static func watchdog(_ action: FencingAction) -> Self {
-        Self(ways: [[Call(device: FencingConfiguration.watchdog, action: action, mayFail: false)]])
+    static func single(_ device: String, _ action: FencingAction) -> Self {
+        Self(ways: [[Call(device: device, action: action, mayFail: false)]])
+    }
+
+    /// Adds the second half of a reboot to an alternative.
+    mutating func powerOn(_ device: String, in way: Int) {
+        ways[way].append(Call(device: device, action: .on, mayFail: true))
+    }
+
+    /// Moves the alternative that switches off exactly these devices to the front. Returns whether there is one.
+    mutating func prefer(_ devices: [String]) -> Bool {
+        guard let index = ways.firstIndex(where: { $0.filter { $0.action != .on }.map(\.device) == devices }) else {
+            return false
+        }
+        ways.insert(ways.remove(at: index), at: 0)
+        return true
     }
 
     /// Builds the plan for a target node, with one alternative for each of its topology levels. If it has none, each

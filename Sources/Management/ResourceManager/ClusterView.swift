@@ -1,8 +1,8 @@
 import CIB
+import CIBReading
 import ClusterTypes
 import Fencing
 import Replication
-import Scheduler
 import XMLTree
 
 /// A read-only snapshot of the cluster state. `ResourceManagerNode` passes one to each of its parts (membership,
@@ -49,18 +49,20 @@ struct ClusterView {
     /// The wall clock in this node's time zone.
     var clock: CivilClock { CivilClock(now: wallTime, offset: settings.utcOffset) }
 
-    var schedulerInput: SchedulerInput {
-        var input = SchedulerInput(cib: configuration.snapshot(of: document), now: wallTime)
-        input.utcOffset = settings.utcOffset
-        return input
+    /// Reads the configuration as it is in effect now.
+    var reader: ConfigurationReader { reader(of: configuration.plain.configuration) }
+
+    func reader(of configuration: XMLElement) -> ConfigurationReader {
+        ConfigurationReader(configuration, in: document.root, clock: clock)
     }
 
     /// The resources that are running, such as `web on n1` and `db promoted on n2`.
     var activeResources: [String] {
-        readClusterStatus(schedulerInput).instances.filter { $0.role > .stopped }.flatMap { resource in
-            let role = resource.role == .promoted ? " promoted" : ""
-            return resource.places.map { "\(resource.name)\(role) on \($0.node)" }
-        }
+        document.status.children("node_state").filter { $0["expected"] != "down" }.flatMap { state in
+            RecordedResource.active(in: state).map {
+                "\($0.id)\($0.mayBePromoted ? " promoted" : "") on \(state["uname"] ?? state.id ?? "")"
+            }
+        }.sorted()
     }
 
     /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` has locked to a node.

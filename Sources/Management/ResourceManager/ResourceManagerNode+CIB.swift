@@ -1,9 +1,9 @@
 internal import APIMessages
 import CIB
+import CIBReading
 import ClusterTypes
 import Fencing
 internal import Replication
-import Scheduler
 import XMLTree
 
 // Routes the effects of the CIB replica, this node's CIB changes, and configuration updates.
@@ -113,10 +113,9 @@ extension ResourceManagerNode {
     /// A rule's result depends on the time and on node attributes, so this is called before every scheduler run and
     /// every fencing request.
     mutating func evaluateRules() {
-        let section = configuration.running.plain.configuration
-        let rules = StandaloneRuleEvaluator(section, clock: cluster.clock)
-        perform(configuration.readOptions { rules.passes($0) })
-        alerts.subscribe(AlertSubscription.all(in: section) { rules.passes($0) }, document: document)
+        let reader = cluster.reader
+        perform(configuration.readOptions(reader))
+        alerts.subscribe(AlertSubscription.all(in: reader), document: document)
         tellFencer(.configurationChanged(fencing.configuration(in: cluster)))
     }
 

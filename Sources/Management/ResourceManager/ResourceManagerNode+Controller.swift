@@ -2,7 +2,6 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
-import Scheduler
 import TransitionGraph
 import XMLTree
 

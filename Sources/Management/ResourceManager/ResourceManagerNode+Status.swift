@@ -1,4 +1,5 @@
 package import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 internal import Executor
@@ -59,7 +60,7 @@ extension ResourceManagerNode {
         status.fencing.removeAll { access[$0.target] == .none }
         status.disabledAtBoot.removeAll { access[$0] == .none }
         status.defects = status.defects.filter { access[$0.key] != .none }
-        status.retries = status.retries.filter { !access.hiddenResources.contains(String($0.key.prefix { $0 != ":" })) }
+        status.retries = status.retries.filter { !access.hiddenResources.contains(baseName($0.key)) }
         status.unitProblems = status.unitProblems.filter { access[$0.key] != .none }.mapValues { problems in
             problems.filter { !access.hiddenResources.contains($0.resource) }
         }

@@ -145,6 +145,7 @@ package struct ResourceManagerNode: Sendable {
             if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
+        case .carrierRead(let isPresent): tellFencer(.carrierRead(isPresent))
         case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
         case .unitsRead(let conditions):
             perform(operations.units.conditionsRead(conditions, in: cluster))

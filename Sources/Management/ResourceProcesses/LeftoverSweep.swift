@@ -102,7 +102,7 @@ final class LeftoverSweep {
                 warn(
                     "the agent has stopped \(containment.resource), but left \(Self.list(leftovers)) running: sending "
                         + "SIGTERM. If that is a shared daemon, run: crm resource meta "
-                        + "\(containment.resource.prefix { $0 != ":" }) set leftover-processes keep")
+                        + "\(baseName(containment.resource)) set leftover-processes keep")
             }
             // What a process starts in order to shut down must not be interrupted, so a signaled parent shields its children.
             var shielded = terminated.intersection(targets.filter { !$0.ignoresSIGTERM }.map(\.id))

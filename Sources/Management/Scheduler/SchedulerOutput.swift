@@ -97,3 +97,12 @@ package struct SchedulerNotice: Sendable, Equatable {
         self.message = message
     }
 }
+
+extension ComputedSchedule {
+    package init(_ output: SchedulerOutput) {
+        self.init(
+            graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines,
+            warnings: output.notices.map { ($0.severity == .error ? "error: " : "") + $0.message })
+        stranded = output.stranded
+    }
+}

@@ -20,3 +20,13 @@ extension Node {
         }
     }
 }
+
+extension MessagingEvent {
+    /// Whether the event is a reason to look at the carrier of this node's links. A suspicion comes well before fencing.
+    var mayFollowCarrierChange: Bool {
+        switch self {
+        case .failureDetection(.suspicionChanged), .failureDetection(.departed), .quorumChanged: true
+        default: false
+        }
+    }
+}

@@ -5,6 +5,7 @@ internal import ClusterTypes
 internal import Executor
 internal import Fencing
 internal import Glibc
+internal import KronosnetTransport
 internal import Replication
 internal import ResourceManager
 

@@ -206,6 +206,7 @@ final class Node {
         let ledger = ProcessLedger(labels: ProcessLabels(node: settings.local.name, root: settings.directory.root))
         let watcher = try WatcherThread(directory: settings.directory, ledger: ledger, log: log, manager: manager)
         threads.append(watcher.thread)
+        watcher.mailbox.post(.linksConfigured(settings.linkAddresses))
         let (agents, stopAgents) = try startAgents(
             journal, ledger,
             AgentDriver.Callbacks(

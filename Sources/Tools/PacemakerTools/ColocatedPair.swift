@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import Scheduler
 internal import XMLTree
 

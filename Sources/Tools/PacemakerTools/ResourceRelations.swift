@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes
@@ -26,7 +27,7 @@ struct ResourceRelations {
 
     init(_ configuration: XMLElement, isRecursive: Bool, at time: WallTime) {
         let constraints = configuration.child("constraints")
-        let rules = StandaloneRuleEvaluator(configuration, clock: CivilClock(now: time, offset: 0))
+        let rules = ConfigurationReader(configuration, clock: CivilClock(now: time, offset: 0))
         let nodes = configuration.child("nodes")?.children.compactMap { $0["uname"] } ?? []
         // List the newest first, as Pacemaker does.
         let locations: [XMLElement] = (constraints?.children("rsc_location") ?? []).reversed()

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import CIBReading
 internal import ClusterCommands
 internal import ClusterTypes
 internal import JSONText

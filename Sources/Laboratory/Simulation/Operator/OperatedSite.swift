@@ -34,6 +34,12 @@ struct OperatedSite {
 }
 
 extension SimulationOptions {
+    /// Whether the fence device takes up to ten seconds to act, as a slow BMC does. That is so for a quarter of the seeds.
+    var hasSlowFenceDevice: Bool {
+        var generator = SeededGenerator(seed: seed ^ 0x736C_6F77)
+        return generator.chance(0.25)
+    }
+
     /// The options with the kind of fencing and the number of nodes chosen from the seed, unless they were given.
     var withFencingForOperator: SimulationOptions {
         var (options, generator) = (self, SeededGenerator(seed: seed ^ 0x6B69_6E64))

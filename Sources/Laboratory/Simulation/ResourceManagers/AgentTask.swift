@@ -33,7 +33,7 @@ enum AgentTask {
 
     static let fenceMetadata = """
         <resource-agent name="fence_sim" shortdesc="simulated"><parameters><parameter name="port"><content type="string"/>\
-        </parameter></parameters><actions><action name="on"/><action name="off"/><action name="reboot"/>\
+        </parameter><parameter name="power_wait"/></parameters><actions><action name="on"/><action name="off"/><action name="reboot"/>\
         <action name="status"/><action name="monitor"/><action name="list"/><action name="metadata"/></actions>\
         </resource-agent>
         """

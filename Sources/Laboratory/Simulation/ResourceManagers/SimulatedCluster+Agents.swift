@@ -19,6 +19,7 @@ extension SimulatedCluster {
         if isInFaultPhase {
             if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
             if case .power = task, generator.chance(0.25) { ending = .exited(1) }
+            if case .power = task, options.hasSlowFenceDevice { duration = generator.duration(in: .zero...(.seconds(10))) }
             if case .operation(let resource, "stop", _) = task, faultProfile.failsStops, adversary.chance(0.1) {
                 trace(node, "cannot stop \(resource)")
                 witness?.failingStopEnds.append(now + duration)
@@ -197,7 +198,7 @@ extension SimulatedCluster {
             powerOff(victim)
             activityChecker.fenced(nodes[victim].id)
         }
-        if action == "off" { return }
+        if action == "off" || nodes[victim].machine.isOn { return }
         let isQuick = faultProfile.rebootsImmediately && adversary.chance(0.7)
         let absence =
             isQuick ? adversary.duration(in: .zero...(.milliseconds(60))) : .milliseconds(200 + generator.below(1500))

@@ -7,6 +7,7 @@ internal import Messaging
 internal import RemoteExecution
 internal import ResourceManager
 internal import Scheduler
+internal import TransitionGraph
 
 /// An event between a daemon's resource manager and its environment. Nodes are identified by index.
 enum ManagerEvent {
@@ -238,7 +239,7 @@ extension SimulatedCluster {
             trace(node, "manager's quorum is \(view.isQuorate) in \(view.members)")
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
-            .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead, .unitsRead,
+            .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead, .unitsRead, .carrierRead,
             .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let event): trace(node, "\(event.resource): \(event.reason)")

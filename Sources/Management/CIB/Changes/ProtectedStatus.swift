@@ -1,3 +1,4 @@
+internal import Agents
 internal import ClusterTypes
 internal import XMLTree
 
@@ -117,7 +118,7 @@ struct ProtectedStatus {
         resources?.forEachDescendant { configured.insert($0.id) }
         history.withChild("lrm_resources") { list in
             list.children = list.children.compactMap { resource in
-                let name = String((resource.id ?? "").prefix { $0 != ":" })
+                let name = baseName(resource.id ?? "")
                 guard let left = remaining[resource.id]?.first else {
                     return configured.contains(name) ? nil : resource
                 }

@@ -65,8 +65,7 @@ struct FailureHistory {
     }
 
     static func isSame(_ recorded: String, _ resource: String) -> Bool {
-        func base(_ name: String) -> Substring { name.prefix { $0 != ":" } }
-        return recorded == resource || base(recorded) == base(resource)
+        return recorded == resource || baseName(recorded) == baseName(resource)
     }
 
     /// Whether a history entry records a failure.

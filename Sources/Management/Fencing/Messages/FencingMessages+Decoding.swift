@@ -71,6 +71,18 @@ extension FencingStep {
     }
 }
 
+extension FencingEvidence {
+    package init(from reader: inout ByteReader) throws(DecodingFailure) {
+        let request = FencingRequest.ID(try reader.readText())
+        if try reader.readFlag() {
+            let devices = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
+            self.init(request: request, evidence: .poweredOff(devices: devices))
+        } else {
+            self.init(request: request, evidence: .kernelPanic(device: try reader.readText()))
+        }
+    }
+}
+
 extension FencingStep.Result {
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
         let form = try reader.read(UInt8.self)
@@ -79,6 +91,7 @@ extension FencingStep.Result {
         case 1: self = .failed(reason: try reader.readText())
         case 2: self = .timedOut
         case 3: self = .unable(reason: try reader.readText())
+        case 4: self = .poweredOff
         default: throw reader.failure("unknown fencing step result \(form)")
         }
     }

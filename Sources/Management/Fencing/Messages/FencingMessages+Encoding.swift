@@ -57,10 +57,25 @@ extension FencingStep {
     }
 }
 
-extension FencingStep.Result {
+extension FencingEvidence {
     package func write(to writer: inout ByteWriter) {
+        writer.write(request.rawValue)
+        switch evidence {
+        case .poweredOff(let devices):
+            writer.write(true)
+            writer.writeList(devices) { $0.write($1) }
+        case .kernelPanic(let device):
+            writer.write(false)
+            writer.write(device)
+        }
+    }
+}
+
+extension FencingStep.Result {
+    package func write(to writer: inout ByteWriter, knowsPoweredOff: Bool) {
         switch self {
         case .succeeded: writer.write(UInt8(0))
+        case .poweredOff: writer.write(UInt8(knowsPoweredOff ? 4 : 0))
         case .failed(let reason):
             writer.write(UInt8(1))
             writer.write(reason)

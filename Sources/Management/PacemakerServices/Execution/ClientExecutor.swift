@@ -266,7 +266,7 @@ struct ClientExecutor: Sendable {
             case .deviceOperationFinished(let id, let outcome): tellExecutor(.deviceOperationFinished(id, outcome))
             // These effects occur only for fencing, which this fencer never does.
             case .arm, .cancel, .requestStep, .reportStep, .announce, .concluded, .reportCheck, .failureProved,
-                .lateNodeIsOff, .log:
+                .reportEvidence, .lateNodeIsOff, .log:
                 break
             }
         }

@@ -70,7 +70,7 @@ enum ExecutorCalls {
         _ name: String, _ command: ExecutorCommand,
         instead: @escaping @Sendable (XMLElement) -> Step = { _ in refuse(.busy) }
     ) -> Step {
-        let id = String(name.prefix { $0 != ":" })
+        let id = baseName(name)
         guard id.isXMLName else { return .execute(command) }
         // The implicit resources of a bundle appear only in the history.
         let places = "/cib/configuration/resources//primitive[@id='\(id)'] | /cib/status//lrm_resource[@id='\(id)']"

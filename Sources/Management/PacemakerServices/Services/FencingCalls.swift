@@ -1,5 +1,6 @@
 internal import APIMessages
 import CIB
+import CIBReading
 import ClusterTypes
 import Fencing
 import ResourceManager
@@ -86,7 +87,7 @@ enum FencingCalls {
         let target = subject(call)?["st_target"]
         return .ask(.fencingConfiguration) { response in
             guard let configuration = configuration(response) else { return reply(call, FencingResult(response)) }
-            let devices = FencingConfiguration(configuration: configuration).devices.filter { device in
+            let devices = FencingConfiguration(ConfigurationReader(configuration)).devices.filter { device in
                 target.map { device.namedHosts?.contains(NodeName($0)) ?? true } ?? true
             }
             let elements = devices.map { device in
@@ -119,7 +120,7 @@ enum FencingCalls {
             guard let configuration = configuration(response), case .elements(let found) = response else {
                 return reply(call, FencingResult(response))
             }
-            guard let device = FencingConfiguration(configuration: configuration).devices.first(where: { $0.id == id })
+            guard let device = FencingConfiguration(ConfigurationReader(configuration)).devices.first(where: { $0.id == id })
             else { return reply(call, .noDevice) }
             if action == "list" {
                 let hosts = (device.namedHosts ?? []).map { "\($0)\n" }.joined()

@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -18,18 +19,17 @@ struct AlertSubscription: Sendable, Equatable {
     /// Returns the alert subscriptions of a configuration, in reverse order of definition, which is the order in which
     /// Pacemaker calls them.
     ///
-    /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
     /// - Source: Pacemaker Explained, "Alerts"; behavior of Pacemaker 2.1.5, and of 2.1.6 for `enabled`.
-    static func all(in configuration: XMLElement, isInEffect: (XMLElement) -> Bool) -> [AlertSubscription] {
+    static func all(in reader: ConfigurationReader) -> [AlertSubscription] {
         var subscriptions: [AlertSubscription] = []
-        for alert in configuration.child("alerts")?.children("alert") ?? [] {
-            let meta = valuesInEffect(in: alert.children("meta_attributes"), isInEffect: isInEffect)
-            let parameters = valuesInEffect(in: alert.children("instance_attributes"), isInEffect: isInEffect)
+        for alert in reader.configuration.child("alerts")?.children("alert") ?? [] {
+            let meta = reader.values(of: alert, in: "meta_attributes")
+            let parameters = reader.values(of: alert, in: "instance_attributes")
             guard let path = alert["path"], isEnabled(meta) else { continue }
             let recipients = alert.children("recipient")
             for recipient in recipients.isEmpty ? [XMLElement("recipient")] : recipients {
-                let ownMeta = valuesInEffect(in: recipient.children("meta_attributes"), isInEffect: isInEffect)
-                let own = valuesInEffect(in: recipient.children("instance_attributes"), isInEffect: isInEffect)
+                let ownMeta = reader.values(of: recipient, in: "meta_attributes")
+                let own = reader.values(of: recipient, in: "instance_attributes")
                 let options = meta.merging(ownMeta) { $1 }
                 guard isEnabled(options) else { continue }
                 subscriptions.append(

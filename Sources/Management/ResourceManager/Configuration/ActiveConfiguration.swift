@@ -1,4 +1,5 @@
 import CIB
+import CIBReading
 import ClusterTypes
 import Fencing
 import XMLTree
@@ -33,16 +34,14 @@ struct ActiveConfiguration: Sendable {
     }
 
     /// Reads the cluster options from the loaded configuration, and logs a changed watchdog fencing timeout.
-    ///
-    /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
-    mutating func readOptions(isInEffect: (XMLElement) -> Bool) -> [ComponentEffect] {
+    mutating func readOptions(_ reader: ConfigurationReader) -> [ComponentEffect] {
         let plain = running.plain
         hasRules = false
         for section in ["crm_config", "constraints", "alerts"] {
             plain.configuration.child(section)?.forEachDescendant { if $0.name == "rule" { hasRules = true } }
         }
         let previousWait = options.watchdogWait
-        options = ClusterOptions(of: plain, isInEffect: isInEffect)
+        options = ClusterOptions(reader.options)
         return options.watchdogWait == previousWait ? [] : watchdog?.logEntry ?? []
     }
 

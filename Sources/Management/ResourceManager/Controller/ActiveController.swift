@@ -3,7 +3,6 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
-import Scheduler
 import TransitionGraph
 
 /// The controller's state for as long as this node remains DC. It requests scheduler runs, executes the transitions and

@@ -48,16 +48,8 @@ struct ClusterOptions: Equatable, Sendable {
     /// Creates the default options.
     init() { self.init([:]) }
 
-    /// Reads the cluster options from a CIB.
-    ///
-    /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
-    init(of document: CIBDocument, isInEffect: (XMLElement) -> Bool = { _ in true }) {
-        let sets = document.section(.clusterOptions)?.children("cluster_property_set") ?? []
-        // The set that the command-line tools write takes precedence over all others.
-        self.init(valuesInEffect(in: sets, first: "cib-bootstrap-options", isInEffect: isInEffect))
-    }
-
-    private init(_ values: [String: String]) {
+    /// - Parameter values: The options that are set, by name.
+    init(_ values: [String: String]) {
         func text(_ name: String) -> String { OptionTable.cluster.value(name, in: values) ?? "" }
         func time(_ name: String) -> Duration { Duration(intervalText: text(name)) ?? .zero }
         func count(_ name: String) -> Int? { Int(text(name)).flatMap { $0 > 0 ? $0 : nil } }

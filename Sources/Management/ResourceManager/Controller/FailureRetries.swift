@@ -1,7 +1,7 @@
 import Agents
 import ClusterTypes
 import Executor
-import Scheduler
+import TransitionGraph
 
 /// The DC's announcement of when it will retry a resource.
 struct PlannedRetry: Sendable, Equatable {

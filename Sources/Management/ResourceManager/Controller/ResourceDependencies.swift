@@ -1,6 +1,6 @@
+import Agents
 import CIB
 import ClusterTypes
-import Scheduler
 import XMLTree
 
 /// Divides the resources into independent sets. Two resources are in the same set if a group, clone, bundle,

@@ -1,9 +1,10 @@
 internal import APIMessages
+import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import Fencing
-import Scheduler
 import XMLTree
 
 /// Connects this node's `Fencer` to the rest of the cluster. It relays fencing messages, logs the results and records
@@ -35,6 +36,7 @@ struct ClusterFencing: Sendable {
             case .cancel(let timer): .emit(.cancel(.fencer(timer)))
             case .requestStep(let step, let executor): .send(.fencingStepRequested(step, executor: executor))
             case .reportStep(let id, let result): .send(.fencingStepFinished(id, result))
+            case .reportEvidence(let report): .send(.fencingEvidence(report))
             case .announce(let outcome): .send(.fencingFinished(outcome))
             case .concluded(let outcome): .fencingConcluded(outcome)
             case .reportCheck(let check, let complaint): .send(.deviceChecked(check, complaint: complaint))
@@ -57,29 +59,10 @@ struct ClusterFencing: Sendable {
 
     /// Returns the configured and the registered devices and levels.
     func configuration(in cluster: ClusterView) -> FencingConfiguration {
-        let section = registered.added(to: cluster.configuration.plain.configuration)
-        var configuration = FencingConfiguration(configuration: section) { Self.bannedNodes(of: $0, in: cluster) }
+        var configuration = FencingConfiguration(cluster.reader(of: registered.added(to: cluster.configuration.plain.configuration)))
         configuration.watchdogResetWait = WatchdogFencingTimeout(cluster.settings, cluster.options)?.wait
         configuration.seeksEvidence = cluster.options.isFencingEnabled && cluster.options.seeksEvidence
         return configuration
-    }
-
-    /// Returns, for each fence device, the nodes that location constraints ban it from. This requires running the
-    /// scheduler, which is skipped in the common case that no constraint applies to the devices.
-    private static func bannedNodes(of devices: [String], in cluster: ClusterView) -> [String: [String]] {
-        let configuration = cluster.configuration.plain.configuration
-        var names = Set(devices + (configuration.child("tags")?.children.compactMap(\.id) ?? []))
-        for resource in configuration.child("resources")?.children ?? [] {
-            guard let id = resource.id else { continue }
-            if resource.name == "template" || devices.contains(where: { resource.firstDescendant(id: $0) != nil }) {
-                names.insert(id)
-            }
-        }
-        let isConstrained = configuration.child("constraints")?.children("rsc_location").contains { constraint in
-            constraint["rsc"].map(names.contains) ?? true
-        }
-        guard !devices.isEmpty, isConstrained ?? false || !cluster.options.isSymmetric else { return [:] }
-        return avoidedNodes(of: devices, cluster.schedulerInput)
     }
 
     /// Lets failed fencing be retried sooner if `resource` is a fence device, because the device may be working again.
@@ -211,7 +194,8 @@ struct ClusterFencing: Sendable {
     /// state.
     mutating func receive(_ message: ManagerMessage, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettled else {
-            unsettled.hold(message)
+            // Evidence is sent again in the new membership.
+            if case .fencingEvidence = message {} else { unsettled.hold(message) }
             return []
         }
         switch message {
@@ -236,7 +220,9 @@ struct ClusterFencing: Sendable {
                 // The other nodes rely on this node resetting itself, unless it was lost and has returned since.
                 return [started, .exit(.fenced(by: executor, resetsMachine: true))]
             }
-            return [started, .fencer(.stepRequested(step, executor: executor))]
+            let isPowerOn = fencer.operations.contains { $0.request.id == step.id.request && $0.request.completesReboot }
+            return (isPowerOn ? [] : [started]) + [.fencer(.stepRequested(step, executor: executor))]
+        case .fencingEvidence(let report): return [.fencer(.evidenceReported(report))]
         case .fencingStepFinished(let id, let result): return [.fencer(.stepFinished(id, result))]
         case .fencingFinished(let outcome): return [.fencer(.outcomeAnnounced(outcome))]
         case .fencingForgotten(let target):
@@ -300,7 +286,7 @@ struct ClusterFencing: Sendable {
     /// Returns the CIB changes that the DC makes after fencing in two special cases:
     ///
     /// - A remote node was fenced: it is marked as down.
-    /// - A fencing test of a cluster node succeeded: the test is recorded in a permanent node attribute.
+    /// - A fencing test of a cluster node succeeded: see `FencingTestResult`.
     func record(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
         guard let node = cluster.node(named: outcome.target) else {
             let isDown = outcome.result == .succeeded && outcome.action != .on
@@ -309,12 +295,6 @@ struct ClusterFencing: Sendable {
         // The DC records the test because the node that requested it may be the one that was powered off. The target
         // may also be back before its device has answered.
         guard outcome.isSuccessfulTest else { return [] }
-        let devices = FencingConfiguration(
-            configuration: registered.added(to: cluster.configuration.plain.configuration))
-        let proof = FencingTestRecord(
-            time: cluster.wallTime.seconds, devices: devices.devicesDigest(of: outcome.target))
-        let attribute = NodeAttributeChange(
-            node: outcome.target, name: FencingTestRecord.attribute, value: proof.text, lifetime: .forever)
-        return [.change([NodeAttributeEdits(document: cluster.document).permanent(attribute, id: node.description)])]
+        return FencingTestResult(outcome, node: node).effects(configuration(in: cluster), in: cluster)
     }
 }

@@ -1,8 +1,8 @@
 internal import APIMessages
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
-import Scheduler
 import TransitionGraph
 import XMLTree
 

@@ -46,6 +46,8 @@ extension ResourceManagerNode {
         case watchdogConfigured(WatchdogLimits?)
         /// The one-minute load average. It is reported about twice a minute.
         case loadMeasured(Double)
+        /// Whether any of this node's cluster links has a carrier. It is reported when a node is suspected or lost.
+        case carrierRead(Bool)
         /// Whether systemd starts the daemon at boot. It is reported every few seconds, and never without systemd.
         case bootSettingRead(isEnabled: Bool)
         /// The conditions of the units from `.configureUnit`, by name. It is repeated every few seconds.

@@ -1,6 +1,6 @@
 import CIB
+import CIBReading
 import ClusterTypes
-import Scheduler
 import XMLTree
 
 /// Tells the messaging layer of a pair with a witness what only the resource manager knows. See docs/how-to/witness.md.
@@ -35,26 +35,23 @@ struct WitnessHints: Sendable {
             examined.map({ $0 != (cluster.document.version, standing) }) ?? true
         else { return hints }
         examined = (cluster.document.version, standing)
-        let resources = readClusterStatus(cluster.schedulerInput).instances.filter {
-            $0.definition["class"] != "stonith"
-        }
-        nextExamination = cluster.now + Self.pausePerResource * max(resources.count - Self.cheapResourceCount, 0)
+        let count = cluster.document.histories(of: cluster.settings.node)?.children.count ?? 0
+        nextExamination = cluster.now + Self.pausePerResource * max(count - Self.cheapResourceCount, 0)
+        let own = Self.weight(of: cluster.settings.node, in: cluster)
         if standing == .lost {
-            let isStopped = Self.weight(of: cluster.settings.nodeName, resources) == (0, 0)
+            let isStopped = own == (0, 0)
             return isStopped && cluster.options.knowsActiveResources ? [.resourcesStopped(view.ring)] : []
         }
         guard let peer = view.members.first(where: { $0 != cluster.settings.node }) else { return hints }
-        let (own, other) = (
-            Self.weight(of: cluster.settings.nodeName, resources), Self.weight(of: cluster.name(of: peer), resources)
-        )
+        let other = Self.weight(of: peer, in: cluster)
         let isPreferred = own == other ? cluster.settings.node < peer : own > other
         defer { self.isPreferred = isPreferred }
         return isPreferred == self.isPreferred ? hints : hints + [.preferred(isPreferred)]
     }
 
     /// Counts the promoted resources and all active resources of a node, including failed ones.
-    private static func weight(of node: String, _ resources: [ResourceCondition]) -> (promoted: Int, active: Int) {
-        let active = resources.filter { $0.places.contains { $0.node == node } }
-        return (active.count { $0.role == .promoted }, active.count)
+    private static func weight(of node: NodeID, in cluster: ClusterView) -> (promoted: Int, active: Int) {
+        let active = RecordedResource.active(in: cluster.document.nodeState(of: node)).filter { !$0.isFenceDevice }
+        return (active.count(where: \.mayBePromoted), active.count)
     }
 }

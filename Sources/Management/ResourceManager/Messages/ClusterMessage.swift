@@ -51,7 +51,7 @@ extension ManagerMessage {
         switch self {
         case .hello: .state
         case .activity, .retriesPlanned, .reloadService, .serviceReloaded, .execute, .shutDown, .departing, .load,
-            .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .unitProblems:
+            .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .unitProblems, .fencingEvidence:
             .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,

@@ -101,7 +101,10 @@ extension ManagerMessage {
         case .fencingStepFinished(let id, let result):
             writer.write(Kind.fencingStepFinished.rawValue)
             id.write(to: &writer)
-            result.write(to: &writer)
+            result.write(to: &writer, knowsPoweredOff: version >= 4)
+        case .fencingEvidence(let report):
+            writer.write(Kind.fencingEvidence.rawValue)
+            report.write(to: &writer)
         case .fencingFinished(let outcome):
             writer.write(Kind.fencingFinished.rawValue)
             outcome.write(to: &writer)
@@ -141,7 +144,7 @@ extension ManagerMessage {
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
         case paused, witnessProblem, enabledAtBoot, departing, defects, unitProblems
-        case retriesPlanned, reloadService, serviceReloaded
+        case retriesPlanned, reloadService, serviceReloaded, fencingEvidence
     }
 }
 

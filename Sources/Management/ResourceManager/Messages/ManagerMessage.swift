@@ -53,6 +53,8 @@ enum ManagerMessage: Sendable, Equatable {
     case fencingStepRequested(FencingStep, executor: String)
     case fencingStepFinished(FencingStep.ID, FencingStep.Result)
     case fencingFinished(FencingOutcome)
+    /// Since protocol version 4.
+    case fencingEvidence(FencingEvidence)
     /// Clears the fencing history of `target`, or of all nodes if it is `nil`.
     case fencingForgotten(target: String?)
     /// Registers or unregisters a fence device or level. `number` identifies the request on the sender.

@@ -1,6 +1,6 @@
 import Agents
 import CIB
-import Scheduler
+import CIBReading
 import XMLTree
 
 /// The meta-attribute `leftover-processes` of this node's resources. The transition graph does not carry it.
@@ -20,7 +20,7 @@ struct LeftoverSettings: Sendable {
 
     func applied(to invocation: AgentInvocation) -> AgentInvocation {
         guard let containment = invocation.containment, containment.step == .stop else { return invocation }
-        let primitive = String(containment.resource.prefix { $0 != ":" })
+        let primitive = baseName(containment.resource)
         let value = deleted[primitive] ?? configured[primitive]
         var invocation = invocation
         invocation.containment?.leftovers = value.flatMap { .init(rawValue: $0.lowercased()) } ?? .auto
@@ -38,6 +38,7 @@ extension ClusterView {
             }
         }
         // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
-        return isUsed ? primitiveValues(ofMetaAttribute: name, schedulerInput) : [:]
+        guard isUsed else { return [:] }
+        return Dictionary(reader.primitives().compactMap { each in each.meta[name].map { (each.id, $0) } }) { $1 }
     }
 }

@@ -2,7 +2,7 @@ internal import APIMessages
 import Agents
 import ClusterTypes
 import Executor
-import Scheduler
+import TransitionGraph
 import XMLTree
 
 /// Delays the restarts of a resource that keeps failing soon after it has started.

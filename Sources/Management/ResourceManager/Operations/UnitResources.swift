@@ -1,9 +1,9 @@
 internal import APIMessages
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
-import Scheduler
 import XMLTree
 
 /// Follows this node's systemd resources, including those that should be stopped here.
@@ -37,8 +37,6 @@ struct UnitResources: Sendable {
     /// Whether any configured resource is of the `systemd` or `service` class.
     var areConfigured: Bool { !configured.isEmpty }
 
-    private static func primitive(of resource: String) -> String { String(resource.prefix { $0 != ":" }) }
-
     // MARK: - Drop-ins
 
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
@@ -58,12 +56,11 @@ struct UnitResources: Sendable {
         }
         // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
         if mayBeUnmanaged {
-            let status = readClusterStatus(cluster.schedulerInput)
-            let isInMaintenance = status.nodes.contains { $0.name == cluster.settings.nodeName && $0.isInMaintenance }
-            unmanaged =
-                isInMaintenance ? ids : ids.subtracting(status.instances.filter(\.isManaged).map(\.configuredID))
+            let reader = cluster.reader
+            let isInMaintenance = reader.isInMaintenance(node: cluster.settings.nodeName)
+            unmanaged = isInMaintenance ? ids : ids.subtracting(reader.primitives().filter(\.isManaged).map(\.id))
         }
-        entries = entries.filter { configured.contains(Self.primitive(of: $0.key)) }
+        entries = entries.filter { configured.contains(baseName($0.key)) }
         return updateControls()
     }
 
@@ -74,7 +71,7 @@ struct UnitResources: Sendable {
             if isStopped {
                 wanted[entry.unit] = wanted[entry.unit] ?? .released
             } else {
-                wanted[entry.unit] = unmanaged.contains(Self.primitive(of: resource)) ? .ordered : .managed
+                wanted[entry.unit] = unmanaged.contains(baseName(resource)) ? .ordered : .managed
             }
         }
         defer { controls = wanted }
@@ -88,7 +85,7 @@ struct UnitResources: Sendable {
     /// Notes a request. `unit` is `nil` if the resource is not a unit on this node.
     mutating func operationRequested(_ request: OperationRequest, unit: String?) {
         guard request.interval == .zero else { return }
-        guard let unit, configured.contains(Self.primitive(of: request.resource)) else {
+        guard let unit, configured.contains(baseName(request.resource)) else {
             entries[request.resource] = nil
             return
         }
@@ -144,7 +141,7 @@ struct UnitResources: Sendable {
         var found: [String: UnitProblem] = [:]
         for (resource, entry) in entries {
             guard let kind = conditions[entry.unit]?.problem else { continue }
-            let id = Self.primitive(of: resource)
+            let id = baseName(resource)
             found[id] = UnitProblem(resource: id, unit: entry.unit, kind: kind.rawValue)
         }
         return found.sorted { $0.key < $1.key }.map(\.value)
@@ -167,29 +164,26 @@ struct UnitResources: Sendable {
     ///
     /// - Parameter isProbed: Whether a probe has found it, rather than an event.
     private func response(to resource: String, isProbed: Bool, in cluster: ClusterView) -> Response? {
-        let (status, id) = (readClusterStatus(cluster.schedulerInput), Self.primitive(of: resource))
-        let own = cluster.settings.nodeName
-        let instances = status.instances.filter { $0.configuredID == id }
-        guard let instance = instances.first, case .primitive(let agent) = instance.kind,
-            instances.contains(where: \.isManaged),
-            !instances.contains(where: { $0.places.contains { $0.node == own } }),
-            status.nodes.contains(where: { $0.name == own && $0.isOnline && !$0.isInMaintenance }),
-            isProbed || instance.meta["monitor-on-event"].flatMap({ Bool(flagText: $0) }) != false
-        else { return nil }
-        // The unit may be running for another resource, or another instance of a globally unique clone.
+        let (reader, id, own) = (cluster.reader, baseName(resource), cluster.settings.nodeName)
         let unit = entries[resource]?.unit
-        let isShared = status.instances.contains { other in
-            guard case .primitive(let name) = other.kind, ["systemd", "service"].contains(name.standard) else {
-                return false
-            }
-            return AgentReference(.systemd, name.type ?? "").unitName == unit
-                && (other.configuredID != id || other.isUnique && other.id != instance.id)
+        let users = reader.primitives {
+            ["systemd", "service"].contains($0["class"]) && AgentReference(.systemd, $0["type"] ?? "").unitName == unit
         }
-        if isShared || AgentReference(.systemd, agent.type ?? "").unitName != unit { return nil }
-        let isHealthy =
-            instance.places.count == 1 && instance.places.allSatisfy { $0.isOnline && !$0.isUnclean }
-            && !instance.hasFailed
-        let policy = instance.meta["multiple-active"]?.lowercased() ?? "stop_unexpected"
-        return instance.id == id && isHealthy && policy == "stop_unexpected" ? .stop : .report
+        // The unit may be running for another resource, or another instance of a globally unique clone.
+        guard users.count == 1, let primitive = users.first, primitive.id == resource, primitive.isManaged,
+            cluster.isMember(cluster.settings.node), !reader.isInMaintenance(node: own),
+            isProbed || TextValue.boolean(primitive.meta["monitor-on-event"]) != false
+        else { return nil }
+        let places = cluster.document.status.children("node_state").flatMap { state in
+            RecordedResource.active(in: state).filter { baseName($0.id) == id }.map {
+                (node: state["uname"] ?? "", isOnline: state["in_ccm"] == "true", hasFailed: $0.hasFailed)
+            }
+        }
+        if places.contains(where: { $0.node == own }) { return nil }
+        if primitive.isCloned { return .report }
+        if places.contains(where: { $0.isOnline && reader.isInMaintenance(node: $0.node) }) { return nil }
+        let isHealthy = places.count == 1 && places.allSatisfy { $0.isOnline && !$0.hasFailed }
+        let policy = primitive.meta["multiple-active"]?.lowercased() ?? "stop_unexpected"
+        return isHealthy && policy == "stop_unexpected" ? .stop : .report
     }
 }

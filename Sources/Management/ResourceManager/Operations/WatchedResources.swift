@@ -54,6 +54,6 @@ struct WatchedResources: Sendable {
 
     /// Returns whether a resource, which may be a clone instance such as `web:0`, belongs to one of the primitives.
     private static func isListed(_ resource: String, in primitives: Set<String>) -> Bool {
-        !primitives.isEmpty && primitives.contains(String(resource.prefix { $0 != ":" }))
+        !primitives.isEmpty && primitives.contains(baseName(resource))
     }
 }

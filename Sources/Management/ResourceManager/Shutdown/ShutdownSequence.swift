@@ -1,8 +1,8 @@
 internal import APIMessages
 import CIB
+import CIBReading
 import ClusterTypes
 import Fencing
-import Scheduler
 import XMLTree
 
 /// The steps of a clean shutdown that follow once the DC has stopped this node's resources. They are the same whatever

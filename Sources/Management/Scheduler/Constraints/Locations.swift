@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 import XMLTree
 

@@ -1,4 +1,6 @@
+import CIBReading
 import ClusterTypes
+import TransitionGraph
 
 extension ConstraintReader {
     /// Applies the scores that are known before placement: shutdown locks, locations, stickiness and failures.

@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 
 // Matches up the instances of clones and bundles that are colocated or ordered with each other.

@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -96,7 +97,7 @@ extension SchedulerContext {
         else { return false }
         if element.id == "\(name)_last_failure_0" { return true }
         guard element.id == "\(name)_\(operation.name)_\(operation.interval)" else { return false }
-        return HistoryEntry.recordedResult(element).withoutDegradation != HistoryEntry.expectedResult(of: element)
+        return recordedResult(element).withoutDegradation != HistoryEntry.expectedResult(of: element)
     }
 
     /// Returns the `lrm_rsc_op` entries of a resource on a node. `name` is the resource's ID in the status section.

@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -43,7 +44,7 @@ extension SchedulerContext {
         on node: NodeIndex?
     ) -> [String: String] {
         var context = RuleContext()
-        context.agent = state.resources[resource].agent
+        context.agent = state.resources[resource].agent.map { ($0.standard, $0.provider, $0.type) }
         context.operationName = name
         context.operationInterval = interval
         var meta: [String: String] = [:]

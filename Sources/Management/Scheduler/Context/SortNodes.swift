@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 
 // Sorts nodes by preference. This runs for every resource, so each node's sort keys are looked up only once.

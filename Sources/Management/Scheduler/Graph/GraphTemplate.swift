@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import TransitionGraph
 import XMLTree
@@ -121,7 +122,7 @@ extension PlanReader {
     private mutating func makeTemplate(_ index: ActionIndex, _ resource: ResourceIndex) -> GraphTemplate? {
         let task = shared.name(of: plan.actions[index].task)
         let definition = definition(resource, task, plan.actions[index].key.interval, includingDisabled: true)
-        if let definition, usesRules(definition.element, in: "instance_attributes") { return nil }
+        if let definition, state.references.usesRules(definition.element, in: "instance_attributes") { return nil }
         return GraphTemplate(singleAction(index, isTemplate: true))
     }
 }

@@ -1,3 +1,4 @@
+internal import Agents
 package import TransitionGraph
 
 /// The scheduler's last phase: makes restarts and promotions wait for the probes whose results could make them

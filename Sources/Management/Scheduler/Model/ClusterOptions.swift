@@ -1,4 +1,6 @@
+import CIBReading
 import ClusterTypes
+import TransitionGraph
 
 /// The values of `no-quorum-policy`.
 enum QuorumPolicy: String, Sendable { case stop, freeze, ignore, demote, fence }
@@ -6,13 +8,6 @@ enum QuorumPolicy: String, Sendable { case stop, freeze, ignore, demote, fence }
 enum PlacementStrategy: Sendable { case standard, utilization, balanced, minimal }
 
 enum HealthStrategy: Sendable { case none, migrateOnRed, onlyGreen, progressive, custom }
-
-/// The scores that the values `red`, `yellow` and `green` stand for in node health attributes.
-struct HealthScores: Sendable {
-    var red = Score.zero
-    var yellow = Score.zero
-    var green = Score.zero
-}
 
 /// The cluster options that affect scheduling.
 ///

@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 
 // Orders probes before all actions that depend on knowing where a resource is active.

@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 
 // Placement by utilization, which compares resource requirements with the nodes' remaining capacity.

@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -92,7 +93,7 @@ extension Planner {
     }
 
     private static func compare(_ left: XMLElement, _ right: XMLElement) -> Int {
-        Scheduler.compareHistory(left, right)
+        CIBReading.compareHistory(left, right)
     }
 
     private mutating func compareOperation(_ element: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {

@@ -1,4 +1,5 @@
 import ClusterTypes
+import TransitionGraph
 import XMLTree
 
 extension Planner {

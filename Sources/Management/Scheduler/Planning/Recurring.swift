@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import XMLTree
 

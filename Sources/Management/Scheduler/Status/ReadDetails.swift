@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -135,7 +136,7 @@ extension ResourceHistory.Operation {
     fileprivate init?(_ record: XMLElement) {
         let operation = record["operation"] ?? ""
         let isProbe = operation == "monitor" && record["interval"] ?? "0" == "0"
-        code = HistoryEntry.recordedResult(record)
+        code = recordedResult(record)
         guard operation != "notify", !(isProbe && code == .notRunning) else { return nil }
         call = record["call-id"]
         task = isProbe ? "probe" : operation
@@ -153,7 +154,7 @@ extension FailedAction {
         let record = failure.element
         self.init(
             node: failure.nodeName, key: failure.key, hasKey: record["operation_key"] != nil, name: name,
-            code: HistoryEntry.recordedResult(record),
+            code: recordedResult(record),
             status: ExecutionStatus(rawValue: Int32(clamping: TextValue.leadingInteger(record["op-status"]) ?? 0)),
             call: record["call-id"], exitReason: record["exit-reason"],
             changed: HistoryEntry.time(record, "last-rc-change"), queued: record["queue-time"],

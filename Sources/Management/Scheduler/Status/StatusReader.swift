@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -22,7 +23,7 @@ struct StatusReader: DecidingPhase {
         placement = state.present
         for failure in state.failedOperations where HistoryEntry.isMaskedProbeFailure(failure.element) {
             probeFailures[failure.key, default: []].append(
-                .init(node: failure.nodeName, code: HistoryEntry.recordedResult(failure.element)))
+                .init(node: failure.nodeName, code: recordedResult(failure.element)))
         }
     }
 

@@ -1,4 +1,6 @@
+import CIBReading
 import ClusterTypes
+import TransitionGraph
 import XMLTree
 
 // Order matters: options, nodes, resources, then the status section.
@@ -37,7 +39,7 @@ extension ClusterReader {
 extension ClusterReader {
     private mutating func readOptions(_ element: XMLElement?) {
         var values: [String: String] = [:]
-        collectPairs(element, "cluster_property_set", first: "cib-bootstrap-options", into: &values)
+        collectPairs(element, "cluster_property_set", into: &values)
         let fencingOption = values["fencing-enabled"] == nil ? "stonith-enabled" : "fencing-enabled"
         for option in OptionTable.schedulerOptions where values[option.name] == nil {
             for former in option.formerNames { values[option.name] = values[former] }

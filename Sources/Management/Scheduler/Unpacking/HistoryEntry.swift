@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -63,52 +64,9 @@ struct HistoryEntry: Sendable {
             || status == ExecutionStatus.notInstalled.rawValue
     }
 
-    /// Returns the result exactly as recorded, or `ok` if there is none.
-    static func recordedResult(_ element: XMLElement) -> ResultCode {
-        ResultCode(rawValue: Int32(clamping: TextValue.leadingInteger(element["rc-code"]) ?? 0))
-    }
-
     static func time(_ element: XMLElement, _ name: String) -> Int64? {
         TextValue.time(element[name])
     }
-}
-
-/// Compares two history entries chronologically. The result is negative if the first is older.
-func compareHistory(_ a: XMLElement, _ b: XMLElement) -> Int {
-    let isSameNode = a["on_node"]?.lowercased() == b["on_node"]?.lowercased()
-    if isSameNode, a.id == b.id { return 0 }
-    let first = TextValue.leadingInteger(a["call-id"]) ?? -1
-    let second = TextValue.leadingInteger(b["call-id"]) ?? -1
-    if first == -1, second == -1 { return 0 }
-    if isSameNode, first >= 0, first < second { return -1 }
-    if isSameNode, second >= 0, first > second { return 1 }
-    if first >= 0, second >= 0, !isSameNode || first == second {
-        let before = TextValue.leadingInteger(a["last-rc-change"]) ?? -1
-        let after = TextValue.leadingInteger(b["last-rc-change"]) ?? -1
-        if before >= 0, before < after { return -1 }
-        if after >= 0, before > after { return 1 }
-        return 0
-    }
-    guard let x = transition(of: a), let y = transition(of: b) else { return 0 }
-    if x.source.lowercased() != y.source.lowercased() || x.number == y.number {
-        if second == -1 { return -1 }
-        if first == -1 { return 1 }
-    } else if (x.number >= 0 && x.number < y.number) || y.number == -1 {
-        return -1
-    } else if (y.number >= 0 && x.number > y.number) || x.number == -1 {
-        return 1
-    }
-    return 0
-}
-
-/// Returns the transition that scheduled a history entry, as the UUID of the controller and the transition number. Both
-/// come from `transition-magic`: `0:0;5:2:0:UUID` gives `UUID` and 2.
-private func transition(of element: XMLElement) -> (source: String, number: Int64)? {
-    guard let magic = element["transition-magic"], let semicolon = magic.firstIndex(of: ";") else { return nil }
-    let parts = magic[magic.index(after: semicolon)...].split(
-        separator: ":", maxSplits: 3, omittingEmptySubsequences: false)
-    guard parts.count == 4, let number = Int64(parts[1]) else { return nil }
-    return (String(parts[3]), number)
 }
 
 /// Returns the indices of the last start and the last successful stop in a history that is sorted oldest first. An
@@ -130,19 +88,4 @@ func activeRange(_ history: [XMLElement]) -> (start: Int, stop: Int) {
     }
     if start == -1 { start = impliedByRole != -1 ? impliedByRole : impliedByMonitor }
     return (start, stop)
-}
-
-/// Returns the `lrm_rsc_op` children of an `lrm_resource` element in reverse XML order. They are not sorted by time.
-func newestFirst(_ entry: XMLElement) -> [XMLElement] {
-    var operations: [XMLElement] = []
-    operations.reserveCapacity(entry.children.count)
-    for child in entry.children.reversed() where child.name == "lrm_rsc_op" { operations.append(child) }
-    return operations
-}
-
-/// Returns an ID without its instance number, such as `web` for `web:0`.
-package func baseName(_ id: String) -> String {
-    guard let colon = id.lastIndex(of: ":") else { return id }
-    let suffix = id[id.index(after: colon)...]
-    return !suffix.isEmpty && suffix.allSatisfy { $0.isASCII && $0.isNumber } ? String(id[..<colon]) : id
 }

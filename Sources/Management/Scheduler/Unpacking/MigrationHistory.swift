@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -80,7 +81,7 @@ extension ClusterReader {
         var status = ExecutionStatus.pending.rawValue
         if let migrateFrom {
             if sourceIsNewer { return }
-            exit = HistoryEntry.recordedResult(migrateFrom)
+            exit = recordedResult(migrateFrom)
             status = Int32(clamping: TextValue.leadingInteger(migrateFrom["op-status"]) ?? -1)
         }
         let targetIsNewer = stateIsNewer(id, on: target, migrateTo: entry.element, migrateFrom: migrateFrom)

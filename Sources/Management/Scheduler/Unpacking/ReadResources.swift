@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 import XMLTree
 
@@ -205,8 +206,8 @@ extension ClusterReader {
         }
     }
 
-    /// Returns a resource's XML merged with its template, or `nil` if the template does not exist. The attribute sets
-    /// of both are kept, the template's first, and the usual precedence rules for sets decide between them.
+    /// Returns a resource's XML merged with its template, or `nil` if the template does not exist. Of the template's
+    /// operations, it gets those that it does not define itself.
     private mutating func applyTemplate(_ original: XMLElement) -> XMLElement? {
         guard let name = original["template"] else { return original }
         guard name != original.id,
@@ -217,13 +218,10 @@ extension ClusterReader {
             shared.complain("Ignoring resource \(original.id ?? "") because template \(name) does not exist")
             return nil
         }
-        var element = template
-        element.name = original.name
-        element["id"] = original.id
+        var element = original.applying(template: template)
         if let number = original["clone"] { element["clone"] = number }
-        let templateOperations = element.childIndex("operations")
+        let templateOperations = template.childIndex("operations")
         let ownOperations = original.child("operations")
-        element.children.append(contentsOf: original.children)
         guard let templateOperations, var own = ownOperations else { return element }
         func key(_ operation: XMLElement) -> String {
             let role = operation["role"]

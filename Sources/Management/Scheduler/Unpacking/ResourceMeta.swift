@@ -1,29 +1,22 @@
+import CIBReading
 import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Determines a resource's effective meta-attributes. Each value comes from the first of these that sets it: the
-    /// resource itself, its ancestors, `rsc_defaults`, and finally the effective meta-attributes of its parent.
+    /// Determines a resource's effective meta-attributes.
     mutating func readMeta(of index: ResourceIndex) {
-        let resource = state.resources[index]
+        let (resource, defaults) = (state.resources[index], state.resourceDefaults)
         var meta = resource.meta
-        func addMissing(_ name: String, _ value: String) {
-            if meta[name] == nil, value.lowercased() != "#default" { meta[name] = value }
-        }
-        for attribute in resource.element.attributes { addMissing(attribute.name, attribute.value) }
-        var context = RuleContext()
-        context.agent = resource.agent
-        collectPairs(resource.element, "meta_attributes", context, into: &meta)
-        var inherited: [String: String] = [:]
+        var ancestors: [XMLElement] = []
         var ancestor = resource.parent
         while let parent = ancestor {
-            collectPairs(state.resources[parent].element, "meta_attributes", context, into: &inherited)
+            ancestors.append(state.resources[parent].element)
             ancestor = state.resources[parent].parent
         }
-        for (name, value) in inherited where meta[name] == nil { meta[name] = value }
-        collectPairs(state.resourceDefaults, "meta_attributes", context, into: &meta)
-        if let parent = resource.parent {
-            for (name, value) in state.resources[parent].meta where meta[name] == nil { meta[name] = value }
+        let parentMeta = resource.parent.map { state.resources[$0].meta } ?? [:]
+        withEvaluator {
+            $0.collectMeta(
+                of: resource.element, ancestors: ancestors, defaults: defaults, parentMeta: parentMeta, into: &meta)
         }
         state.resources[index].meta = meta
     }
@@ -58,7 +51,7 @@ extension ClusterReader {
             flags.insert(.unique)
         }
         let parent = state.resources[index].parent.map { state.resources[$0].flags } ?? []
-        if parent.contains(.ruleBasedParameters) || usesRules(state.resources[index].element, in: "instance_attributes")
+        if parent.contains(.ruleBasedParameters) || state.references.usesRules(state.resources[index].element, in: "instance_attributes")
         {
             flags.insert(.ruleBasedParameters)
         }

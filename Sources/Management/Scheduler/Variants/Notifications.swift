@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 
 /// The notifications for one action of a clone with `notify=true`, such as its start. It holds the pseudo-actions that

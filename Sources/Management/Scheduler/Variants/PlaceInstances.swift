@@ -1,3 +1,4 @@
+import CIBReading
 import ClusterTypes
 
 // Assigns clone instances and bundle replicas to nodes, starting with those that can stay where they are.

@@ -25,6 +25,7 @@ final class ManagerDriver {
         case agentFinished(AgentRun, AgentOutcome)
         case resourceChanged(ResourceEvent)
         case bootSettingRead(isEnabled: Bool)
+        case carrierRead(Bool)
         case defectsRead(NodeDefects)
         case unitsRead([String: UnitCondition])
         case secretsRead([Secret])
@@ -37,8 +38,8 @@ final class ManagerDriver {
         /// membership, and `interruption` is how long there was no working ring.
         case ringFormed(String, interruption: Duration)
         /// corosync.conf was reloaded. The payload contains the configured nodes and the timeouts for watchdog fencing.
-        /// `watchdog` is `nil` if watchdog fencing is off.
-        case configured([NamedNode], watchdog: WatchdogLimits?)
+        /// `watchdog` is `nil` if watchdog fencing is off, and `links` has this node's addresses.
+        case configured([NamedNode], watchdog: WatchdogLimits?, links: [String])
         /// A liveness check of this thread and the agent thread: the closure is passed on to the agent thread, which
         /// calls it.
         case livenessCheck(@Sendable () -> Void)
@@ -126,7 +127,10 @@ final class ManagerDriver {
     func receive(_ message: Message) {
         switch message {
         case .start(let document, let lineage): start(document, lineage)
-        case .messaging(let event): process(.messaging(event))
+        case .messaging(let event):
+            if event.mayFollowCarrierChange { callbacks.watcher.post(.readCarrier) }
+            process(.messaging(event))
+        case .carrierRead(let isPresent): process(.carrierRead(isPresent))
         case .stored(let id): process(.documentStored(id))
         case .storeFailed(let id, let reason): process(.storeFailed(id, reason))
         case .agentFinished(let run, let outcome):
@@ -144,7 +148,8 @@ final class ManagerDriver {
             publish(
                 ClusterEvent(
                     time: .now(), kind: .ringFormed(description: description, interruption: interruption)))
-        case .configured(let nodes, let watchdog):
+        case .configured(let nodes, let watchdog, let links):
+            callbacks.watcher.post(.linksConfigured(links))
             process(.nodesConfigured(nodes))
             process(.watchdogConfigured(watchdog))
         case .livenessCheck(let answer): callbacks.agents.post(.livenessCheck(answer))

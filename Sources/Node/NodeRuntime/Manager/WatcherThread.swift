@@ -3,6 +3,7 @@ internal import Agents
 internal import ClusterConfiguration
 internal import EventLoop
 internal import Invariants
+internal import NetworkAddresses
 internal import ResourceProcesses
 internal import ResourceWatching
 internal import SystemAccess
@@ -15,6 +16,10 @@ struct WatcherThread {
         case monitorSucceeded(String)
         case unwatch(String)
         case configureUnit(String, UnitControl?)
+        /// This node's addresses on the cluster links.
+        case linksConfigured([String])
+        /// Asks for a `.carrierRead` message.
+        case readCarrier
     }
 
     let mailbox: Mailbox<Message>
@@ -28,11 +33,17 @@ struct WatcherThread {
         let watcher = ResourceWatcher(
             loop: worker.loop, ledger: ledger, warn: { log.warning($0) }, trigger: upgrades.pass)
         watcher.reportUnits = { manager.post(.unitsRead($0)) }
+        var links: [String] = []
         worker.setReceiver { message in
             switch message {
             case .monitorSucceeded(let resource): watcher.monitorSucceeded(resource)
             case .watch(let watch): watcher.watch(watch)
             case .configureUnit(let unit, let control): watcher.configureUnit(unit, control)
+            case .linksConfigured(let addresses):
+                links = InterfaceAddress.ofLocalHost().filter { addresses.contains($0.address) }.map(\.link)
+            case .readCarrier:
+                let states = InterfaceAddress.carrierStates()
+                manager.post(.carrierRead(links.isEmpty || links.contains { states[$0] != false }))
             case .unwatch(let resource): watcher.unwatch(resource)
             }
         }

@@ -4,6 +4,7 @@ internal import EventLoop
 internal import Glibc
 internal import ResourceManager
 internal import SystemAccess
+internal import TransitionGraph
 internal import XMLTree
 
 /// Runs the scheduler in a worker process, which is started on first use and restarted after a crash.

@@ -6,6 +6,7 @@ internal import Glibc
 internal import ResourceManager
 internal import Scheduler
 internal import SystemAccess
+internal import TransitionGraph
 internal import XMLTree
 
 /// The main loop of the scheduler worker. It reads requests from standard input and replies on standard output until

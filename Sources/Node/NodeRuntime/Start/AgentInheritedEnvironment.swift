@@ -10,7 +10,7 @@ extension PacemakerEnvironment {
     /// Agents do not inherit the rest of the daemon's environment, such as the address of systemd's notification
     /// socket.
     var inherited: [AgentInvocation.Variable] {
-        let files = ["/etc/default/pacemaker", "/etc/sysconfig/pacemaker"].compactMap {
+        let files = ["default", "sysconfig"].flatMap { ["/etc/\($0)/sbd", "/etc/\($0)/pacemaker"] }.compactMap {
             try? File.read($0, limit: 1 << 20)
         }
         // The values come from the environment, because the service manager has already applied its quoting rules.

@@ -48,7 +48,7 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         }
     }
     let asJSON = arguments.value("output-as") == "json"
-    let report = FailoverPredictionReport(console: session.console, groups: ResourceGroups(in: present.input.cib))
+    let report = FailoverPredictionReport(console: session.console, groups: ResourceGroups(in: present.input.cib), programName: session.programName)
     var isSafe = true
     var documents: [JSON] = []
     for loss in losses {

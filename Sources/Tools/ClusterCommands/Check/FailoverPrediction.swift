@@ -52,9 +52,11 @@ struct FailoverPrediction: Equatable {
     var ends: [End]
     /// The reason why the cluster would not recover any resources, such as lost quorum, or `nil` if it would.
     var obstacle: String?
+    /// Why the race between two partitions may have no winner.
+    var shortfall: FencingRace.Shortfall?
 
     /// Whether every resource would keep running, and none twice.
-    var isSafe: Bool { ends.allSatisfy { $0.lost.isEmpty && $0.duplicated.isEmpty } }
+    var isSafe: Bool { shortfall == nil && ends.allSatisfy { $0.lost.isEmpty && $0.duplicated.isEmpty } }
 }
 
 /// Simulates failures, starting from the current state of the cluster.
@@ -83,7 +85,7 @@ struct FailureSimulation {
         self.present = present
         self.votes = votes
         members = present.status.nodes.filter { $0.kind == .member && $0.isOnline && !$0.isUnclean }.map(\.name)
-        fencing = present.fencing(withBans: true)
+        fencing = present.fencing()
         before = Self.places(present.status, without: [])
         let failed = Set(present.status.failures.map(\.name.resource))
         failedDevices = Set(fencing.devices.map(\.id)).filter { id in
@@ -181,7 +183,10 @@ struct FailureSimulation {
             }
         var survival = FailoverPrediction(loss: loss, ends: endings.map(end))
         let strongest = parts.first(where: \.isQuorate) ?? parts.max { $0.nodes.count < $1.nodes.count }
-        guard let strongest, !survival.isSafe else { return survival }
+        guard let strongest, !survival.isSafe else {
+            if winners.count > 1 { survival.shortfall = FencingRace(fencing)?.shortfall }
+            return survival
+        }
         if !strongest.isQuorate, resetsWithoutQuorum || present.status.summary.options.quorumPolicy != "ignore" {
             survival.obstacle = parts.count > 1 ? "no partition has quorum" : "the remaining nodes have no quorum"
             if claimants != nil {

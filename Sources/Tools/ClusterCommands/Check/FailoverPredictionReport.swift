@@ -1,11 +1,13 @@
 internal import ClusterSession
 internal import CommandLineSupport
+internal import Fencing
 internal import JSONText
 
 /// Formats the result of a simulated failure as text or JSON.
 struct FailoverPredictionReport {
     let console: Console
     let groups: ResourceGroups
+    var programName = "crm"
 
     func text(_ survival: FailoverPrediction) -> String {
         let title: String
@@ -62,6 +64,7 @@ struct FailoverPredictionReport {
         if survival.ends.contains(where: { !$0.duplicated.isEmpty }) {
             return "\(title) \(sides), and these resources would run twice (split brain), which can corrupt data:"
         }
+        if let shortfall = survival.shortfall { return "\(title) " + shortfall.explanation(programName: programName) }
         guard survival.isSafe else {
             return "\(title) \(sides), and \(subject(survival))\(because(survival))\(losesAll(survival) ? "." : ":")"
         }
@@ -106,7 +109,7 @@ struct FailoverPredictionReport {
         case .device(let device, let node): members = [.init("device", .string(device)), .init("node", .string(node))]
         }
         members.append(.init("survives", .bool(survival.isSafe)))
-        if let obstacle = survival.obstacle { members.append(.init("obstacle", .string(obstacle))) }
+        if let obstacle = survival.obstacle ?? survival.shortfall?.explanation(programName: "crm") { members.append(.init("obstacle", .string(obstacle))) }
         members.append(
             .init(
                 "ends",

@@ -1,8 +1,10 @@
 internal import Agents
 internal import CIB
+internal import CIBReading
 package import ClusterSession
 internal import CommandLineSupport
 package import ConfigurationLanguage
+internal import Fencing
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -364,7 +366,7 @@ package func verify(_ session: Session, _ draft: ConfigurationDraft) throws {
         case .warning: session.console.warning(problem.message)
         }
     }
-    for text in draft.dlmWarnings { session.console.warning(text) }
+    for text in draft.dlmWarnings + FencingConfiguration(ConfigurationReader(draft.configuration)).knownProblems { session.console.warning(text) }
     if errors > 0 {
         throw CommandFailure(.configuration, "the configuration has \(errors) error\(errors == 1 ? "" : "s")")
     }

@@ -1,4 +1,5 @@
 internal import Agents
+internal import CIBReading
 internal import ClusterClient
 internal import ClusterSession
 internal import ClusterTypes
@@ -22,18 +23,12 @@ extension ConfigurationDraft {
         guard let user else { return [] }
         let consequence = "\(user): DLM cannot fence, so GFS2 and lvmlockd will freeze when a node fails: "
         var reasons: [String] = []
-        if !isFencingEnabled { reasons.append("stonith-enabled is false") }
+        if !ConfigurationReader(configuration).isFencingEnabled { reasons.append("stonith-enabled is false") }
         if let library = missingFencingLibrary() {
             reasons.append(
                 "dlm_stonith cannot load \(library) on this node. Install the package that has it, or lockstep-compat.")
         }
         return reasons.map { consequence + $0 }
-    }
-
-    private var isFencingEnabled: Bool {
-        let options = configuration.child("crm_config")?.values(in: "cluster_property_set") ?? []
-        let option = options.first { $0.name == "fencing-enabled" } ?? options.first { $0.name == "stonith-enabled" }
-        return Bool(flagText: option?.value ?? "") ?? true
     }
 }
 

@@ -1,3 +1,4 @@
+internal import Agents
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
@@ -102,10 +103,10 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     // Omit ongoing outages of deleted resources. Without a running daemon, assume that all resources still exist.
     let resources = try? session.connection().document().configuration.child("resources")
     func isMissed(_ name: String) -> Bool {
-        resources.map { $0.firstDescendant(id: String(name.prefix { $0 != ":" })) != nil } ?? true
+        resources.map { $0.firstDescendant(id: baseName(name)) != nil } ?? true
     }
     func isFenceDevice(_ name: String) -> Bool {
-        resources?.firstDescendant(id: String(name.prefix { $0 != ":" }))?["class"] == "stonith"
+        resources?.firstDescendant(id: baseName(name))?["class"] == "stonith"
     }
     let outages = reader.outages.filter { outage in
         (outage.isOver || isMissed(outage.resource))

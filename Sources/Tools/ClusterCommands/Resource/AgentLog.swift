@@ -14,7 +14,7 @@ func showAgentLog(_ session: Session, _ arguments: Arguments) throws {
     draft.resource(id)?.forEachDescendant { if isResource($0), let inner = $0.id { ids.insert(inner) } }
     let lines = String(decoding: try session.daemonLog(), as: UTF8.self)
         .split(separator: "\n").compactMap(AgentLogLine.init)
-        .filter { ids.contains(String($0.operation.resource.prefix { $0 != ":" })) }
+        .filter { ids.contains(baseName($0.operation.resource)) }
     for line in lines.suffix(20) {
         let interval = line.operation.interval > 0 ? " (every \(Double(line.operation.interval) / 1000) s)" : ""
         session.console.printLines(

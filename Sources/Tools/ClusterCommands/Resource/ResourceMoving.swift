@@ -1,4 +1,5 @@
 internal import CIB
+internal import CIBReading
 package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
@@ -225,7 +226,7 @@ extension ConfigurationDraft {
     fileprivate mutating func removeMoves(
         of resource: String, onNode node: String?, preferencesOnly: Bool, expiredBy time: WallTime? = nil
     ) {
-        let rules = time.map { StandaloneRuleEvaluator(configuration, clock: CivilClock(now: $0, offset: 0)) }
+        let rules = time.map { ConfigurationReader(configuration, clock: CivilClock(now: $0, offset: 0)) }
         configuration.withChild("constraints") { constraints in
             constraints.removeChildren { element in
                 guard let id = element.id else { return false }

@@ -37,6 +37,7 @@ package struct StatusWarnings {
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
         lines += duplicateHostWarnings(activity, programName: programName)
+        lines += session.fenceDeviceWarnings(present)
         lines += retryWarnings(activity) + backoffWarnings(present.status, activity)
         lines += LinkCondition.warnings(activity, session)
         if let pause = pauseWarning(activity) { lines.append(pause) }
@@ -63,7 +64,7 @@ package struct StatusWarnings {
         }
         return last.prefix(3).map { failure in
             let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
-            let id = failure.name.resource.prefix { $0 != ":" }
+            let id = baseName(failure.name.resource)
             return
                 "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). After fixing the cause, run: "
                 + "\(programName) resource cleanup \(id)"
@@ -181,14 +182,14 @@ package struct StatusWarnings {
         let others = all.count > 5 ? ["Also waiting for another attempt: \(resourceSummary(all[5...].map(\.key)))"] : []
         return all.prefix(5).map { id, wait in
             "\(id) has failed on every node that can run it. The next attempt is in \(wait.components.seconds + 1) s. "
-                + "To try again now, run: \(programName) resource cleanup \(id.prefix { $0 != ":" })"
+                + "To try again now, run: \(programName) resource cleanup \(baseName(id))"
         } + others
     }
 
     /// Returns a warning for each delayed restart, unless the resource has moved to another node or is disabled.
     private func backoffWarnings(_ status: ClusterStatus, _ activity: NodeStatus) -> [String] {
         activity.delayedRestarts.compactMap { restart in
-            let id = String(restart.resource.prefix { $0 != ":" })
+            let id = baseName(restart.resource)
             let instances = status.resources(named: id).flatMap(\.instances)
             guard instances.contains(where: { ($0.hasFailed || !$0.isActive) && !$0.isDisabled }) else { return nil }
             return

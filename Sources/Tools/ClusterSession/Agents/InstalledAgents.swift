@@ -125,7 +125,7 @@ package final class InstalledAgents: AgentSource {
         let options = [(name: "action", value: action)] + plugin + parameters.filter { !$0.name.hasPrefix("pcmk_") }
         let lines = options.map { "\($0.name)=\($0.value)\n" }.joined()
         return runProgram(
-            path, [], environment: environment(agent, action), input: Array(lines.utf8), limit: .seconds(60),
+            path, [], environment: environment(agent, action) + ["PCMK_service=pacemaker-fenced"], input: Array(lines.utf8), limit: .seconds(60),
             includesStandardError: true)
     }
 

@@ -1,3 +1,4 @@
+internal import Agents
 package import Scheduler
 internal import XMLTree
 

@@ -1,4 +1,5 @@
 internal import CIB
+internal import CIBReading
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
@@ -9,13 +10,11 @@ internal import XMLTree
 
 extension ClusterSnapshot {
     /// Returns the fencing configuration as the cluster interprets it.
-    ///
-    /// - Parameter withBans: Whether to also find the nodes that are banned from running each device, which evaluates
-    ///   all constraints again.
-    package func fencing(withBans: Bool = false) -> FencingConfiguration {
-        var fencing = FencingConfiguration(configuration: input.cib.child("configuration") ?? .init("configuration")) {
-            withBans ? avoidedNodes(of: $0, input) : [:]
-        }
+    package func fencing() -> FencingConfiguration {
+        var fencing = FencingConfiguration(
+            ConfigurationReader(
+                input.cib.child("configuration") ?? .init("configuration"), in: input.cib,
+                clock: CivilClock(now: input.now, offset: input.utcOffset)))
         // Only the daemon needs the real wait time.
         if status.summary.options.countsOnWatchdogs { fencing.watchdogResetWait = .zero }
         return fencing
@@ -35,7 +34,7 @@ extension ClusterSnapshot {
 
     /// The nodes that the configuration has a way to fence.
     private var fenceableNodes: [String] {
-        let fencing = fencing(withBans: true)
+        let fencing = fencing()
         let members = status.nodes.filter { $0.kind == .member }.map(\.name)
         return status.nodes.filter { $0.kind == .member || $0.kind == .remote }.map(\.name).filter { node in
             // A node can fence itself, but not after it has failed.
@@ -51,18 +50,14 @@ extension CIBDocument {
     func mayAffectFencing(since old: CIBDocument) -> Bool { fencingInputs != old.fencingInputs }
 
     private var fencingInputs: FencingInputs {
-        var fencing = FencingConfiguration(configuration: configuration)
+        var fencing = FencingConfiguration(ConfigurationReader(configuration))
         if fencing.levels.isEmpty {
             for index in fencing.nodes.indices { fencing.nodes[index].attributes = [] }
         }
         let options = section(.clusterOptions)?.children.flatMap(\.children).filter { pair in
             pair.name != "nvpair" || OptionTable.cluster[pair["name"] ?? ""] != nil
         }
-        let devices = Set(fencing.devices.map(\.id))
-        let constraints = section(.constraints)?.children.filter { constraint in
-            constraint["loss-policy"] == "fence"
-                || constraint.name == "rsc_location" && constraint["rsc"].map(devices.contains) ?? true
-        }
+        let constraints = section(.constraints)?.children.filter { $0["loss-policy"] == "fence" }
         return FencingInputs(fencing: fencing, elements: (options ?? []) + (constraints ?? []))
     }
 }

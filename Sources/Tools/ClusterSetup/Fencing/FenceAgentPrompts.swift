@@ -1,4 +1,6 @@
 internal import Agents
+internal import ClusterTypes
+internal import Fencing
 
 /// The parameters that `fencing setup` must ask for to use a fence agent, either per node or once for all nodes.
 ///
@@ -18,34 +20,49 @@ struct FenceAgentPrompts: Sendable {
     /// The agent name, such as `fence_ipmilan`.
     let agent: String
     let questions: [Question]
-    /// Recommended parameter values, used unless the user overrides them.
-    let usual: [String: String]
+    let known: KnownFenceAgent
+    private let metadata: AgentMetadata
 
     init(agent: String, _ metadata: AgentMetadata) {
-        self.agent = agent
+        (self.agent, self.metadata, known) = (agent, metadata, KnownFenceAgent(agent))
         let plug = ["plug", "port"].first { metadata.parameter($0)?.isDeprecated == false }
         let isPerNodeBMC = metadata.parameter("port_as_ip") != nil
         var wanted = metadata.parameters.filter {
             $0.isRequired && ($0.defaultValue ?? "").isEmpty && !$0.isDeprecated && $0.name != "action"
         }.map(\.name)
         // Most agents need login credentials even when their metadata marks them as optional.
-        let known = Self.agentOverrides[agent]
-        for name in known?.asks ?? ["ip", "username", "password"]
+        for name in known.questions ?? ["ip", "username", "password"]
         where metadata.parameter(name) != nil && !wanted.contains(name) {
             wanted.append(name)
         }
         if !isPerNodeBMC, let plug, !wanted.contains(plug) { wanted.append(plug) }
         if isPerNodeBMC { wanted.removeAll { $0 == plug } }
-        let secrets = metadata.parameters.filter(\.isPrivate).map(\.name) + ["password"]
         let order = ["ip", "username", "password"]
         questions =
             (order.filter(wanted.contains) + wanted.filter { !order.contains($0) }).map { name in
                 Question(
                     parameter: name, isForOneNode: isPerNodeBMC ? name == "ip" : name == plug,
                     isOptional: metadata.parameter(name)?.isRequired != true && name != "ip" && name != plug,
-                    isSecret: secrets.contains(name), text: metadata.parameter(name)?.shortDescription ?? "")
+                    isSecret: Self.isSecret(name, metadata), text: metadata.parameter(name)?.shortDescription ?? "")
             }
-        usual = (known?.usual ?? [:]).filter { metadata.parameter($0.key) != nil }
+    }
+
+    var hasStatus: Bool { metadata.supports("status") }
+
+    /// Whether the agent cuts a node off from storage or the network, so that the node must be unfenced when it joins.
+    var unfences: Bool { metadata.actions.contains { $0.name == "on" && $0.isAutomatic } }
+
+    func isSecret(_ parameter: String) -> Bool { Self.isSecret(parameter, metadata) }
+
+    private static func isSecret(_ parameter: String, _ metadata: AgentMetadata) -> Bool {
+        metadata.parameter(parameter)?.isPrivate == true || KnownFenceAgent.isCredential(parameter)
+    }
+
+    /// Whether to leave a parameter out. Agents take most flags for set whatever their value is.
+    func isOmitted(_ name: String, _ value: String) -> Bool {
+        guard let parameter = metadata.parameter(name) else { return !name.hasPrefix("pcmk_") }
+        return parameter.type == "boolean" && Bool(flagText: value) == false
+            && parameter.defaultValue.flatMap { Bool(flagText: $0) } != true
     }
 
     /// The most common fence agents, each with the kind of device that it controls.
@@ -55,21 +72,9 @@ struct FenceAgentPrompts: Sendable {
         ("fence_aws", "Amazon EC2"), ("fence_gce", "Google Compute Engine"), ("fence_azure_arm", "Microsoft Azure"),
     ]
 
-    /// Overrides for fence agents whose metadata does not show which parameters users need, by agent name. `asks` lists
-    /// the parameters to prompt for, and `usual` holds recommended parameter values.
-    private static let agentOverrides: [String: (asks: [String], usual: [String: String])] = [
-        "fence_ipmilan": (["ip", "username", "password"], ["lanplus": "1"]),
-        "fence_vmware_rest": (["ip", "username", "password"], ["ssl": "1"]),
-        "fence_aws": (["region"], [:]), "fence_gce": (["zone", "project"], [:]),
-        "fence_azure_arm": (["subscriptionId", "resourceGroup"], ["msi": "1"]), "fence_sbd": (["devices"], [:]),
-    ]
-
-    /// Whether the device knows its targets only by node name, as an SBD disk does, so that there is no plug to ask for.
-    var usesNodeNames: Bool { agent == "fence_sbd" }
-
     /// Returns the default answer to a prompt, or `nil` if there is none. A per-node parameter other than `ip`
-    /// identifies the node on the fence device, so it defaults to the node name.
+    /// identifies the node on the fence device, so it defaults to the node name, unless it is a number or an ID.
     func guess(_ question: Question, for node: String) -> String? {
-        question.isForOneNode && question.parameter != "ip" ? node : nil
+        question.isForOneNode && question.parameter != "ip" && known.plug != .isNeverNodeName ? node : nil
     }
 }

@@ -1,3 +1,4 @@
+internal import Agents
 internal import CIB
 internal import ClusterTypes
 internal import Scheduler

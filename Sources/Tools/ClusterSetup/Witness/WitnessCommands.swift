@@ -24,7 +24,7 @@ func setUpWitness(_ words: [String], _ session: Session, _ arguments: Arguments)
             .configuration, "a witness requires exactly two nodes, but this cluster has \(local.settings.nodes.count)",
             advice: local.settings.nodes.count < 2
                 ? "To add the second node, run: \(program) cluster invite"
-                : "With three or more nodes, set watchdog_fencing in corosync.conf instead.")
+                : "With three or more nodes, run: \(program) fencing setup watchdog")
     }
     guard local.settings.quorum.device == nil else {
         throw CommandFailure(

@@ -1,4 +1,5 @@
 package import CIB
+internal import CIBReading
 internal import ClusterTypes
 package import CommandLineSupport
 package import XMLTree
@@ -96,12 +97,7 @@ extension ConfigurationDraft {
     }
 
     /// Returns the effective value of a cluster option under any of its names, or `nil` if it is not set.
-    package func clusterOption(_ name: String) -> String? {
-        let pairs = configuration.child("crm_config")?.children("cluster_property_set").flatMap(\.children) ?? []
-        return (OptionTable.cluster[name]?.names ?? [name]).lazy.compactMap { name in
-            pairs.first { $0["name"] == name }?["value"]
-        }.first
-    }
+    package func clusterOption(_ name: String) -> String? { ConfigurationReader(configuration).option(name) }
 
     /// Sets a value in one of a resource's attribute sets (`meta_attributes`, …), or removes it if `value` is `nil`.
     ///

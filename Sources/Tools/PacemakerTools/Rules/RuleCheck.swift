@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import ClusterTypes
 internal import Scheduler
 internal import ToolReports

@@ -1,3 +1,4 @@
+import CIBReading
 import Scheduler
 
 /// Formats a clone as text. Instances that need attention get their own lines; the others are summarized as node lists.

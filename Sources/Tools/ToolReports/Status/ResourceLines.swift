@@ -1,3 +1,4 @@
+import CIBReading
 import Scheduler
 
 /// Formats resources as text.

@@ -1,4 +1,5 @@
 internal import Agents
+import CIBReading
 import ClusterTypes
 package import JSONText
 package import Scheduler

@@ -1,3 +1,4 @@
+import CIBReading
 import Fencing
 import Testing
 import XMLTree
@@ -29,7 +30,7 @@ import XMLTree
         var registered = RegisteredFencing()
         for id in ["d", "e"] { registered.register(.fenceDevice(id, agent: "fence_y")) }
         registered.register(level("e"))
-        let fencing = FencingConfiguration(configuration: registered.added(to: configuration))
+        let fencing = FencingConfiguration(ConfigurationReader(registered.added(to: configuration)))
         #expect(fencing.devices.map(\.agent) == ["fence_x", "fence_y"])
         #expect(fencing.levels.map(\.devices) == [["e"]])
     }

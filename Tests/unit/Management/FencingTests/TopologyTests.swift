@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import Fencing
 import Testing
@@ -82,9 +83,7 @@ import XMLTree
             <fencing-topology><fencing-level id="f1" index="1" target-attribute="rack" target-value="1" devices="d, e"/>
             <fencing-level id="f2" index="12" target="c" devices="d"/></fencing-topology></configuration>
             """
-        let configuration = FencingConfiguration(configuration: try XMLElement(parsing: text)) { devices in
-            devices == ["d"] ? ["d": ["c"]] : [:]
-        }
+        let configuration = FencingConfiguration(ConfigurationReader(try XMLElement(parsing: text)))
         let d = FencingDevice(
             id: "d", agent: "fence_x", parameters: [.init("ip", "1"), .init("user", "u")], bannedNodes: ["c"])
         #expect(configuration.devices == [d])

@@ -1,5 +1,6 @@
 import APIMessages
 import CIB
+import CIBReading
 import ClusterTypes
 import Fencing
 import ResourceManager
@@ -236,7 +237,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         cluster.run(.milliseconds(500))
         cluster.start(2)
         cluster.run(.seconds(5))
-        let fencing = FencingConfiguration(configuration: cluster[1].document.configuration)
+        let fencing = FencingConfiguration(ConfigurationReader(cluster[1].document.configuration))
         guard case .verified = fencing.testStatus(of: "n2") else { return #expect(Bool(false)) }
     }
 

@@ -4,6 +4,7 @@ import CIB
 import ClusterTypes
 import Scheduler
 import Testing
+import TransitionGraph
 import XMLTree
 
 @testable import ResourceManager

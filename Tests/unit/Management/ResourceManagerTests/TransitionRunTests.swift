@@ -1,5 +1,6 @@
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import Testing
@@ -190,7 +191,7 @@ import XMLTree
                     <nvpair id="4" name="cluster-recheck-interval" value="PT5S"/><nvpair id="3" name="start-failure-is-fatal" value="no"/></cluster_property_set>
                     </crm_config></configuration></cib>
                     """))
-        let options = ClusterOptions(of: document)
+        let options = ClusterOptions(ConfigurationReader(document.configuration).options)
         #expect(options.clusterDelay == .seconds(7))
         #expect(options.recheckInterval == .seconds(5))
         #expect(!options.startFailureIsFatal)

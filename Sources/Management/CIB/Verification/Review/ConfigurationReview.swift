@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import ClusterTypes
 package import XMLTree
 
@@ -14,6 +15,7 @@ package struct ConfigurationReview {
     /// The IDs of the resources inside clones and bundles that have no operation history yet. A constraint that names
     /// such a resource has no effect until the resource has a history.
     let membersWithoutHistory: Set<String>
+    let reader: ConfigurationReader
     private(set) var problems: [CIBProblem] = []
     private var said: Set<String> = []
 
@@ -25,8 +27,8 @@ package struct ConfigurationReview {
         index = ConfigurationIndex(configuration)
         let recorded = Self.recorded(in: status)
         membersWithoutHistory = status == nil ? [] : Self.members(in: configuration).subtracting(recorded)
-        let sets = configuration.child("crm_config")?.children("cluster_property_set") ?? []
-        options = MetaSets(sets, first: "cib-bootstrap-options").pairs
+        reader = ConfigurationReader(configuration)
+        options = reader.pairs(of: configuration.child("crm_config"), in: "cluster_property_set")
     }
 
     private static func members(in configuration: XMLElement) -> Set<String> {
@@ -89,25 +91,11 @@ package struct ConfigurationReview {
     }
 }
 
-/// The effective nvpairs of several attribute sets. Sets with higher scores take precedence, the first pair of each
-/// name wins, and sets with rules are ignored.
-struct MetaSets {
-    /// The `nvpair` elements by name.
-    private(set) var pairs: [String: XMLElement] = [:]
-
-    init(_ sets: [XMLElement], first: String? = nil) {
-        func rank(_ set: XMLElement) -> Int {
-            if let first, set.id == first { return .max }
-            return Int(Score(parsing: set["score"])?.value ?? 0)
-        }
-        let ordered = sets.filter { $0.child("rule") == nil }.enumerated().sorted {
-            (rank($1.element), $0.offset) < (rank($0.element), $1.offset)
-        }
-        for (_, set) in ordered {
-            for pair in set.children where pair.name == "nvpair" {
-                guard let name = pair["name"], pair["value"] != nil, pairs[name] == nil else { continue }
-                pairs[name] = pair
-            }
-        }
+extension ConfigurationReader {
+    /// Returns the `nvpair` elements that are in effect in an element's attribute sets, by name.
+    func pairs(of element: XMLElement?, in kind: String = "meta_attributes") -> [String: XMLElement] {
+        var (evaluator, pairs) = (evaluator, [String: XMLElement]())
+        evaluator.collect(element, kind, into: &pairs) { pair, _ in pair }
+        return pairs
     }
 }

@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import ClusterTypes
 internal import XMLTree
 
@@ -39,7 +40,7 @@ private struct ResourceReview {
 
     init(_ report: ConfigurationReview) {
         self.report = report
-        defaults = MetaSets(report.configuration.child("rsc_defaults")?.children("meta_attributes") ?? []).pairs
+        defaults = report.reader.pairs(of: report.configuration.child("rsc_defaults"))
         let resources = report.configuration.child("resources")
         templates = Dictionary(
             (resources?.children("template") ?? []).map { ($0.id ?? "", $0) }, uniquingKeysWith: { first, _ in first })
@@ -53,12 +54,8 @@ private struct ResourceReview {
             isUnusable = true
             return
         }
-        var meta = MetaSets(resource.children("meta_attributes")).pairs
-        let others = [
-            template.flatMap { templates[$0] }.map { MetaSets($0.children("meta_attributes")).pairs } ?? [:], inherited,
-            defaults,
-        ]
-        for pairs in others { meta.merge(pairs) { own, _ in own } }
+        var meta = report.reader.pairs(of: template.flatMap { templates[$0] }.map(resource.applying) ?? resource)
+        for pairs in [inherited, defaults] { meta.merge(pairs) { own, _ in own } }
         let standard = resource["class"] ?? template.flatMap { templates[$0]?["class"] }
         checkMeta(meta, resource, id, isDevice: standard == "stonith", top: top)
         switch resource.name {
@@ -89,7 +86,7 @@ private struct ResourceReview {
     }
 
     private func topMeta(_ top: XMLElement, _ name: String) -> String? {
-        MetaSets(top.children("meta_attributes")).pairs[name]?["value"]
+        report.reader.values(of: top, in: "meta_attributes")[name]
     }
 
     private static func isTrue(_ text: String?) -> Bool {

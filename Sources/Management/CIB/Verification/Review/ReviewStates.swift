@@ -1,3 +1,4 @@
+internal import Agents
 internal import ClusterTypes
 internal import XMLTree
 
@@ -27,7 +28,7 @@ extension ConfigurationReview {
     /// Reports an orphaned resource that is still active.
     private mutating func reviewHistory(_ history: XMLElement, on node: String, _ bundles: [String]) {
         let id = history.id ?? ""
-        let base = String(id.prefix { $0 != ":" })
+        let base = baseName(id)
         guard !index.isResource(base), !index.nodeNames.contains(NodeName(base)),
             !bundles.contains(where: { base.hasPrefix($0 + "-") }), Self.isActive(history)
         else { return }

@@ -1,6 +1,7 @@
 import ClusterTypes
 import ResourceManager
 import Scheduler
+import TransitionGraph
 import XMLTree
 
 /// Runs the real scheduler in the same way as the daemon's worker.

@@ -12,7 +12,7 @@ package struct DelayedStarts: Sendable {
     /// - Parameter starts: Resource IDs as in the operation history, with node names.
     package init(_ starts: [(resource: String, node: String)]) { entries = starts.map { "\($0.resource)@\($0.node)" } }
 
-    init(in cib: XMLElement) {
+    package init(in cib: XMLElement) {
         entries = (cib.child("status")?[Self.attribute] ?? "").split(separator: " ").map(String.init)
     }
 
@@ -20,10 +20,7 @@ package struct DelayedStarts: Sendable {
         cib.withChild("status") { $0[Self.attribute] = entries.joined(separator: " ") }
     }
 
-    var isEmpty: Bool { entries.isEmpty }
+    package var isEmpty: Bool { entries.isEmpty }
 
-    func contains(_ resource: Resource, on node: Node) -> Bool {
-        !entries.isEmpty
-            && [resource.id, resource.configurationID].contains { entries.contains("\($0)@\(node.name)") }
-    }
+    package func contains(_ resource: String, on node: String) -> Bool { entries.contains("\(resource)@\(node)") }
 }

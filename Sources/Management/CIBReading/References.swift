@@ -1,12 +1,11 @@
-import ClusterTypes
-import XMLTree
+package import XMLTree
 
 /// Resolves `id-ref` attributes.
-struct References: Sendable {
+package struct References: Sendable {
     private var targets: [String: XMLElement] = [:]
 
     /// Indexes the referenced elements. No index is built if the XML contains no references.
-    init(_ document: XMLElement) {
+    package init(_ document: XMLElement) {
         var wanted: Set<String> = []
         Self.visit(document) { if let id = $0["id-ref"] { wanted.insert($0.name + " " + id) } }
         guard !wanted.isEmpty else { return }
@@ -26,7 +25,7 @@ struct References: Sendable {
 
     /// Returns the element that `element` refers to, or `element` itself if it is not a reference or the target is
     /// missing.
-    func resolve(_ element: XMLElement) -> XMLElement {
+    package func resolve(_ element: XMLElement) -> XMLElement {
         guard let id = element["id-ref"] else { return element }
         return targets[element.name + " " + id] ?? element
     }

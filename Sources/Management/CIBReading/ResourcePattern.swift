@@ -2,14 +2,15 @@ internal import RegularExpressions
 
 /// The `rsc-pattern` of a location constraint. It matches resource IDs by regular expression, and a leading `!` inverts
 /// the match.
-package struct ResourcePattern: ~Copyable {
-    private let expression: PatternExpression
+package struct ResourcePattern: Sendable {
+    private let expression: BoundedPattern
     private let isInverted: Bool
 
     /// Compiles an `rsc-pattern`. Returns `nil` if the text is not a valid regular expression.
     package init?(_ text: String) {
         isInverted = text.hasPrefix("!")
-        guard let expression = PatternExpression(isInverted ? String(text.dropFirst()) : text) else { return nil }
+        let body = isInverted ? String(text.dropFirst()) : text
+        guard let expression = try? BoundedPattern(body, isForCaptures: true) else { return nil }
         self.expression = expression
     }
 

@@ -1,9 +1,9 @@
+import CIBReading
 import ClusterTypes
 import Testing
 import XMLTree
 
-@testable import Scheduler
-
+@testable 
 /// Wednesday 2026-03-04 12:00:00Z in the time zone UTC+1.
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 

@@ -1,24 +1,37 @@
-import ClusterTypes
-import XMLTree
+package import ClusterTypes
+package import XMLTree
 
 /// The inputs to rule evaluation, other than the time.
-struct RuleContext {
-    var nodeAttributes: [String: String]?
-    var parameters: [String: String]?
-    var meta: [String: String]?
-    var agent: Agent?
-    var operationName: String?
-    var operationInterval: UInt32 = 0
+package struct RuleContext {
+    package var nodeAttributes: [String: String]?
+    package var parameters: [String: String]?
+    package var meta: [String: String]?
+    package var agent: (standard: String, provider: String?, type: String)?
+    package var operationName: String?
+    package var operationInterval: UInt32 = 0
     /// The submatches `%0` to `%9` of the `rsc-pattern` that matched the resource.
-    var captures: [String] = []
+    package var captures: [String] = []
+
+    package init(nodeAttributes: [String: String]? = nil) { self.nodeAttributes = nodeAttributes }
 }
 
 /// Evaluates rules at a fixed time, and tracks when a result will next change.
-struct RuleEvaluator {
-    let clock: CivilClock
+package struct RuleEvaluator {
+    /// References can make a rule contain itself, or another rule many times. Conditions beyond these limits are false.
+    private static let depthLimit = 64
+    private static let conditionLimit = 10_000
+
+    private let clock: CivilClock?
     let references: References
     /// The earliest time at which an evaluated rule will change its result, in seconds since the epoch.
-    private(set) var nextChange: Int64?
+    package private(set) var nextChange: Int64?
+    private var conditionsLeft = 0
+
+    /// - Parameter clock: The time. Without one, every condition on the date is false.
+    package init(clock: CivilClock?, references: References) {
+        self.clock = clock
+        self.references = references
+    }
 
     private mutating func noteChange(at epoch: Int64) {
         if let nextChange, nextChange <= epoch { return }
@@ -26,9 +39,14 @@ struct RuleEvaluator {
     }
 
     /// Returns whether the rule is satisfied. Malformed conditions are false.
-    mutating func passes(_ element: XMLElement, _ context: RuleContext) -> Bool {
+    package mutating func passes(_ element: XMLElement, _ context: RuleContext) -> Bool {
+        conditionsLeft = Self.conditionLimit
+        return passes(element, context, depth: 0)
+    }
+
+    private mutating func passes(_ element: XMLElement, _ context: RuleContext, depth: Int) -> Bool {
         let rule = references.resolve(element)
-        guard rule.id != nil else { return false }
+        guard rule.id != nil, depth < Self.depthLimit else { return false }
         let isAny: Bool
         switch rule["boolean-op"]?.lowercased() {
         case nil, "and": isAny = false
@@ -38,17 +56,19 @@ struct RuleEvaluator {
         let conditions = rule.children
         if conditions.isEmpty { return true }
         for condition in conditions {
-            let passed = passesCondition(condition, context)
+            guard conditionsLeft > 0 else { return false }
+            conditionsLeft -= 1
+            let passed = passesCondition(condition, context, depth: depth)
             if passed && isAny { return true }
             if !passed && !isAny { return false }
         }
         return !isAny
     }
 
-    private mutating func passesCondition(_ condition: XMLElement, _ context: RuleContext) -> Bool {
+    private mutating func passesCondition(_ condition: XMLElement, _ context: RuleContext, depth: Int) -> Bool {
         guard condition.id != nil || condition.name == "rule" else { return false }
         return switch condition.name {
-        case "rule": passes(condition, context)
+        case "rule": passes(condition, context, depth: depth + 1)
         case "expression": passesComparison(condition, context)
         case "date_expression": passesDate(condition)
         case "rsc_expression": passesAgent(condition, context)
@@ -108,6 +128,7 @@ struct RuleEvaluator {
     // MARK: - Dates
 
     private mutating func passesDate(_ expression: XMLElement) -> Bool {
+        guard let clock else { return false }
         let (judgement, nextChange) = DateExpression(expression, clock: clock).evaluate()
         if let nextChange { noteChange(at: nextChange) }
         return judgement == .within
@@ -115,14 +136,14 @@ struct RuleEvaluator {
 }
 
 /// Replaces `%1` to `%9` with the submatches of the resource pattern.
-func expandCaptures(_ text: String, _ captures: [String]) -> String {
+package func expandCaptures(_ text: String, _ captures: [String]) -> String {
     guard !captures.isEmpty, text.contains("%") else { return text }
     var result = ""
     var characters = Array(text)[...]
     while let first = characters.popFirst() {
         if first == "%", let digit = characters.first?.wholeNumberValue {
             characters = characters.dropFirst()
-            if digit < captures.count { result += captures[digit] }
+            if digit >= 0, digit < captures.count { result += captures[digit] }
         } else {
             result.append(first)
         }
@@ -186,7 +207,7 @@ enum ComparisonKind {
 }
 
 /// Compares dotted versions number by number; missing parts count as 0.
-func compareVersions(_ left: String, _ right: String) -> Int {
+package func compareVersions(_ left: String, _ right: String) -> Int {
     func parts(_ text: String) -> [Int64] {
         text.split(separator: ".", omittingEmptySubsequences: false).map { TextValue.leadingInteger(String($0)) ?? 0 }
     }

@@ -1,0 +1,92 @@
+/// What a fence agent does that its metadata does not tell. Setup, verification and the fencer all ask this table.
+///
+/// - Source: fence-agents 4.12.1 and 4.17.0, unless a property names a version. `findings/` has the demonstrations, and
+///   docs/reference/fence-agents.md the table for users.
+package struct KnownFenceAgent: Sendable {
+    /// Given `1,3`, it looks at and switches only outlet 1. It is therefore called once for each outlet.
+    package var switchesOneOutlet = false
+    /// It reports "off" for an outlet number that does not exist, so the number is looked up in its `list` first.
+    package var takesUnknownOutletForOff = false
+    /// The parameter that selects one of several hosts at an address. Without it, the agent picks the last one.
+    package var hostSelector: String?
+    /// Its `reboot` is not `off` followed by `on`, although its metadata suggests that.
+    package var hasOwnReboot = false
+    /// Its `status` may say "off" while the node is running, so it is no evidence of a failure.
+    package var hasUnreliableStatus = false
+    /// A parameter that makes it do something else than switch the power, such as cutting the network.
+    package var otherModeParameters: [String] = []
+    /// It only decides whether the next device of its level may run.
+    package var isPrecondition = false
+    /// It does nothing to the node, and only waits for a message from its crash kernel.
+    package var listensForCrash = false
+    /// What to do if fencing fails with this text in the agent's error message.
+    package var remedy: (symptom: String, advice: String)?
+
+    /// The parameters that setup asks for besides the required ones, if not an address, a user name and a password.
+    package var questions: [String]?
+    /// The parameters that setup adds, each unless the user gives it or the parameter in `unless`.
+    package var defaults: [(name: String, value: String, unless: String?)] = []
+    /// Whether a node's name is a plausible value for `plug`.
+    package var plug = Plug.mayBeNodeName
+    /// How long the device may take to stop a node, if that is longer than a slow BMC takes.
+    package var stopTime: Duration?
+    /// Whether it switches one power supply, of which a node may have several.
+    package var isPDU = false
+
+    package enum Plug: Sendable { case isNodeName, mayBeNodeName, isNeverNodeName }
+
+    package init(_ agent: String) {
+        let name = String(agent.trimmingPrefix("fence_"))
+        switchesOneOutlet = Self.singleOutletAgents.contains(name)
+        takesUnknownOutletForOff = Self.agentsThatInventOutlets.contains(name)
+        hasUnreliableStatus = Self.agentsWithUnreliableStatus.contains(name)
+        hasOwnReboot = Self.agentsWithOwnReboot.contains(name)
+        isPDU = Self.pduAgents.contains(name)
+        if isPDU { plug = .isNeverNodeName }
+        switch name {
+        case "ipmilan": defaults = [("lanplus", "1", nil)]
+        case "redfish": hostSelector = "systems_uri"
+        case "vmware_rest": defaults = [("ssl", "1", nil)]
+        case "pve": (defaults, plug) = ([("pve_node_auto", "1", "pve_node")], .isNeverNodeName)
+        case "aws": (questions, plug, stopTime) = (["region"], .isNeverNodeName, .seconds(60))
+        case "gce": (questions, stopTime, otherModeParameters) = (["zone", "project"], .seconds(30), ["baremetalsolution"])
+        case "azure_arm":
+            (questions, stopTime) = (["subscriptionId", "resourceGroup"], .seconds(60))
+            (defaults, otherModeParameters) = ([("msi", "1", "username")], ["network_fencing", "network-fencing"])
+        case "heuristics_ping": (isPrecondition, questions) = (true, [])
+        case "scsi": (questions, plug) = (["devices"], .isNodeName)
+        case "mpath": (questions, plug) = (["devices"], .isNeverNodeName)
+        case "kdump":
+            (listensForCrash, questions) = (true, [])
+            defaults = [("pcmk_monitor_action", "metadata", nil), ("pcmk_reboot_action", "off", nil)]
+        case "sbd":
+            (questions, plug) = (["devices"], .isNodeName)
+            // In 4.12.1, a slot with an unread test message is neither on nor off.
+            remedy = (
+                "Unable to obtain correct plug status",
+                "If \"sbd -d DEVICE list\" shows a test message for the node, run: sbd -d DEVICE message NODE clear"
+            )
+        default: break
+        }
+    }
+
+    /// Returns whether a parameter of a fence agent holds a credential, rather than the path to one.
+    package static func isCredential(_ parameter: String) -> Bool {
+        let name = String(parameter.lowercased().map { $0 == "-" ? "_" : $0 })
+        if ["script", "file", "path", "prot", "url"].contains(where: name.hasSuffix) { return false }
+        return ["passw", "secret", "token", "community", "apikey", "api_key", "access_key", "hexadecimal_kg"].contains {
+            name.contains($0)
+        }
+    }
+
+    private static let singleOutletAgents: Set = ["apc_snmp", "eaton_snmp", "ifmib", "ipdu", "tripplite_snmp"]
+    private static let agentsThatInventOutlets: Set = ["apc_snmp", "ibmblade", "intelmodular", "ipdu", "tripplite_snmp"]
+    private static let agentsWithOwnReboot: Set = ["aws_vpc_net", "crosslink", "evacuate", "heuristics_ping", "ovh", "sbd"]
+    private static let agentsWithUnreliableStatus: Set = [
+        "aws_vpc_net", "cisco_ucs", "compute", "crosslink", "evacuate", "sbd", "skalar", "virsh",
+    ]
+    private static let pduAgents: Set = [
+        "apc", "apc_snmp", "cyberpower_ssh", "eaton_snmp", "emerson", "eps", "ipdu", "lindypdu", "netio", "powerman",
+        "raritan", "tripplite_snmp", "wti",
+    ]
+}

@@ -1,0 +1,22 @@
+package import ClusterTypes
+
+/// The parts of the scheduler's output that the controller needs.
+package struct ComputedSchedule: Sendable, Equatable {
+    package var graph: TransitionGraph
+    /// When the scheduler must run again because a failure expires or a time-based rule changes; `nil` if neither will
+    /// happen.
+    package var recheckAt: WallTime?
+    /// Log lines that describe the planned changes to each resource.
+    package var summary: [String]
+    /// Warnings about the configuration.
+    package var warnings: [String]
+    /// The resources that have no node left because of their failures.
+    package var stranded: [StrandedResource] = []
+
+    package init(graph: TransitionGraph, recheckAt: WallTime? = nil, summary: [String] = [], warnings: [String] = []) {
+        self.graph = graph
+        self.recheckAt = recheckAt
+        self.summary = summary
+        self.warnings = warnings
+    }
+}

@@ -1,0 +1,47 @@
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import Fencing
+internal import Scheduler
+internal import ToolReports
+
+extension ClusterSettings {
+    /// Whether both nodes keep quorum in a partition, and so race to fence each other.
+    var hasFencingRace: Bool {
+        let names = nodes.map(\.name)
+        return names.count == 2 && witness == nil
+            && names.allSatisfy { own in votes(of: [own], among: names, against: [names.filter { $0 != own }]).isQuorate }
+    }
+}
+
+extension FencingRace.Shortfall {
+    /// Says what is wrong, as the end of a sentence about a network partition, and what to run.
+    func explanation(programName: String) -> String {
+        let lead = headStart > .zero ? "a head start of \(headStart.timeText) is too short" : "neither has a head start"
+        return "both nodes may power each other off, because \(lead). To fix that, run: \(programName) resource param "
+            + "\(device) set pcmk_delay_base \(setting)"
+    }
+}
+
+extension Session {
+    /// Returns the warnings of `crm status` about fence devices that are configured, but may not do what is needed.
+    func fenceDeviceWarnings(_ present: ClusterSnapshot) -> [String] {
+        guard present.status.summary.options.isFencingEnabled else { return [] }
+        let fencing = present.fencing()
+        var lines = fencing.knownProblems
+        if let shortfall = FencingRace(fencing)?.shortfall, (try? LocalCorosyncConfiguration(self))?.settings.hasFencingRace == true {
+            lines.append("If the network between the nodes fails, " + shortfall.explanation(programName: programName))
+        }
+        let offline = present.status.nodes.filter { $0.kind == .member && !$0.isOnline }.map(\.name)
+        let history = offline.isEmpty ? [] : (try? connection().fencing()) ?? []
+        for node in offline {
+            guard let last = history.last(where: { $0.target == node }), last.completesReboot,
+                case .failed(let reason) = last.state
+            else { continue }
+            lines.append(
+                "\(node) was fenced, but could not be powered on again (\(reason)). To try again, run: "
+                    + "stonith_admin --unfence \(node)")
+        }
+        return lines
+    }
+}
