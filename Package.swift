@@ -526,7 +526,7 @@ let package = Package(
                         "TransitionGraph", "XMLTree", argumentParser,
                     ]),
                 tests(
-                    "SchedulerComparison", ["CIBGenerator", "ClusterTypes", "Scheduler", "TransitionGraph", "XMLTree"]),
+                    "SchedulerComparison", ["CIBGenerator", "CIBReading", "ClusterTypes", "Scheduler", "TransitionGraph", "XMLTree"]),
                 .executableTarget(name: "lockstep-simulator", dependencies: ["Simulation"], swiftSettings: strict),
                 .executableTarget(
                     name: "lockstep-cib-generator", dependencies: ["SchedulerComparison"], swiftSettings: strict),

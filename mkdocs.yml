@@ -85,6 +85,7 @@ nav:
       - Settings and interfaces:
           - reference/cluster-options.md
           - reference/systemd-resources.md
+          - reference/fence-agents.md
           - reference/corosync-conf.md
           - reference/metrics.md
           - reference/http-api.md

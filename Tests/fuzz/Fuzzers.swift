@@ -1,3 +1,5 @@
+internal import CIBReading
+internal import ClusterTypes
 internal import Glibc
 internal import HTTPMessages
 internal import JSONText
@@ -7,6 +9,7 @@ internal import XMLTree
 /// By the name in the environment variable `FUZZER`. Besides the properties that each checks, none may trap or hang.
 private let fuzzers: [String: @Sendable ([UInt8]) -> Void] = [
     "http": fuzzHTTP, "json": fuzzJSON, "xml": fuzzXML, "ipc": fuzzIPC, "cib": fuzzCIB, "pattern": fuzzPattern,
+    "reader": fuzzReader,
 ]
 private let chosen = getenv("FUZZER").flatMap { fuzzers[String(cString: $0)] }
 
@@ -76,8 +79,24 @@ private let searched = (try? XMLElement(parsing: "<a x='1'>t<b id='1' y='z z'/><
 private func fuzzPattern(_ input: [UInt8]) {
     let text = String(decoding: input, as: UTF8.self)
     _ = try? BoundedPattern(text).matches("fail-count-web#start_0")
+    if let pattern = try? BoundedPattern(text, isForCaptures: true) {
+        require(pattern.matches("web-1") == (pattern.captures(in: "web-1") != nil), "a match has no captures")
+    }
     var budget = WorkBudget(steps: 100_000)
     guard let searched, let paths = try? searched.select(xpath: text, budget: &budget) else { return }
     for path in paths { _ = searched.root.element(at: path) }
     require(zip(paths, paths.dropFirst()).allSatisfy { $0.lexicographicallyPrecedes($1) }, "not in document order")
+}
+
+/// Any XML as a CIB, valid or not. No parameter of a resource has two values.
+private func fuzzReader(_ input: [UInt8]) {
+    guard let cib = try? XMLElement(parsingUntrusted: input), let configuration = cib.child("configuration") else { return }
+    let reader = ConfigurationReader(configuration, in: cib, clock: CivilClock(now: WallTime(seconds: 1_800_000_000)))
+    _ = reader.isInMaintenance(node: "n1")
+    for primitive in reader.primitives() {
+        let names = reader.parameters(of: primitive, on: "n1").map(\.name)
+        require(Set(names).count == names.count, "a parameter is repeated: \(names)")
+        _ = reader.bannedNodes(of: primitive)
+    }
+    for resource in RecordedResource.active(in: cib.child("status")?.children.first) { _ = resource.hasFailed }
 }

@@ -24,7 +24,14 @@ struct Site {
     /// Whether messages wait until the test releases them.
     var isHolding = false { didSet { deliver() } }
 
-    init(_ members: [String] = ["a", "b"], _ configuration: FencingConfiguration, metadata: String? = Self.metadata) {
+    /// Whether the members speak protocol version 4.
+    var isCurrent: Bool
+
+    init(
+        _ members: [String] = ["a", "b"], _ configuration: FencingConfiguration, metadata: String? = Self.metadata,
+        isCurrent: Bool = false
+    ) {
+        self.isCurrent = isCurrent
         for (index, name) in members.enumerated() {
             fencers[name] = Fencer(
                 settings: FencerSettings(nodeName: name), generator: SeededGenerator(seed: UInt64(index)))
@@ -64,7 +71,7 @@ struct Site {
         members = new
         bus.removeAll { !new.contains($0.sender) }
         let event = Fencer.Event.membersChanged(
-            new.map { FencingMember($0, incarnation: incarnations[$0] ?? 0) }, controller: new.first ?? "",
+            new.map { FencingMember($0, incarnation: incarnations[$0] ?? 0, details: isCurrent ? .init(host: nil, hasWatchdog: false) : nil) }, controller: new.first ?? "",
             isQuorate: isQuorate)
         for name in new {
             send(name, .operationsSynced(knowledge))
@@ -128,6 +135,7 @@ struct Site {
             steps.append((step.device, executor))
             bus.append((node, .stepRequested(step, executor: executor)))
         case .reportStep(let id, let result): bus.append((node, .stepFinished(id, result)))
+        case .reportEvidence(let report): bus.append((node, .evidenceReported(report)))
         case .announce(let outcome): bus.append((node, .outcomeAnnounced(outcome)))
         case .concluded(let outcome): learned[node, default: []].append(outcome)
         case .deviceOperationFinished(let asker, let outcome): operations[asker] = outcome

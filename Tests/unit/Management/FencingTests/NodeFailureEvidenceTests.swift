@@ -134,11 +134,11 @@ import XMLTree
         watcher.suspect()
         let request = FencingRequest(id: .init("a"), target: "n2", action: .off, origin: "n1", client: "test")
         watcher.send(.fencingRequested(request))
-        #expect(watcher.effects.contains { if case .terminate = $0 { true } else { false } })
         let step = try #require(
             watcher.effects.compactMap { if case .requestStep(let step, _) = $0 { step } else { nil } }.first)
         watcher.send(.stepRequested(step, executor: "n1"))
         #expect(watcher.calls == ["pdu status", "pdu status", "pdu off"], "before the query has exited")
+        #expect(!watcher.effects.contains { if case .terminate = $0 { true } else { false } })
     }
 
     @Test func fenceKdumpMessageIsEvidenceOfKernelPanic() {

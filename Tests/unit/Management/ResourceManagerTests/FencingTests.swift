@@ -223,7 +223,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         cluster.run(.seconds(3))
         #expect(cluster.operations.count { $0.hasSuffix("fences n1") } == 1)
         let document = cluster[2].document
-        let fencing = FencingConfiguration(configuration: document.configuration)
+        let fencing = FencingConfiguration(ConfigurationReader(document.configuration))
         guard case .verified = fencing.testStatus(of: "n1") else { return #expect(!isFencingTest) }
         #expect(isFencingTest)
     }

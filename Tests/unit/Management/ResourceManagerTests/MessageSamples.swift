@@ -25,12 +25,15 @@ enum MessageSamples {
         hello.details = .init(host: HostIdentity(machine: 3, boot: 4), hasWatchdog: true)
         hello.fencing.holdings = [holding, Holding("n3")]
         return [
-            .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"])),
+            .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"], unrecorded: ["old"])),
             .defects(NodeDefects(invariantViolations: 1, daemonCrashTime: 2)),
             .unitProblems([UnitProblem(resource: "web", unit: "nginx.service", kind: "missing")]),
             .retriesPlanned([PlannedRetry(resource: "web", wait: .seconds(5))]),
             .reloadService(ServiceReload(resource: "web", node: NodeID(2), key: "7.1")),
             .serviceReloaded(key: "7.1", failure: "no"),
+            .fencingStepFinished(.init(request: .init("r"), number: 1), .poweredOff),
+            .fencingEvidence(.init(request: .init("r"), evidence: .poweredOff(devices: ["a", "b"]))),
+            .fencingEvidence(.init(request: .init("r"), evidence: .kernelPanic(device: "dump"))),
         ]
     }
 

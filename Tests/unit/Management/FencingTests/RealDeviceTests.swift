@@ -1,0 +1,231 @@
+import Agents
+import ClusterTypes
+import Fencing
+import Testing
+import XMLTree
+
+extension Site {
+    /// Describes an agent that is built on the Python library of fence-agents.
+    static let libraryMetadata = metadata.replacing("</parameters>", with: "<parameter name='power_wait'/></parameters>")
+
+    /// A site whose last member, `b`, has been lost. Before that, `a` has watched it and verified its devices.
+    static func losingB(
+        _ devices: [FencingDevice], levels: [[String]] = [], members: [String] = ["a"], isCurrent: Bool = true
+    ) throws -> Site {
+        let configuration = FencingConfiguration(
+            devices: devices, levels: levels.enumerated().map { .init(index: $0 + 1, target: .node(NodeName("b")), devices: $1) },
+            nodes: (members + ["b"]).enumerated().map { .init(name: $1, number: UInt32($0 + 1)) })
+        var site = Site(members + ["b"], configuration, metadata: libraryMetadata, isCurrent: isCurrent)
+        site.send("a", .successorChanged("b"))
+        try site.fireNext()
+        while let run = site.runs.first { site.end(run.id, on: run.node, .exited(0)) }
+        site.timers = []
+        site.send("a", .successorChanged(nil))
+        site.change(to: members)
+        return site
+    }
+
+    /// The running agents as `NODE ACTION PLUG`.
+    var calls: [String] {
+        runs.map { run in
+            let values = ["action=", "plug="].compactMap { name in run.input.first { $0.hasPrefix(name) }?.dropFirst(name.count) }
+            return ([run.node[...]] + values).joined(separator: " ")
+        }
+    }
+
+    mutating func end(_ call: String, _ status: Int32 = 0, _ output: String = "") throws {
+        let run = runs[try #require(calls.firstIndex(of: call), "\(calls)")]
+        end(run.id, on: run.node, .exited(status), output)
+    }
+}
+
+private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], agent: String = "fence_x") -> FencingDevice {
+    var made = device(id, ["pcmk_host_map": "b:\(id)"].merging(parameters) { $1 })
+    made.agent = agent
+    return made
+}
+
+@Suite struct PowerOnTests {
+    @Test func recoveryBeginsBeforeTheNodeIsPoweredOn() throws {
+        var site = try Site.losingB([bmc()])
+        site.fence("b")
+        try site.end("a off bmc")
+        #expect(site.outcomes.map(\.result) == [.succeeded] && site.fencers["a"]?.isFencing("b") == false)
+        try site.end("a on bmc")
+        #expect(site.outcomes.count == 1 && site.fencers["a"]?.history.count == 1 && site.runs.isEmpty)
+    }
+
+    @Test func failureToPowerOnIsKeptInTheHistory() throws {
+        var site = try Site.losingB([bmc("bmc", ["pcmk_on_retries": "1"])])
+        site.fence("b")
+        try site.end("a off bmc")
+        try site.end("a on bmc", 1)
+        #expect(site.fencers["a"]?.history.map(\.action) == [.reboot, .on])
+        #expect(site.fencers["a"]?.backoff.failures.isEmpty == true)
+    }
+
+    @Test func anotherMemberPowersTheNodeOnIfTheCoordinatorFails() throws {
+        var site = try Site.losingB([bmc()], members: ["a", "c"])
+        site.fence("b")
+        try site.end("a off bmc")
+        site.change(to: ["c"])
+        #expect(site.calls == ["c on bmc"])
+    }
+
+    @Test(arguments: [["method": "cycle"], ["pcmk_reboot_action": "reboot"], ["pcmk_off_action": "diag"]])
+    func rebootIsNotSplitIfItMeansSomethingElse(parameters: [String: String]) throws {
+        var site = try Site.losingB([bmc("bmc", parameters)])
+        site.fence("b")
+        try site.end("a reboot bmc")
+        #expect(site.runs.isEmpty)
+    }
+
+    @Test func rebootIsNotSplitWhileAMemberRunsAnOlderRelease() throws {
+        var site = try Site.losingB([bmc()], isCurrent: false)
+        site.fence("b")
+        #expect(site.calls == ["a reboot bmc"])
+    }
+
+    @Test func nodeIsPoweredOnAtOnceIfAnOlderReleaseJoinsMeanwhile() throws {
+        var site = try Site.losingB([bmc()], members: ["a", "c"])
+        site.fence("b")
+        site.isCurrent = false
+        site.change(to: ["a", "c"])
+        try site.end("a off bmc")
+        #expect(site.outcomes.isEmpty)
+        try site.end("a on bmc", 1)
+        #expect(site.outcomes.map(\.result) == [.succeeded] && site.runs.isEmpty)
+    }
+
+    @Test func orderToPowerOffEndsAnEarlierReboot() throws {
+        var site = try Site.losingB([bmc()])
+        site.fence("b")
+        try site.end("a off bmc")
+        site.fence("b", .off, id: "order", purpose: .order)
+        #expect(site.terminated == site.runs.map(\.id))
+        try site.endRun(.terminated)
+        try site.end("a off bmc")
+        #expect(site.runs.isEmpty && site.fencers["a"]?.operations.isEmpty == true)
+    }
+}
+
+@Suite struct EvidenceDuringFencingTests {
+    @Test func delayEndsWhenTheDeviceReportsOff() throws {
+        var site = try Site.losingB([bmc("bmc", ["pcmk_delay_base": "15s", "delay": "5"])])
+        site.fence("b")
+        try site.end("a status bmc", 2)
+        #expect(site.calls == ["a off bmc"] && !site.runs[0].input.contains("delay=5"))
+    }
+
+    @Test func delayContinuesWhileTheDeviceReportsOn() throws {
+        var site = try Site.losingB([bmc("bmc", ["pcmk_delay_base": "15s"])])
+        site.fence("b")
+        while site.calls != ["a off bmc"] {
+            if site.calls.contains("a status bmc") { try site.end("a status bmc") } else { try site.fireNext() }
+        }
+        #expect(site.now - .origin > .seconds(15))
+    }
+
+    @Test func silentLevelIsSkippedOnlyWhenAllDevicesOfTheNextReportOff() throws {
+        var site = try Site.losingB([bmc(), bmc("p"), bmc("q")], levels: [["bmc"], ["p", "q"]])
+        site.fence("b")
+        try site.end("a status p", 2)
+        #expect(!site.calls.contains("a off p"))
+        try site.end("a status q", 2)
+        try site.end("a off p")
+        try site.end("a off q")
+        #expect(site.outcomes.map(\.result) == [.succeeded])
+        #expect(site.calls.suffix(2) == ["a on p", "a on q"])
+    }
+
+    @Test func delayOfALaterLevelStillApplies() throws {
+        var site = try Site.losingB(
+            [bmc("x", ["pcmk_reboot_retries": "1"]), bmc("y", ["pcmk_delay_base": "15s"])], levels: [["x"], ["y"]], isCurrent: false)
+        site.fence("b")
+        try site.end("a reboot x", 1)
+        #expect(site.runs.isEmpty)
+    }
+
+    @Test func nodeWithoutACarrierWaitsLongerThanItsPeer() throws {
+        let own = device("own", ["pcmk_host_list": "a", "pcmk_delay_base": "15s"])
+        var site = try Site.losingB([own, bmc()])
+        site.send("a", .carrierRead(false))
+        site.fence("b")
+        #expect(site.timers.contains { $0.due - site.now == .seconds(30) } && !site.calls.contains("a off bmc"))
+    }
+}
+
+@Suite struct KnownFenceAgentTests {
+    private let pdu = bmc("pdu", ["pcmk_host_map": "b:1,3"], agent: "fence_apc_snmp")
+
+    @Test func allOutletsAreSwitchedOffBeforeAnyIsSwitchedOn() throws {
+        var site = try Site.losingB([pdu], isCurrent: false)
+        site.fence("b")
+        try site.end("a list", 0, "1,one\n3,three\n")
+        for call in ["a off 1", "a off 3", "a on 1", "a on 3"] { try site.end(call) }
+        #expect(site.outcomes.map(\.result) == [.succeeded])
+    }
+
+    @Test func outletThatDoesNotExistIsNotTakenForOff() throws {
+        var site = try Site.losingB([pdu], isCurrent: false)
+        site.fence("b")
+        try site.end("a list", 0, "1,one\n3,No Such Object available on this agent\n")
+        #expect(site.outcomes.map(\.result) == [.failed(reason: "pdu has no outlet 3")])
+    }
+
+    @Test func redfishDeviceThatCannotTellItsHostsApartIsNotUsed() {
+        let chassis = bmc("chassis", ["ip": "10.0.0.1", "pcmk_host_list": "a"], agent: "fence_redfish")
+        #expect(devices(chassis).knownProblems.count == 1)
+        var site = Site(["a"], devices(chassis))
+        site.fence("b")
+        #expect(site.runs.isEmpty && site.outcomes.first?.result != .succeeded)
+    }
+
+    @Test func credentialsAreToldFromPathsToThem() {
+        #expect(["passwd", "community", "secret-key", "hexadecimal_kg"].allSatisfy(KnownFenceAgent.isCredential))
+        #expect(!["password_script", "token_file", "key", "snmp_priv_prot"].contains(where: KnownFenceAgent.isCredential))
+    }
+
+    @Test(arguments: [false, true]) func startReportsAResultIfItsDeviceChangesWhileItsMetadataIsRead(isDeleted: Bool) {
+        var site = Site(["a"], devices(bmc()), metadata: nil)
+        let start = DeviceOperation(device: "bmc", operation: "start", isProbe: false, timeout: .seconds(20))
+        site.send("a", .deviceOperationRequested(AgentRunID(7), start))
+        site.send("a", .configurationChanged(isDeleted ? devices() : devices(bmc(agent: "fence_y"))))
+        while let run = site.runs.last { site.end(run.id, on: "a", .exited(0), Site.metadata) }
+        #expect(site.operations[AgentRunID(7)]?.ending == .exited(isDeleted ? 5 : 0))
+    }
+}
+
+@Suite struct FencingRaceTests {
+    private func race(_ first: [String: String], priority: Duration = .zero, measured: String? = nil) -> FencingRace? {
+        var configuration = FencingConfiguration(
+            devices: [device("fa", first.merging(["pcmk_host_list": "a"]) { $1 }), device("fb", ["pcmk_host_list": "b"])],
+            nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
+        configuration.priorityDelay = priority
+        configuration.devices[0].automaticDelay = "15s"
+        let record = FencingTestRecord(time: 1, devices: configuration.devicesDigest(of: "b")).text
+        if let measured {
+            configuration.nodes[1].attributes = [
+                .init(FencingTestRecord.attribute, record), .init(FencingRace.durationAttribute, measured),
+            ]
+        }
+        return FencingRace(configuration)
+    }
+
+    @Test func headStartMustOutlastASlowBMCUnlessFencingWasTimed() {
+        #expect(race(["pcmk_delay_base": "2s"])?.shortfall?.setting == "15s")
+        #expect(race(["pcmk_delay_max": "10s"])?.shortfall != nil)
+        #expect(race(["pcmk_delay_base": "15s"], priority: .seconds(10))?.shortfall != nil)
+        #expect(race(["pcmk_delay_base": "15s"], measured: "14000ms")?.shortfall?.setting == "30s")
+        for sufficient in [race(["delay": "15"]), race([:], priority: .seconds(15)), race(["delay": "5"], measured: "2400ms")] {
+            #expect(sufficient != nil && sufficient?.shortfall == nil)
+        }
+    }
+
+    @Test func testAdjustsOnlyTheDelayThatLockstepWrote() {
+        let took = Duration.milliseconds(2400)
+        #expect(race(["pcmk_delay_base": "15s"])?.adjustment(afterTesting: "b", took: took)?.delay == "7s")
+        #expect(race(["pcmk_delay_base": "15s"])?.adjustment(afterTesting: "a", took: took) == nil)
+        #expect(race(["pcmk_delay_base": "20s"])?.adjustment(afterTesting: "b", took: took) == nil)
+    }
+}
