@@ -11,7 +11,7 @@ from harness.layer import Layer
 @pytest.fixture
 def start_lab(request):
     """A function that takes a number of hosts and returns a `Lab`. Their journals are saved with the logs of the test."""
-    for program in ("/lib/systemd/systemd", "dbus-daemon", "fence_ipmilan", "ipmi_sim", "ipmitool", "nft", "socat"):
+    for program in ("/lib/systemd/systemd", "dbus-daemon", "fence_ipmilan", "ipmi_sim", "ipmitool", "nft", "openssl", "snmpd", "snmpget", "socat"):
         if not shutil.which(program):
             pytest.skip(f"{program} is not installed; run: tools/packages test")
 
