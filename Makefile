@@ -196,6 +196,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/outages/run
+	@Benchmarks/devices/run
 	@Benchmarks/week/run --events 40
 	@Benchmarks/witness/run
 	@Benchmarks/resources/run
