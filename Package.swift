@@ -195,10 +195,18 @@ let package = Package(
                 tests("Agents", ["ClusterTypes", "XMLTree"]),
                 library("CIBReading", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
                 tests("CIBReading", ["ClusterTypes", "XMLTree"]),
-                library("CIB", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "Replication", "XMLTree"]),
+                library(
+                    "CIB",
+                    [
+                        "Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "Replication",
+                        "XMLTree",
+                    ]),
                 tests("CIB", ["ClusterTypes", "Replication", "XMLTree"]),
-                library("Scheduler", ["Agents", "CIBReading", "ClusterTypes", "RegularExpressions", "TransitionGraph", "XMLTree"]),
-                tests("Scheduler", ["CIBReading", "ClusterTypes", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
+                library(
+                    "Scheduler",
+                    ["Agents", "CIBReading", "ClusterTypes", "RegularExpressions", "TransitionGraph", "XMLTree"]),
+                tests(
+                    "Scheduler", ["CIBReading", "ClusterTypes", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
                 library(
                     "Explanation", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
                 tests("Explanation", ["ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
@@ -213,20 +221,23 @@ let package = Package(
                         "TLSSessions",
                         "XMLTree",
                     ]),
-                library("Fencing", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "XMLTree"]),
+                library(
+                    "Fencing", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "XMLTree"]),
                 tests("Fencing", ["Agents", "CIBReading", "ClusterTypes", "XMLTree"]),
                 library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "URLText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
                 library(
                     "ResourceManager",
                     [
-                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing", "Invariants",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
+                        "Invariants",
                         "RemoteExecution", "Replication", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "ResourceManager",
                     [
-                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing", "PacemakerServices",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
+                        "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["SchemaCoverage/CIBs", "Samples"]),
@@ -259,7 +270,8 @@ let package = Package(
                 library(
                     "PacemakerServices",
                     [
-                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing", "RegularExpressions",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
+                        "RegularExpressions",
                         "ResourceManager", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
@@ -403,11 +415,13 @@ let package = Package(
                 .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
                 library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
                 library(
-                    "ConfigurationLanguage", ["CIB", "CIBReading", "ClusterTypes", "CommandLineSupport", "ToolReports", "XMLTree"]),
+                    "ConfigurationLanguage",
+                    ["CIB", "CIBReading", "ClusterTypes", "CommandLineSupport", "ToolReports", "XMLTree"]),
                 library(
                     "ClusterSession",
                     [
-                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration", "ClusterStore",
+                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration",
+                        "ClusterStore",
                         "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC",
                         "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
                         "SystemdUnits", "ToolReports", "XMLTree",
@@ -433,7 +447,8 @@ let package = Package(
                 library(
                     "PacemakerTools",
                     [
-                        "Accounts", "Agents", "APIMessages", "BZip2", "CIB", "CIBReading", "ClusterClient", "ClusterCommands",
+                        "Accounts", "Agents", "APIMessages", "BZip2", "CIB", "CIBReading", "ClusterClient",
+                        "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Fencing", "RegularExpressions", "Scheduler", "SystemAccess",
                         "ToolReports", "XMLTree",
@@ -450,7 +465,8 @@ let package = Package(
                 library(
                     "WebConsole",
                     [
-                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLinux", "ClusterClient", "ClusterCommands",
+                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLinux", "ClusterClient",
+                        "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "JSONText", "LocalIPC", "NetworkAddresses",
                         "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",
@@ -526,7 +542,8 @@ let package = Package(
                         "TransitionGraph", "XMLTree", argumentParser,
                     ]),
                 tests(
-                    "SchedulerComparison", ["CIBGenerator", "CIBReading", "ClusterTypes", "Scheduler", "TransitionGraph", "XMLTree"]),
+                    "SchedulerComparison",
+                    ["CIBGenerator", "CIBReading", "ClusterTypes", "Scheduler", "TransitionGraph", "XMLTree"]),
                 .executableTarget(name: "lockstep-simulator", dependencies: ["Simulation"], swiftSettings: strict),
                 .executableTarget(
                     name: "lockstep-cib-generator", dependencies: ["SchedulerComparison"], swiftSettings: strict),

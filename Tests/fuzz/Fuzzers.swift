@@ -90,7 +90,9 @@ private func fuzzPattern(_ input: [UInt8]) {
 
 /// Any XML as a CIB, valid or not. No parameter of a resource has two values.
 private func fuzzReader(_ input: [UInt8]) {
-    guard let cib = try? XMLElement(parsingUntrusted: input), let configuration = cib.child("configuration") else { return }
+    guard let cib = try? XMLElement(parsingUntrusted: input), let configuration = cib.child("configuration") else {
+        return
+    }
     let reader = ConfigurationReader(configuration, in: cib, clock: CivilClock(now: WallTime(seconds: 1_800_000_000)))
     _ = reader.isInMaintenance(node: "n1")
     for primitive in reader.primitives() {

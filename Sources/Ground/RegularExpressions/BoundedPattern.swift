@@ -106,7 +106,8 @@ package struct BoundedPattern: Sendable {
                 switch states[index - 1] {
                 case .byte(let set):
                     if position < bytes.count, set.contains(bytes[position]) { threads.append((index, saved)) }
-                case .anchor(let anchor): if Self.holds(anchor, at: position, in: bytes) { pending.append((index, saved)) }
+                case .anchor(let anchor):
+                    if Self.holds(anchor, at: position, in: bytes) { pending.append((index, saved)) }
                 case .fork(let one, let other): pending += [(index - 1 + other, saved), (index - 1 + one, saved)]
                 case .save(let slot):
                     saved[slot] = position

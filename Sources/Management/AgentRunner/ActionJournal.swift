@@ -104,7 +104,7 @@ package struct ActionJournal: Sendable {
         // The resource's next action would overwrite the file.
         for name in Directory.names(in: directory) where name.hasSuffix(".action") {
             let resource = String(name.dropLast(".action".count))
-            rename(directory + "/" + name, path(resource, ".\(Self.newMark()).interrupted"))
+            try? File.rename(directory + "/" + name, to: path(resource, ".\(Self.newMark()).interrupted"))
         }
         let entries = Directory.names(in: directory).compactMap(read)
         var survivors = entries.map { _ in [pid_t]() }
@@ -112,12 +112,14 @@ package struct ActionJournal: Sendable {
             if round > 0 { usleep(20_000) }
             // A process can fork between the listing and the signal, so this is repeated until nothing is found.
             let running = ProcessStatus.all().filter { !$0.hasExited && !$0.isKernelThread && $0.id != getpid() }
-            let marks = Dictionary(grouping: running.map(\.id), by: Self.mark)
+            let marks = Dictionary(grouping: running.map(\.id)) { ProcessEnvironment(of: $0)[Self.variable] }
             survivors = entries.map { Self.processes(of: $0, marked: marks[$0.mark] ?? [], among: running) }
             if survivors.allSatisfy(\.isEmpty) { break }
             for process in survivors.joined() where process != getpid() { kill(process, SIGKILL) }
         }
-        return zip(entries, survivors).map { InterruptedAction($0.action, hasSurvivors: !$1.isEmpty, deadline: $0.deadline) }
+        return zip(entries, survivors).map {
+            InterruptedAction($0.action, hasSurvivors: !$1.isEmpty, deadline: $0.deadline)
+        }
     }
 
     /// Returns the resource that a file name such as `web.1f3a.interrupted` refers to.
@@ -144,14 +146,6 @@ package struct ActionJournal: Sendable {
             entry.agent = (process, time)
         }
         return entry
-    }
-
-    private static func mark(of process: pid_t) -> String? {
-        let prefix = Array("\(variable)=".utf8)
-        let variables = ((try? File.read("/proc/\(process)/environ", limit: 4 << 20)) ?? []).split(separator: 0)
-        return variables.first { $0.starts(with: prefix) }.map {
-            String(decoding: $0.dropFirst(prefix.count), as: UTF8.self)
-        }
     }
 
     /// Returns the marked processes, those in the agent's session, and all their descendants. Either way of finding

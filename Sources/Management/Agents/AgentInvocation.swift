@@ -1,4 +1,5 @@
 package import ClusterTypes
+
 /// Everything needed to run an agent once: its executable, arguments, environment, input and timeout.
 package struct AgentInvocation: Sendable, Equatable {
     package struct Variable: Sendable, Equatable {

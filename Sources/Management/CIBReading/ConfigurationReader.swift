@@ -21,7 +21,8 @@ package struct ConfiguredPrimitive: Sendable {
     /// Whether its own settings let the cluster start and stop it. Nodes and the cluster can be in maintenance mode too.
     package var isManaged: Bool {
         let setting = meta["is-managed"] ?? "default"
-        return (setting.lowercased() == "default" || TextValue.isTrue(setting)) && !TextValue.isTrue(meta["maintenance"])
+        return (setting.lowercased() == "default" || TextValue.isTrue(setting))
+            && !TextValue.isTrue(meta["maintenance"])
     }
 }
 
@@ -158,7 +159,9 @@ package struct ConfigurationReader: Sendable {
     func parameters(of lineage: [XMLElement], _ nodeAttributes: [String: String]?) -> [XMLElement.Attribute] {
         var (evaluator, values, count) = (evaluator, [String: (place: Int, value: String)](), 0)
         for element in lineage {
-            evaluator.collect(element, "instance_attributes", RuleContext(nodeAttributes: nodeAttributes), into: &values) {
+            evaluator.collect(
+                element, "instance_attributes", RuleContext(nodeAttributes: nodeAttributes), into: &values
+            ) {
                 count += 1
                 return (count, $1)
             }

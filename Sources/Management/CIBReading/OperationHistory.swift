@@ -30,7 +30,8 @@ package struct RecordedResource: Sendable {
             guard record["call-id"] == history.last?["call-id"], record["op-status"] != "-1",
                 record["last-rc-change"] == history.last?["last-rc-change"]
             else { return false }
-            return record["op-status"] != "0" || ![.ok, .runningPromoted].contains(recordedResult(record).withoutDegradation)
+            return record["op-status"] != "0"
+                || ![.ok, .runningPromoted].contains(recordedResult(record).withoutDegradation)
         }
     }
 }

@@ -60,7 +60,9 @@ package enum TextValue {
     }
 
     /// Parses a timeout or delay into milliseconds. Returns `nil` if it is malformed.
-    package static func milliseconds(_ text: String?) -> Int64? { text.flatMap { Duration(timeText: $0) }?.milliseconds }
+    package static func milliseconds(_ text: String?) -> Int64? {
+        text.flatMap { Duration(timeText: $0) }?.milliseconds
+    }
 
     /// Parses an interval into milliseconds. Malformed and negative intervals are 0, as in Pacemaker.
     package static func interval(_ text: String?) -> UInt32 {

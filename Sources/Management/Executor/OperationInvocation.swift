@@ -63,7 +63,7 @@ struct OperationInvocation {
         var invocation = invocation
         invocation.containment = ProcessContainment(
             resource: request.resource, agentType: request.agent.type,
-            operation: request.isServiceReload ? "reload" : request.operation)
+            operation: request.agentOperation)
         return invocation
     }
 
@@ -74,7 +74,7 @@ struct OperationInvocation {
         // The scheduler uses one name for a reload, but agents implement either `reload` or `reload-agent`.
         let operation =
             request.isReload && !settings.servesIPCClients
-            ? metadata?.reloadOperation ?? "reload-agent" : request.isServiceReload ? "reload" : request.operation
+            ? metadata?.reloadOperation ?? "reload-agent" : request.agentOperation
         var invocation = AgentInvocation(
             executables: settings.directories.ocfDirectories.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)

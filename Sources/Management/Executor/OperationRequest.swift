@@ -55,6 +55,9 @@ package struct OperationRequest: Sendable, Equatable {
     /// operation history, and its failure causes no recovery.
     package var isServiceReload: Bool { operation == Self.serviceReload }
 
+    /// The operation as its agent knows it.
+    var agentOperation: String { isServiceReload ? "reload" : operation }
+
     private static let serviceReload = "reload-service"
 
     /// Returns the request for a service reload. The executor adds the parameters that the resource is running with.

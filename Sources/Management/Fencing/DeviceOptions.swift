@@ -109,7 +109,9 @@ struct DeviceOptions {
             return chosen
         }
         // Pacemaker 2 lets this legacy parameter stand in for `pcmk_reboot_action` and `pcmk_off_action`.
-        if ["reboot", "off"].contains(action), let legacy = device["action"], !["", "reboot"].contains(legacy) { return legacy }
+        if ["reboot", "off"].contains(action), let legacy = device["action"], !["", "reboot"].contains(legacy) {
+            return legacy
+        }
         return action == "reboot" && metadata != nil && !supports("reboot") ? "off" : action
     }
 
@@ -121,13 +123,15 @@ struct DeviceOptions {
             !isForTargetOnly("on"), !isInOtherMode, device["pcmk_reboot_action"] == nil
         else { return false }
         let method = device["method"] ?? metadata.parameter("method")?.defaultValue
-        return method?.lowercased() != "cycle" && ["reboot", "off", "on"].allSatisfy { supports($0) && command($0) == $0 }
+        return method?.lowercased() != "cycle"
+            && ["reboot", "off", "on"].allSatisfy { supports($0) && command($0) == $0 }
     }
 
     /// Whether the device's `status` tells whether the node has power. For a device that cuts a node off from storage,
     /// "off" does not mean that the node is down.
     var reportsPower: Bool {
-        supports("status") && !leavesNodeRunning && !isForTargetOnly("on") && !known.hasUnreliableStatus && !isInOtherMode
+        supports("status") && !leavesNodeRunning && !isForTargetOnly("on") && !known.hasUnreliableStatus
+            && !isInOtherMode
             && device["missing_as_off"] == nil
     }
 

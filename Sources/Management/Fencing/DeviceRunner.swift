@@ -181,11 +181,12 @@ struct DeviceRunner: Sendable {
         }
         guard options.metadata != nil || context.metadataIsSettled(options.device.agent) else { return [] }
         guard let target = tasks[index].target else { return enqueue(index, context, &runIDs) }
-        // An agent such as fence_kdump has nothing to switch on again.
+        // An agent such as fence_kdump has no power to restore.
         if options.command(tasks[index].action) == "on", options.metadata != nil, !options.supports("on") {
             return finish(index, .succeeded, AgentOutcome(.exited(0)))
         }
-        return follow(hostCheck.verdict(on: tasks[index], for: target, options, context), index, options, context, &runIDs)
+        return follow(
+            hostCheck.verdict(on: tasks[index], for: target, options, context), index, options, context, &runIDs)
     }
 
     private mutating func follow(
@@ -213,14 +214,19 @@ struct DeviceRunner: Sendable {
     private mutating func delay(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        guard case .fence(let target, _, let action, let steps, let requested?) = tasks[index].kind, action != .on else {
+        guard case .fence(let target, _, let action, let steps, let requested?) = tasks[index].kind, action != .on
+        else {
             return enqueue(index, context, &runIDs)
         }
         var total = requested + generator.duration(in: options.baseDelay(target)...options.longestDelay(target))
         var effects: [Effect] = []
         if steps.first?.number == 1, case let concession = context.concession(to: target), concession > .zero {
             total += concession
-            effects = [.log(.warning, "no cluster link of this node has a carrier, so it waits \(total) before fencing \(target)")]
+            effects = [
+                .log(
+                    .warning,
+                    "no cluster link of this node has a carrier, so it waits \(total) before fencing \(target)")
+            ]
         }
         if total <= .zero { return enqueue(index, context, &runIDs) }
         tasks[index].phase = .delayed
@@ -346,7 +352,9 @@ struct DeviceRunner: Sendable {
             return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []
         }
         if outcome.ending == .timedOut { return finish(index, .timedOut, outcome) }
-        let remedy = options?.known.remedy.flatMap { outcome.fencingFailure.contains($0.symptom) ? ". " + $0.advice : nil }
+        let remedy = options?.known.remedy.flatMap {
+            outcome.fencingFailure.contains($0.symptom) ? ". " + $0.advice : nil
+        }
         return finish(index, .failed(reason: outcome.fencingFailure + (remedy ?? "")), outcome)
     }
 

@@ -82,7 +82,7 @@ struct DeviceTask: Sendable {
 
     /// Decides which runs of the agent the task needs.
     ///
-    /// - Parameter mayDeferPowerOn: Whether the members can power the node on after a reboot has switched it off.
+    /// - Parameter mayDeferPowerOn: Whether the members can power the node on after a reboot has powered it off.
     mutating func planCalls(_ options: DeviceOptions, mayDeferPowerOn: Bool) {
         let outlets = target.map(options.outlets) ?? [nil]
         let command = options.command(action)

@@ -25,11 +25,14 @@ struct EvidenceCollector: Sendable {
 
     /// What else the fencer is doing.
     struct Activity {
-        var isFencing: Bool
+        /// The nodes that are being fenced or unfenced.
+        var fenced: [String]
         /// The nodes whose fencing could be shortened.
         var targets: [String]
         var busyDevices: [String]
         var failingDevices: [String]
+
+        var isFencing: Bool { !fenced.isEmpty }
     }
 
     private struct Query {
@@ -149,7 +152,9 @@ struct EvidenceCollector: Sendable {
             return []
         case (.crashMessage, _):
             let reason = outcome.fencingFailure
-            return [.log(.warning, "fence device \(query.source.device) cannot listen for a crash of \(node) (\(reason))")]
+            return [
+                .log(.warning, "fence device \(query.source.device) cannot listen for a crash of \(node) (\(reason))")
+            ]
         }
     }
 
@@ -167,7 +172,9 @@ struct EvidenceCollector: Sendable {
         var effects = kill {
             $0.purpose == .crashMessage ? activity.isFencing : activity.failingDevices.contains($0.source.device)
         }
-        guard let node, context.configuration.seeksEvidence, mayAsk(about: node, activity, context) else { return effects }
+        guard let node, context.configuration.seeksEvidence, mayAsk(about: node, activity, context) else {
+            return effects
+        }
         let sources = EvidenceSources(target: node, context)
         let busy = activity.busyDevices + queries.map(\.source.device)
         let (purpose, due, earliest) = nextQuery(sources, busy: busy)
@@ -176,7 +183,7 @@ struct EvidenceCollector: Sendable {
             if purpose == .powerStatus { beginRound(due, at: context.now) }
             for source in due { effects += start(purpose, source, node, context, &runIDs) }
         }
-        if let time = listenAt, let device = sources.crashListener {
+        if let time = listenAt, let device = sources.crashListener, !activity.isFencing {
             if context.now < time {
                 wakeUps.append(time)
             } else if !busy.contains(device) {
@@ -191,7 +198,10 @@ struct EvidenceCollector: Sendable {
 
     private func mayAsk(about node: String, _ activity: Activity, _ context: FencerContext) -> Bool {
         switch subject {
-        case .member: !activity.isFencing && context.incarnation(of: node) != nil
+        // When a member has been powered off, the ring need not wait for the token timeout either.
+        case .member:
+            context.incarnation(of: node) != nil
+                && (!activity.isFencing || suspicion != nil && activity.fenced.contains(node))
         case .lost: activity.targets.contains(node) && finding(at: context.now) == nil
         case .late: !activity.isFencing && found == nil
         }
@@ -204,7 +214,9 @@ struct EvidenceCollector: Sendable {
 
     /// Returns the sources to query next, which may be none, and the earliest time for doing so. All levels are asked
     /// at once, because a BMC is silent if its host has lost all power.
-    private func nextQuery(_ sources: EvidenceSources, busy: [String]) -> (Query.Purpose, [PowerSource], earliest: Instant) {
+    private func nextQuery(_ sources: EvidenceSources, busy: [String]) -> (
+        Query.Purpose, [PowerSource], earliest: Instant
+    ) {
         if subject != .member || suspicion != nil {
             var due: [PowerSource] = []
             for level in trustedLevels(sources) where !level.contains(where: { busy.contains($0.device) }) {

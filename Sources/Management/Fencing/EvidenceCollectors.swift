@@ -64,14 +64,17 @@ struct EvidenceCollectors: Sendable {
             $0.wantsEvidence && context.isCurrent && context.incarnation(of: $0.request.target) == nil
         }
         let activity = EvidenceCollector.Activity(
-            isFencing: operations.contains { !$0.request.completesReboot }, targets: open.map(\.request.target),
+            fenced: operations.filter { !$0.request.completesReboot }.map(\.request.target),
+            targets: open.map(\.request.target),
             busyDevices: runner.busyDevices, failingDevices: runner.failingDevices)
         var effects = member.advance(activity, context, &runIDs)
         for index in absent.indices { effects += absent[index].advance(activity, context, &runIDs) }
         reported.formIntersection(open.map(\.request.id))
         for request in open.map(\.request) {
             let collector = absent.first { $0.subject == .lost && $0.node == request.target }
-            guard let evidence = collector?.finding(at: context.now), reported.insert(request.id).inserted else { continue }
+            guard let evidence = collector?.finding(at: context.now), reported.insert(request.id).inserted else {
+                continue
+            }
             effects.append(.reportEvidence(FencingEvidence(request: request.id, evidence: evidence)))
         }
         return effects

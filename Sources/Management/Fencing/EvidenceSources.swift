@@ -15,7 +15,8 @@ struct PowerSource: Sendable, Hashable {
         let name = (outlet.map { "outlet \($0) of " } ?? "") + "fence device \(device)"
         switch outcome.ending {
         case .exited(0):
-            return .log(.info, "\(name) reports that \(node) is on, and will be asked again if that node stops responding")
+            return .log(
+                .info, "\(name) reports that \(node) is on, and will be asked again if that node stops responding")
         case .exited(2):
             return .log(
                 .warning,

@@ -103,6 +103,7 @@ package struct Fencer: Sendable {
     private var runner: DeviceRunner
     private var evidence: EvidenceCollectors
     private var hasCarrier = true
+    private var stopwatch = TestStopwatch()
     private var resets = WatchdogWaits()
     private var runIDs = RunIDSource()
     /// What each node may still hold. The fencer records membership changes and fencing, and its owner the rest.
@@ -126,6 +127,7 @@ package struct Fencer: Sendable {
     /// sending a message.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
         var effects = handle(event, now, wallTime)
+        stopwatch.observe(effects, at: now)
         if resets.isPeerDown { effects += coordinator.peerWasReset(context(now, wallTime)) }
         // A query that is in the way must be killed before another agent starts.
         return evidence.advance(coordinator.operations, runner, context(now, wallTime), &runIDs) + effects
@@ -164,6 +166,10 @@ package struct Fencer: Sendable {
             guard step.device == FencingConfiguration.watchdog else {
                 // The operation has ended while the step was on its way.
                 if operation == nil { return [] }
+                // Both sides of a partition wait equally long for a crash kernel.
+                if request?.purpose == .trial, context.options(step.device)?.known.listensForCrash == false {
+                    stopwatch.began(step.id, at: now)
+                }
                 let manner = DeviceTask.Manner(
                     pausesBeforeRetry: request?.purpose == .order, isConfirming: operation?.isConfirming == true,
                     completesReboot: request?.completesReboot == true)
@@ -207,7 +213,8 @@ package struct Fencer: Sendable {
         if new.devices != configuration.devices || new.levels != configuration.levels {
             backoff.reset()
             effects = evidence.devicesChanged(
-                configuration.devices.filter { old in new.device(old.id).map { !$0.isSameDevice(as: old) } ?? true }.map(\.id), at: now)
+                configuration.devices.filter { old in new.device(old.id).map { !$0.isSameDevice(as: old) } ?? true }
+                    .map(\.id), at: now)
         }
         configuration = new
         effects += fetchMetadata()
@@ -236,12 +243,17 @@ package struct Fencer: Sendable {
             effects += runner.endTasks(for: outcome.target, pending: operations.flatMap(\.requests))
         }
         if outcome.action == .on, outcome.client == FencingRequest.rebootCompletion {
-            guard outcome.result != .succeeded else { return effects + [.log(.info, "\(outcome.target) was powered on again")] }
+            guard outcome.result != .succeeded else {
+                return effects + [.log(.info, "\(outcome.target) was powered on again")]
+            }
             remember(outcome)
-            return effects + [.log(.error, "\(outcome.target) was fenced, but could not be powered on again: \(outcome.result)")]
+            return effects + [
+                .log(.error, "\(outcome.target) was fenced, but could not be powered on again: \(outcome.result)")
+            ]
         }
         let present = context.incarnation(of: complete.target)
         complete.wasTargetGone = present == nil || complete.targetIncarnation.hasRestarted(at: present)
+        complete.duration = stopwatch.time(of: complete.requests)
         backoff.record(outcome, at: context.now)
         remember(complete)
         return effects + [.concluded(complete)]
@@ -250,7 +262,9 @@ package struct Fencer: Sendable {
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
-        if metadata.store(outcome, of: run) != nil { return runner.prepareWaitingTasks(context(now, wallTime), &runIDs) }
+        if metadata.store(outcome, of: run) != nil {
+            return runner.prepareWaitingTasks(context(now, wallTime), &runIDs)
+        }
         let context = context(now, wallTime)
         return evidence.agentFinished(run, outcome, context) ?? runner.agentFinished(run, outcome, context, &runIDs)
     }
@@ -285,7 +299,8 @@ package struct Fencer: Sendable {
         var configuration = configuration
         if !resets.hasMajority { configuration.watchdogResetWait = nil }
         return FencerContext(
-            nodeName: settings.nodeName, configuration: configuration, metadata: metadata, startedDevices: startedDevices,
+            nodeName: settings.nodeName, configuration: configuration, metadata: metadata,
+            startedDevices: startedDevices,
             hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, holdings: holdings,
             hasWitness: resets.hasWitness, hasMajority: resets.hasMajority, pacemakerNodes: pacemakerNodes,
             hasCarrier: hasCarrier, now: now, wallTime: wallTime)

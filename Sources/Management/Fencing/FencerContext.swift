@@ -51,7 +51,9 @@ struct FencerContext {
 
     /// Returns a device's options as a node sees them, by default this one.
     func options(_ device: String, on node: String? = nil) -> DeviceOptions? {
-        configuration.device(device).map { DeviceOptions(device: $0.on(node ?? nodeName), metadata: metadata[$0.agent]) }
+        configuration.device(device).map {
+            DeviceOptions(device: $0.on(node ?? nodeName), metadata: metadata[$0.agent])
+        }
     }
 
     /// Returns whether a device might be able to fence a node, based only on its configuration.

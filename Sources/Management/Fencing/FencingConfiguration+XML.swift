@@ -11,7 +11,8 @@ extension FencingConfiguration {
         nodes = reader.nodes.compactMap { element in
             let attributes = reader.values(of: element, in: "instance_attributes").sorted { $0.key < $1.key }
             return element["uname"].map { name in
-                Node(name: name, number: element.id.flatMap { UInt32($0) }, attributes: attributes.map { .init($0, $1) })
+                Node(
+                    name: name, number: element.id.flatMap { UInt32($0) }, attributes: attributes.map { .init($0, $1) })
             }
         }
         devices = reader.primitives { $0["class"] == "stonith" }.compactMap { primitive in

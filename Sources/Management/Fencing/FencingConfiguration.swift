@@ -57,10 +57,13 @@ package struct FencingConfiguration: Sendable, Equatable {
     package var knownProblems: [String] {
         devices.flatMap { device -> [String] in
             let hosts = nodes.map(\.name).filter { device.namedHosts?.contains(NodeName($0)) == true }
-            var problems = hosts.compactMap { ambiguity(of: device, for: $0) }.prefix(1).map { $0 + ", so it will not be used" }
+            var problems = hosts.compactMap { ambiguity(of: device, for: $0) }.prefix(1).map {
+                $0 + ", so it will not be used"
+            }
             if let value = device["missing_as_off"], Bool(flagText: value) == false {
                 problems.append(
-                    "\(device.id): missing_as_off=\(value) has the same effect as missing_as_off=1. Remove the parameter")
+                    "\(device.id): missing_as_off=\(value) has the same effect as missing_as_off=1. Remove the parameter"
+                )
             }
             return problems
         }
@@ -69,14 +72,19 @@ package struct FencingConfiguration: Sendable, Equatable {
     /// Returns why a device may power off another host than `target`, or `nil` if nothing suggests that.
     package func ambiguity(of device: FencingDevice, for target: String) -> String? {
         func address(_ device: FencingDevice, _ node: String) -> [String?] {
-            [device["ip"] ?? device["ipaddr"] ?? DeviceOptions(device: device, metadata: nil).port(of: node), device["ipport"]]
+            [
+                device["ip"] ?? device["ipaddr"] ?? DeviceOptions(device: device, metadata: nil).port(of: node),
+                device["ipport"],
+            ]
         }
         guard let selector = KnownFenceAgent(device.agent).hostSelector, device[selector] == nil else { return nil }
         for other in devices where other.agent == device.agent && other[selector] == nil {
             for node in nodes.map(\.name) where !NodeName(node).matches(target) {
-                guard other.namedHosts?.contains(NodeName(node)) == true, address(other, node) == address(device, target)
+                guard other.namedHosts?.contains(NodeName(node)) == true,
+                    address(other, node) == address(device, target)
                 else { continue }
-                return "\(device.id) cannot tell \(target) from \(node), because they have one address and no \(selector)"
+                return
+                    "\(device.id) cannot tell \(target) from \(node), because they have one address and no \(selector)"
             }
         }
         return nil

@@ -34,7 +34,7 @@ struct FencingCoordinator: Sendable {
         }
         let result = resultWithoutFencing(of: request, context)
         guard result == nil, request.action != .on else { return begin(request, endsAs: result, context) }
-        // An earlier reboot must not power the node on while this request is switching it off.
+        // An earlier reboot must not power the node on while this request is fencing it.
         let outdated = operations.filter { $0.request.completesReboot && $0.request.target == request.target }
         operations.removeAll(where: outdated.contains)
         return outdated.compactMap(\.openStep).map { .cancel(.answer($0.id)) } + begin(request, endsAs: nil, context)
@@ -155,7 +155,6 @@ struct FencingCoordinator: Sendable {
         complete.requests += operation.requests.filter { !outcome.requests.contains($0) }
         complete.lackedDevice = operation.lackedDevice
         complete.isFencingTest = operation.request.purpose == .trial
-        complete.duration = context.now - (operation.crashWaitEnded ?? operation.began)
         let timers = operation.openStep.map { [Effect.cancel(.answer($0.id))] } ?? []
         return (complete, proof, timers + powerOn(after: operation, context))
     }
@@ -164,8 +163,10 @@ struct FencingCoordinator: Sendable {
     private mutating func powerOn(after reboot: FencingOperation, _ context: FencerContext) -> [Effect] {
         reboot.devicesToPowerOn.flatMap { device in
             let request = FencingRequest(
-                id: .init("\(reboot.request.id)/\(device)"), target: reboot.request.target, purpose: .order, action: .on,
-                timeout: context.options(device, on: controller)?.timeout("reboot") ?? reboot.request.timeout, delay: nil,
+                id: .init("\(reboot.request.id)/\(device)"), target: reboot.request.target, purpose: .order,
+                action: .on,
+                timeout: context.options(device, on: controller)?.timeout("reboot") ?? reboot.request.timeout,
+                delay: nil,
                 origin: reboot.request.origin, client: FencingRequest.rebootCompletion)
             var operation = FencingOperation(request, controller: controller, device: device, context)
             operation.beganQuorate = false
@@ -192,7 +193,9 @@ struct FencingCoordinator: Sendable {
     private func resultWithoutFencing(of request: FencingRequest, _ context: FencerContext) -> FencingOutcome.Result? {
         if request.targetIncarnation.isSpared(at: context.incarnation(of: request.target)) { return .spared }
         // The other half of a pair may have cut this node off from storage, and unfencing would undo that.
-        if request.action == .on, request.purpose == .safety, !context.hasMajority, let rival = context.holdings.lost.first {
+        if request.action == .on, request.purpose == .safety, !context.hasMajority,
+            let rival = context.holdings.lost.first
+        {
             return .failed(reason: "\(rival) may have fenced it, so \(rival) must be fenced or rejoin first")
         }
         let isDown =

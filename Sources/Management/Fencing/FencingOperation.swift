@@ -22,8 +22,6 @@ package struct FencingOperation: Sendable, Equatable {
     private(set) var stage: Stage
     /// When this member learned of the operation.
     package var began: Instant
-    /// When a device gave up waiting for the target's crash kernel. Both sides of a partition wait equally long.
-    private(set) var crashWaitEnded: Instant?
     /// Whether the target has restarted since the request.
     private(set) var hasRestarted = false
     /// Whether the partition had quorum when the operation began.
@@ -165,7 +163,10 @@ package struct FencingOperation: Sendable, Equatable {
     /// watchdog in the meantime. The new wait gets a new `FencingStep.ID`, so a late result of the old wait is
     /// ignored.
     mutating func restartWatchdogWait(_ context: FencerContext) {
-        executors = isSpared ? [] : context.executors(of: FencingConfiguration.watchdog, target: request.target, coordinator: coordinator)
+        executors =
+            isSpared
+            ? []
+            : context.executors(of: FencingConfiguration.watchdog, target: request.target, coordinator: coordinator)
         guard executors.isEmpty else { return tryNext(context) }
         record(
             .unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), context
@@ -216,8 +217,7 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Records the result of the pending step, and moves on to the next node, device or topology level.
     mutating func record(_ result: FencingStep.Result, _ context: FencerContext) {
-        guard case .calling(let step, let executor, _) = stage else { return }
-        if context.options(step.device)?.known.listensForCrash == true { crashWaitEnded = context.now }
+        guard case .calling(_, let executor, _) = stage else { return }
         lastExecutor = executor
         if case .unable = result {} else { wasTried = true }
         switch result {
@@ -253,7 +253,8 @@ package struct FencingOperation: Sendable, Equatable {
     /// Ends the operation if none is left.
     private mutating func beginCall(_ context: FencerContext) {
         while way < plan.ways.count {
-            executors = context.executors(of: plan.ways[way][call].device, target: request.target, coordinator: coordinator)
+            executors = context.executors(
+                of: plan.ways[way][call].device, target: request.target, coordinator: coordinator)
             if !executors.isEmpty {
                 tryNext(context)
                 return
@@ -283,7 +284,9 @@ package struct FencingOperation: Sendable, Equatable {
     private mutating func tryNext(_ context: FencerContext) {
         let planned = plan.ways[way][call]
         // The request's delay applies once, and each device's own delay on its first use.
-        let delay = stepCount == 0 ? request.delay : usedDevices.contains(planned.device) ? nil : request.delay.map { _ in .zero }
+        let delay =
+            stepCount == 0
+            ? request.delay : usedDevices.contains(planned.device) ? nil : request.delay.map { _ in .zero }
         stepCount += 1
         let step = FencingStep(
             id: FencingStep.ID(request: request.id, number: stepCount), device: planned.device, target: request.target,
@@ -293,7 +296,8 @@ package struct FencingOperation: Sendable, Equatable {
             action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
                 ? context.configuration.watchdogResetWait ?? request.timeout
-                : context.options(planned.device, on: executors.first)?.timeout(planned.action.rawValue) ?? request.timeout,
+                : context.options(planned.device, on: executors.first)?.timeout(planned.action.rawValue)
+                    ?? request.timeout,
             delay: isConfirming ? nil : delay)
         invariant(
             step.device != FencingConfiguration.watchdog || executors.first != request.target,

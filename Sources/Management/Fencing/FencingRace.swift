@@ -62,7 +62,8 @@ package struct FencingRace: Sendable {
         let remedy = safeHeadStart(against: other) + longestDelay(other) + priority
         // A device that fences both nodes must delay only one of them.
         let scope = device.id == rival.id ? favored + ":" : ""
-        return Shortfall(device: device.id, headStart: headStart, setting: "\(scope)\((remedy.milliseconds + 999) / 1000)s")
+        return Shortfall(
+            device: device.id, headStart: headStart, setting: "\(scope)\((remedy.milliseconds + 999) / 1000)s")
     }
 
     /// How much longer a node without a carrier waits, so that its peer wins. It is the same for both nodes, because
@@ -98,7 +99,9 @@ package struct FencingRace: Sendable {
         for way in configuration.ways(toFence: node) {
             let level = way.compactMap(configuration.device)
             used += level
-            if !level.contains(where: { KnownFenceAgent($0.agent).listensForCrash }) { return level.isEmpty ? [] : used }
+            if !level.contains(where: { KnownFenceAgent($0.agent).listensForCrash }) {
+                return level.isEmpty ? [] : used
+            }
         }
         return []
     }
@@ -108,6 +111,7 @@ package struct FencingRace: Sendable {
     private func longestDelay(_ node: String) -> Duration { sum(node) { $0.longestDelay(node) } }
 
     private func sum(_ node: String, _ delay: (DeviceOptions) -> Duration) -> Duration {
-        devices(node).map { DeviceOptions(device: $0, metadata: nil) }.map { delay($0) + $0.agentDelay }.reduce(.zero, +)
+        devices(node).map { DeviceOptions(device: $0, metadata: nil) }.map { delay($0) + $0.agentDelay }.reduce(
+            .zero, +)
     }
 }

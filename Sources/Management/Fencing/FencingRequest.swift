@@ -20,7 +20,7 @@ package struct FencingRequest: Sendable, Equatable {
     /// The client name of a request that is made so that a lost node's locks can pass on. Such a request may be made in
     /// maintenance mode, so it runs no device and only waits for the node's watchdog. Since protocol version 4.
     package static let lockService = "the lock service"
-    /// The client name of the request that powers a node on again, after a reboot has switched it off and recovery has
+    /// The client name of the request that powers a node on again, after a reboot has powered it off and recovery has
     /// begun. Since protocol version 4.
     package static let rebootCompletion = "reboot"
 
@@ -127,8 +127,8 @@ package struct FencingOutcome: Sendable, Equatable {
     package var lackedDevice = false
     /// Whether the operation was a fencing test.
     package var isFencingTest = false
-    /// How long the operation took, as this member saw it, without the wait for a crash kernel.
-    package var duration = Duration.zero
+    /// How long the fence agents of a fencing test took on this node, or `nil` if none ran here.
+    package var duration: Duration?
 
     /// Whether this was a successful test in which the intended node went down.
     package var isSuccessfulTest: Bool { isFencingTest && result == .succeeded && wasTargetGone }

@@ -27,7 +27,7 @@ struct FencingTopologyPlan: Sendable, Equatable {
         ways[way].append(Call(device: device, action: .on, mayFail: true))
     }
 
-    /// Moves the alternative that switches off exactly these devices to the front. Returns whether there is one.
+    /// Moves the alternative that fences with exactly these devices to the front. Returns whether there is one.
     mutating func prefer(_ devices: [String]) -> Bool {
         guard let index = ways.firstIndex(where: { $0.filter { $0.action != .on }.map(\.device) == devices }) else {
             return false

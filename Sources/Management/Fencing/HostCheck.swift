@@ -16,21 +16,26 @@ struct HostCheck: Sendable {
 
     mutating func forgetLists() { lists.removeAll() }
 
-    func verdict(on task: DeviceTask, for target: String, _ options: DeviceOptions, _ context: FencerContext) -> Verdict {
+    func verdict(on task: DeviceTask, for target: String, _ options: DeviceOptions, _ context: FencerContext) -> Verdict
+    {
         let refusal = Verdict.unable(reason: "\(task.device) cannot fence \(target)")
         if task.isFencing, target != context.nodeName, options.isForTargetOnly(task.action) {
             // Running the agent here would unfence this node under the target's name.
             return .unable(reason: "\(options.device.agent) can only unfence the node that it runs on")
         }
         if options.hostCheck == .staticList, !options.staticHosts.contains(NodeName(target)) { return refusal }
-        if let reason = context.configuration.ambiguity(of: options.device, for: target) { return .unable(reason: reason) }
+        if let reason = context.configuration.ambiguity(of: options.device, for: target) {
+            return .unable(reason: reason)
+        }
         // The device has answered for this node just now.
         if task.manner.isConfirming || task.manner.completesReboot { return .able }
         let outlets = options.doubtfulOutlets(of: target)
         guard options.hostCheck == .dynamicList || !outlets.isEmpty else {
             return options.hostCheck == .status ? .ask(action: "status") : .able
         }
-        guard let list = lists[task.device], context.now - list.since < Self.lifetime else { return .ask(action: "list") }
+        guard let list = lists[task.device], context.now - list.since < Self.lifetime else {
+            return .ask(action: "list")
+        }
         if let missing = outlets.first(where: { list.hosts.isDisjoint(with: [NodeName($0), NodeName("1:" + $0)]) }) {
             return .unable(reason: "\(task.device) has no outlet \(missing)")
         }

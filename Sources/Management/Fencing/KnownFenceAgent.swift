@@ -49,7 +49,8 @@ package struct KnownFenceAgent: Sendable {
         case "vmware_rest": defaults = [("ssl", "1", nil)]
         case "pve": (defaults, plug) = ([("pve_node_auto", "1", "pve_node")], .isNeverNodeName)
         case "aws": (questions, plug, stopTime) = (["region"], .isNeverNodeName, .seconds(60))
-        case "gce": (questions, stopTime, otherModeParameters) = (["zone", "project"], .seconds(30), ["baremetalsolution"])
+        case "gce":
+            (questions, stopTime, otherModeParameters) = (["zone", "project"], .seconds(30), ["baremetalsolution"])
         case "azure_arm":
             (questions, stopTime) = (["subscriptionId", "resourceGroup"], .seconds(60))
             (defaults, otherModeParameters) = ([("msi", "1", "username")], ["network_fencing", "network-fencing"])
@@ -80,8 +81,12 @@ package struct KnownFenceAgent: Sendable {
     }
 
     private static let singleOutletAgents: Set = ["apc_snmp", "eaton_snmp", "ifmib", "ipdu", "tripplite_snmp"]
-    private static let agentsThatInventOutlets: Set = ["apc_snmp", "ibmblade", "intelmodular", "ipdu", "tripplite_snmp"]
-    private static let agentsWithOwnReboot: Set = ["aws_vpc_net", "crosslink", "evacuate", "heuristics_ping", "ovh", "sbd"]
+    private static let agentsThatInventOutlets: Set = [
+        "apc_snmp", "ibmblade", "intelmodular", "ipdu", "tripplite_snmp",
+    ]
+    private static let agentsWithOwnReboot: Set = [
+        "aws_vpc_net", "crosslink", "evacuate", "heuristics_ping", "ovh", "sbd",
+    ]
     private static let agentsWithUnreliableStatus: Set = [
         "aws_vpc_net", "cisco_ucs", "compute", "crosslink", "evacuate", "sbd", "skalar", "virsh",
     ]

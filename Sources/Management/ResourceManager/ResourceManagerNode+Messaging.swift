@@ -134,7 +134,8 @@ extension ResourceManagerNode {
         case .fencingWanted(let request, isConfirmation: true) where cluster.node(named: request.target) != nil:
             if let view = quorum.view, view.witness != nil { emit(.messaging(.witness(.peerConfirmedDown(view.ring)))) }
             perform(fencing.receive(message, in: cluster))
-        case .fencingWanted, .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .fencingEvidence:
+        case .fencingWanted, .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten,
+            .fencingEvidence:
             perform(fencing.receive(message, in: cluster))
         }
     }

@@ -74,30 +74,3 @@ package struct ProcessLabels: Sendable {
         String(UInt32(truncatingIfNeeded: FNV1a(text.utf8).value >> 16) | 0x1000_0000, radix: 16)
     }
 }
-
-/// The environment with which a process started, unless it has overwritten it since.
-struct ProcessEnvironment {
-    private let entries: [ArraySlice<UInt8>]
-
-    /// Reads the environment, which blocks while the process waits for a page from an unresponsive file system.
-    init(of process: Int32) { entries = procStrings("/proc/\(process)/environ", limit: 1 << 20) }
-
-    subscript(name: String) -> String? {
-        let prefix = Array("\(name)=".utf8)
-        return entries.first { $0.starts(with: prefix) }.map {
-            String(decoding: $0.dropFirst(prefix.count), as: UTF8.self)
-        }
-    }
-}
-
-/// Returns the first null-terminated strings in a file of /proc.
-package func procStrings(_ path: String, limit: Int = 64 << 10) -> [ArraySlice<UInt8>] {
-    ((try? File(path, flags: O_RDONLY).read(upTo: limit)) ?? []).split(separator: 0)
-}
-
-/// Returns the target of a symbolic link, or `nil` if it cannot be read.
-package func linkTarget(_ path: String) -> String? {
-    var buffer = [UInt8](repeating: 0, count: Int(PATH_MAX))
-    let length = readlink(path, &buffer, buffer.count)
-    return length > 0 ? String(decoding: buffer[..<length], as: UTF8.self) : nil
-}

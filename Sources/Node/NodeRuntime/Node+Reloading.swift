@@ -34,7 +34,8 @@ extension Node {
             adopt(changed)
             runtimeOverrides = RuntimeOverrides()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
-            manager?.post(.configured(Self.nodes(changed), watchdog: changed.watchdogLimits, links: changed.linkAddresses))
+            manager?.post(
+                .configured(Self.nodes(changed), watchdog: changed.watchdogLimits, links: changed.linkAddresses))
             ais?.reloaded(changed)
             log.notice("\(changed.cluster.file) was reloaded, and the new configuration is in effect")
         } catch {

@@ -102,12 +102,10 @@ struct DemoPrograms: Sendable {
     let command: String
 
     init() throws(DemoFailure) {
-        var buffer = [CChar](repeating: 0, count: 4096)
-        let count = readlink("/proc/self/exe", &buffer, buffer.count)
-        guard count > 0 else {
+        guard let program = linkTarget("/proc/self/exe") else {
             throw DemoFailure("cannot locate lockstepd because /proc/self/exe is not readable")
         }
-        command = String(decoding: buffer[0..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        command = program
         let binDirectory = command.split(separator: "/").dropLast().map { "/" + $0 }.joined()
         let candidates = [binDirectory + "/lockstepd", binDirectory + "/../sbin/lockstepd"]
         guard let found = candidates.first(where: { access($0, X_OK) == 0 }) else {

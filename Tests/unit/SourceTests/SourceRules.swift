@@ -6,7 +6,8 @@ import Testing
     /// The targets that contain only pure logic. They may not import I/O code or system libraries.
     static let cores: Set<String> = [
         "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
-        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "URLText",
+        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing",
+        "URLText",
         "JSONText", "WitnessProtocol",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
         "ResourceManager", "Scheduler", "Supervision", "Totem",

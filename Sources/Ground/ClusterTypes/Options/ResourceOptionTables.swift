@@ -88,6 +88,9 @@ extension OptionTable {
         // For fence devices.
         .init(
             "provides", .text, for: "If unfencing, this fence device must unfence a node before resources start there"),
+        .init(
+            "automatic-delay", .text,
+            for: "While pcmk_delay_base has this value, which fencing setup wrote, a fencing test adjusts both"),
     ])
 
     /// The meta-attributes of operations. Most can also be attributes of the `op` element.

@@ -288,7 +288,10 @@ final class SimulatedCluster {
         case .busyOperatorActs(let number): actAsBusyOperator(number)
         case .hostileUserActs(let users): act(as: users)
         case .powerSwitched(let action, let target, let node, let incarnation, let powerCycle, let targetView):
-            if nodes[node].machine.powerCycle == powerCycle {
+            // A slow device carries out its order even if the node that gave it has lost power since.
+            let isOrphan = nodes[node].machine.powerCycle != powerCycle
+            if isOrphan, options.hasSlowFenceDevice, action != "on" { fencingChecker.expectFencing(nodes[target].id) }
+            if !isOrphan || options.hasSlowFenceDevice {
                 switchPower(action, target, by: node, incarnation: incarnation, targetView)
             }
         case .failCountCheckIsDue: checkFailCounts()

@@ -19,7 +19,9 @@ extension SimulatedCluster {
         if isInFaultPhase {
             if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
             if case .power = task, generator.chance(0.25) { ending = .exited(1) }
-            if case .power = task, options.hasSlowFenceDevice { duration = generator.duration(in: .zero...(.seconds(10))) }
+            if case .power = task, options.hasSlowFenceDevice {
+                duration = generator.duration(in: .zero...(.seconds(10)))
+            }
             if case .operation(let resource, "stop", _) = task, faultProfile.failsStops, adversary.chance(0.1) {
                 trace(node, "cannot stop \(resource)")
                 witness?.failingStopEnds.append(now + duration)
@@ -34,7 +36,8 @@ extension SimulatedCluster {
             let isDeferred = activates && hosts?.chance(0.7) == true
             if activates, hosts?.chance(0.03) == true { ending = .exited(1) }
             if activates { beginStart(action.resource, on: node, isDeferred: isDeferred) }
-            let id = nodes[node].machine.actions.begin(action, isDeferred: isDeferred, deadline: now + invocation.timeout)
+            let id = nodes[node].machine.actions.begin(
+                action, isDeferred: isDeferred, deadline: now + invocation.timeout)
             task = .operation(resource: action.resource, name: action.operation, action: id)
         }
         if duration > invocation.timeout {
@@ -47,7 +50,7 @@ extension SimulatedCluster {
             let targetView = AgentTask.TargetView(
                 isMember: counts(victim, asMemberOn: node), incarnation: nodes[node].manager?.met[nodes[victim].id])
             task = .power(action: action, target: target, targetView: targetView)
-            if faultProfile.isPresent, site?.fencesStorageOnly != true {
+            if faultProfile.isPresent || options.hasSlowFenceDevice, site?.fencesStorageOnly != true {
                 task = beginPowerSwitch(action, victim, by: node, targetView, duration)
             }
         }

@@ -120,7 +120,10 @@ enum FencingCalls {
             guard let configuration = configuration(response), case .elements(let found) = response else {
                 return reply(call, FencingResult(response))
             }
-            guard let device = FencingConfiguration(ConfigurationReader(configuration)).devices.first(where: { $0.id == id })
+            guard
+                let device = FencingConfiguration(ConfigurationReader(configuration)).devices.first(where: {
+                    $0.id == id
+                })
             else { return reply(call, .noDevice) }
             if action == "list" {
                 let hosts = (device.namedHosts ?? []).map { "\($0)\n" }.joined()

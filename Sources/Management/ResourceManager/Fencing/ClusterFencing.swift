@@ -59,7 +59,8 @@ struct ClusterFencing: Sendable {
 
     /// Returns the configured and the registered devices and levels.
     func configuration(in cluster: ClusterView) -> FencingConfiguration {
-        var configuration = FencingConfiguration(cluster.reader(of: registered.added(to: cluster.configuration.plain.configuration)))
+        var configuration = FencingConfiguration(
+            cluster.reader(of: registered.added(to: cluster.configuration.plain.configuration)))
         configuration.watchdogResetWait = WatchdogFencingTimeout(cluster.settings, cluster.options)?.wait
         configuration.seeksEvidence = cluster.options.isFencingEnabled && cluster.options.seeksEvidence
         return configuration
@@ -220,7 +221,9 @@ struct ClusterFencing: Sendable {
                 // The other nodes rely on this node resetting itself, unless it was lost and has returned since.
                 return [started, .exit(.fenced(by: executor, resetsMachine: true))]
             }
-            let isPowerOn = fencer.operations.contains { $0.request.id == step.id.request && $0.request.completesReboot }
+            let isPowerOn = fencer.operations.contains {
+                $0.request.id == step.id.request && $0.request.completesReboot
+            }
             return (isPowerOn ? [] : [started]) + [.fencer(.stepRequested(step, executor: executor))]
         case .fencingEvidence(let report): return [.fencer(.evidenceReported(report))]
         case .fencingStepFinished(let id, let result): return [.fencer(.stepFinished(id, result))]

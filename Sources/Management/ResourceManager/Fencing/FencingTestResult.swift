@@ -13,10 +13,10 @@ struct FencingTestResult {
     init(_ outcome: FencingOutcome, node: NodeID) { (self.outcome, self.node) = (outcome, node) }
 
     func effects(_ fencing: FencingConfiguration, in cluster: ClusterView) -> [ComponentEffect] {
-        let record = FencingTestRecord(time: cluster.wallTime.seconds, devices: fencing.devicesDigest(of: outcome.target))
+        let record = FencingTestRecord(
+            time: cluster.wallTime.seconds, devices: fencing.devicesDigest(of: outcome.target))
         var effects: [ComponentEffect] = [.change([set(FencingTestRecord.attribute, record.text, in: cluster)])]
-        guard let race = FencingRace(fencing) else { return effects }
-        let took = outcome.duration
+        guard let race = FencingRace(fencing), let took = outcome.duration else { return effects }
         effects.append(.change([set(FencingRace.durationAttribute, "\(took.milliseconds)ms", in: cluster)]))
         guard let (device, delay) = race.adjustment(afterTesting: outcome.target, took: took),
             let element = cluster.document.section(.resources)?.firstDescendant(id: device)
@@ -27,7 +27,8 @@ struct FencingTestResult {
             let changed = XMLElement("nvpair", ["id": pair.id, "value": delay])
             edits.append(.modify(changed, in: .section(.resources), allowsCreation: false))
         }
-        let text = "fencing \(outcome.target) took \(took.milliseconds) ms, so pcmk_delay_base of \(device) is now \(delay)"
+        let text =
+            "fencing \(outcome.target) took \(took.milliseconds) ms, so pcmk_delay_base of \(device) is now \(delay)"
         return effects + [.change(edits), .log(.info, text)]
     }
 

@@ -51,7 +51,8 @@ extension ClusterReader {
             flags.insert(.unique)
         }
         let parent = state.resources[index].parent.map { state.resources[$0].flags } ?? []
-        if parent.contains(.ruleBasedParameters) || state.references.usesRules(state.resources[index].element, in: "instance_attributes")
+        if parent.contains(.ruleBasedParameters)
+            || state.references.usesRules(state.resources[index].element, in: "instance_attributes")
         {
             flags.insert(.ruleBasedParameters)
         }

@@ -1,6 +1,7 @@
 internal import Agents
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 /// Locates the agents: those in the configured directories and those that ship with Lockstep.
 enum AgentSearchPaths {
@@ -11,7 +12,7 @@ enum AgentSearchPaths {
             fenceDirectories: settings.fenceAgentDirectories,
             // When systemd is running, it also has a unit for every init script.
             serviceStandard: access("/run/systemd/system", F_OK) == 0 ? .systemd : .lsb)
-        for directory in ancestors.prefix(2).dropFirst() {
+        for directory in directoriesAboveProgram().prefix(2).dropFirst() {
             add(directory + "/lib/ocf/resource.d", to: &directories.ocfDirectories)
             add(directory + "/sbin", to: &directories.fenceDirectories)
         }
@@ -23,26 +24,15 @@ enum AgentSearchPaths {
     }
 
     private static var buildTreeDirectory: String? {
-        ancestors.map { $0 + "/resource-agents" }.first { access($0 + "/lockstep", F_OK) == 0 }
+        directoriesAboveProgram().map { $0 + "/resource-agents" }.first { access($0 + "/lockstep", F_OK) == 0 }
     }
 
     /// The path of the `lockstep` executable that belongs to this daemon: in the same directory, or in `bin` if the
     /// daemon is in `sbin`.
     static var commandProgram: String? {
         let places =
-            ancestors.prefix(1).map { $0 + "/lockstep" } + ancestors.dropFirst().prefix(1).map { $0 + "/bin/lockstep" }
+            directoriesAboveProgram().prefix(1).map { $0 + "/lockstep" }
+            + directoriesAboveProgram().dropFirst().prefix(1).map { $0 + "/bin/lockstep" }
         return places.first { access($0, X_OK) == 0 }
-    }
-
-    /// The directory of the daemon's executable, followed by its parent directories, innermost first.
-    private static var ancestors: [String] {
-        var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-        let count = readlink("/proc/self/exe", &buffer, buffer.count)
-        guard count > 0 else { return [] }
-        var parts = String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self).split(
-            separator: "/")
-        var result: [String] = []
-        while parts.popLast() != nil, !parts.isEmpty { result.append("/" + parts.joined(separator: "/")) }
-        return result
     }
 }

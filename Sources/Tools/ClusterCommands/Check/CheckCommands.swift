@@ -48,7 +48,8 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         }
     }
     let asJSON = arguments.value("output-as") == "json"
-    let report = FailoverPredictionReport(console: session.console, groups: ResourceGroups(in: present.input.cib), programName: session.programName)
+    let report = FailoverPredictionReport(
+        console: session.console, groups: ResourceGroups(in: present.input.cib), programName: session.programName)
     var isSafe = true
     var documents: [JSON] = []
     for loss in losses {

@@ -109,7 +109,9 @@ struct FailoverPredictionReport {
         case .device(let device, let node): members = [.init("device", .string(device)), .init("node", .string(node))]
         }
         members.append(.init("survives", .bool(survival.isSafe)))
-        if let obstacle = survival.obstacle ?? survival.shortfall?.explanation(programName: "crm") { members.append(.init("obstacle", .string(obstacle))) }
+        if let obstacle = survival.obstacle ?? survival.shortfall?.explanation(programName: "crm") {
+            members.append(.init("obstacle", .string(obstacle)))
+        }
         members.append(
             .init(
                 "ends",

@@ -366,7 +366,9 @@ package func verify(_ session: Session, _ draft: ConfigurationDraft) throws {
         case .warning: session.console.warning(problem.message)
         }
     }
-    for text in draft.dlmWarnings + FencingConfiguration(ConfigurationReader(draft.configuration)).knownProblems { session.console.warning(text) }
+    for text in draft.dlmWarnings + FencingConfiguration(ConfigurationReader(draft.configuration)).knownProblems {
+        session.console.warning(text)
+    }
     if errors > 0 {
         throw CommandFailure(.configuration, "the configuration has \(errors) error\(errors == 1 ? "" : "s")")
     }

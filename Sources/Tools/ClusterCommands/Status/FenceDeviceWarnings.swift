@@ -10,7 +10,8 @@ extension ClusterSettings {
     var hasFencingRace: Bool {
         let names = nodes.map(\.name)
         return names.count == 2 && witness == nil
-            && names.allSatisfy { own in votes(of: [own], among: names, against: [names.filter { $0 != own }]).isQuorate }
+            && names.allSatisfy { own in votes(of: [own], among: names, against: [names.filter { $0 != own }]).isQuorate
+            }
     }
 }
 
@@ -23,25 +24,26 @@ extension FencingRace.Shortfall {
     }
 }
 
-extension Session {
-    /// Returns the warnings of `crm status` about fence devices that are configured, but may not do what is needed.
-    func fenceDeviceWarnings(_ present: ClusterSnapshot) -> [String] {
-        guard present.status.summary.options.isFencingEnabled else { return [] }
-        let fencing = present.fencing()
-        var lines = fencing.knownProblems
-        if let shortfall = FencingRace(fencing)?.shortfall, (try? LocalCorosyncConfiguration(self))?.settings.hasFencingRace == true {
-            lines.append("If the network between the nodes fails, " + shortfall.explanation(programName: programName))
-        }
-        let offline = present.status.nodes.filter { $0.kind == .member && !$0.isOnline }.map(\.name)
-        let history = offline.isEmpty ? [] : (try? connection().fencing()) ?? []
-        for node in offline {
-            guard let last = history.last(where: { $0.target == node }), last.completesReboot,
-                case .failed(let reason) = last.state
-            else { continue }
-            lines.append(
-                "\(node) was fenced, but could not be powered on again (\(reason)). To try again, run: "
-                    + "stonith_admin --unfence \(node)")
-        }
-        return lines
+/// Returns the warnings of `crm status` about fence devices that are configured, but may not do what is needed.
+func fenceDeviceWarnings(_ present: ClusterSnapshot, _ session: Session) -> [String] {
+    guard present.status.summary.options.isFencingEnabled else { return [] }
+    let fencing = present.fencing()
+    var lines = fencing.knownProblems
+    if let shortfall = FencingRace(fencing)?.shortfall,
+        (try? LocalCorosyncConfiguration(session))?.settings.hasFencingRace == true
+    {
+        lines.append(
+            "If the network between the nodes fails, " + shortfall.explanation(programName: session.programName))
     }
+    let offline = present.status.nodes.filter { $0.kind == .member && !$0.isOnline }.map(\.name)
+    let history = offline.isEmpty ? [] : (try? session.connection().fencing()) ?? []
+    for node in offline {
+        guard let last = history.last(where: { $0.target == node }), last.completesReboot,
+            case .failed(let reason) = last.state
+        else { continue }
+        lines.append(
+            "\(node) was fenced, but could not be powered on again (\(reason)). To try again, run: "
+                + "stonith_admin --unfence \(node)")
+    }
+    return lines
 }

@@ -37,7 +37,7 @@ package struct StatusWarnings {
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
         lines += duplicateHostWarnings(activity, programName: programName)
-        lines += session.fenceDeviceWarnings(present)
+        lines += fenceDeviceWarnings(present, session)
         lines += retryWarnings(activity) + backoffWarnings(present.status, activity)
         lines += LinkCondition.warnings(activity, session)
         if let pause = pauseWarning(activity) { lines.append(pause) }

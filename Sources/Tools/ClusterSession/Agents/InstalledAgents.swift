@@ -125,7 +125,8 @@ package final class InstalledAgents: AgentSource {
         let options = [(name: "action", value: action)] + plugin + parameters.filter { !$0.name.hasPrefix("pcmk_") }
         let lines = options.map { "\($0.name)=\($0.value)\n" }.joined()
         return runProgram(
-            path, [], environment: environment(agent, action) + ["PCMK_service=pacemaker-fenced"], input: Array(lines.utf8), limit: .seconds(60),
+            path, [], environment: environment(agent, action) + ["PCMK_service=pacemaker-fenced"],
+            input: Array(lines.utf8), limit: .seconds(60),
             includesStandardError: true)
     }
 
@@ -179,17 +180,6 @@ package final class InstalledAgents: AgentSource {
             "OCF_RESOURCE_TYPE=\(agent.type)", "OCF_RESOURCE_PROVIDER=\(agent.provider ?? "")",
         ]
     }
-}
-
-/// Returns the ancestor directories of this executable, nearest first.
-private func directoriesAboveProgram() -> [String] {
-    var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-    let count = readlink("/proc/self/exe", &buffer, buffer.count)
-    guard count > 0 else { return [] }
-    var parts = String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self).split(separator: "/")
-    var directories: [String] = []
-    while parts.popLast() != nil, !parts.isEmpty { directories.append("/" + parts.joined(separator: "/")) }
-    return directories
 }
 
 /// Runs a program to completion. Returns `nil` if it cannot be started, times out, or prints more than 1 MiB.

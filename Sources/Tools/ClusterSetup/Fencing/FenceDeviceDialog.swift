@@ -109,7 +109,11 @@ struct FenceDeviceDialog {
                     ?? "To install it on Debian, run: apt install fence-agents")
         }
         for name in answers.names.sorted() {
-            for node in nodes { try answers[name, for: node].map { value throws(CommandFailure) in try metadata.check(name, value, agent: agent) } }
+            for node in nodes {
+                try answers[name, for: node].map { value throws(CommandFailure) in
+                    try metadata.check(name, value, agent: agent)
+                }
+            }
         }
         if answers["ip"] == nil, agent == "fence_ipmilan", let address = traits.bmcAddress,
             let own = try session.connection().activity()?.node, answers["ip", for: own] == nil
@@ -168,7 +172,8 @@ struct FenceDeviceDialog {
                 answers[place] = try promptForSecret(place, isAsked: true)
             }
         }
-        for (name, value, unless) in form.known.defaults where answers[name] == nil && !answers.names.contains(unless ?? "") {
+        for (name, value, unless) in form.known.defaults
+        where answers[name] == nil && !answers.names.contains(unless ?? "") {
             answers[name] = value
         }
         let asked = form.questions.map(\.parameter)
@@ -177,7 +182,9 @@ struct FenceDeviceDialog {
             PlannedDevice(
                 node: node, agent: form.agent,
                 parameters: names.compactMap { name in
-                    answers[name, for: node].flatMap { form.isOmitted(name, $0) ? nil : NameValue(name: name, value: $0) }
+                    answers[name, for: node].flatMap {
+                        form.isOmitted(name, $0) ? nil : NameValue(name: name, value: $0)
+                    }
                 },
                 secrets: names.filter(form.isSecret), unfences: form.unfences, canBeQueried: form.hasStatus)
         }
@@ -260,12 +267,17 @@ extension AgentMetadata {
                 advice: "To give a value for one node, write NODE:NAME=VALUE, as in n1:plug=1.")
         }
         if name.hasPrefix("pcmk_") {
-            guard let option = OptionTable.fenceDevice[name] else { throw .usage("fence devices have no parameter \"\(name)\"") }
-            if !option.kind.accepts(value) { throw .usage("invalid value \"\(value)\" for \(name)") }
+            guard let option = OptionTable.fenceDevice[name] else {
+                throw .usage("fence devices have no parameter \"\(name)\"")
+            }
+            if !option.kind.accepts(value) || name == "pcmk_delay_base" && Duration(intervalText: value) == nil {
+                throw .usage("invalid value \"\(value)\" for \(name)")
+            }
             return
         }
         guard let parameter = parameter(name) else {
-            throw .usage("\(agent) has no parameter \"\(name)\"", advice: suggestion(for: name, among: parameters.map(\.name)))
+            throw .usage(
+                "\(agent) has no parameter \"\(name)\"", advice: suggestion(for: name, among: parameters.map(\.name)))
         }
         if value == "-" { return }
         if parameter.type == "boolean", Bool(flagText: value) == nil {

@@ -9,7 +9,9 @@ package let fencingLevel = CommandLevel(
         Command("status", ["list"], "Show each node's fence devices and last test result", run: showFencing),
         Command(
             "setup", "Configure a fence device for each node",
-            usage: ["[AGENT] [NAME=VALUE …] [NODE:NAME=VALUE …]", "witness [USER@]HOST", "witness /DIRECTORY", "watchdog"],
+            usage: [
+                "[AGENT] [NAME=VALUE …] [NODE:NAME=VALUE …]", "witness [USER@]HOST", "witness /DIRECTORY", "watchdog",
+            ],
             details: """
                 Detects how this node can be fenced, prompts for missing parameters, checks that each device responds,
                 and then configures a fence device for every node that has none. NAME=VALUE sets a parameter for all

@@ -28,7 +28,9 @@ struct PlannedDevice: Sendable, Equatable {
 
     /// The device as the cluster will read it.
     var configured: FencingDevice {
-        var values = parameters.map { XMLElement.Attribute($0.name, secrets.contains($0.name) ? Secret.placeholder : $0.value) }
+        var values = parameters.map {
+            XMLElement.Attribute($0.name, secrets.contains($0.name) ? Secret.placeholder : $0.value)
+        }
         values.append(.init("pcmk_host_list", node))
         if let automaticDelay { values.append(.init("pcmk_delay_base", automaticDelay)) }
         for name in ["pcmk_reboot_timeout", "pcmk_off_timeout"] where self[name] == nil {
@@ -77,7 +79,9 @@ struct FencingPlan {
                     advice: "Nothing was changed. Specify a different value for each node: \(device.node):\(own)=…")
             }
             let kind = device.agent.trimmingPrefix("fence_").prefix { $0.isLetter || $0.isNumber }
-            let names = ["fence-\(device.node)"] + (1...).prefix(99).map { "fence-\(device.node)-\(kind)\($0 > 1 ? "-\($0)" : "")" }
+            let names =
+                ["fence-\(device.node)"]
+                + (1...).prefix(99).map { "fence-\(device.node)-\(kind)\($0 > 1 ? "-\($0)" : "")" }
             device.id = names.first { !takenIDs.contains($0) } ?? names[0]
             others.append(device.configured)
             devices.append(device)
@@ -88,11 +92,13 @@ struct FencingPlan {
             let steps = ways.map { list($0, last: "and") + ($0.count > 1 ? " together" : "") }
             notes.append("\(node) is fenced by " + steps.joined(separator: ", or else by "))
         }
-        if let device = devices.first, device.known.isPDU, levels.first?.devices.contains(where: { $0.count > 1 }) != true {
+        if let device = devices.first, device.known.isPDU,
+            levels.first?.devices.contains(where: { $0.count > 1 }) != true
+        {
             notes.append("if the nodes have a second power supply on another PDU, repeat this command for that PDU")
         }
         if devices.first?.known.listensForCrash == true {
-            notes.append("each node's crash kernel must run fence_kdump_send, or fencing waits for it in vain")
+            notes.append("each node's crash kernel must run fence_kdump_send, or fencing is only delayed")
         }
     }
 
@@ -116,7 +122,8 @@ struct FencingPlan {
         case _ where joined.map(ways.indices.contains) == true: ways[joined ?? 0].append(device.id)
         case _ where joined == ways.count: ways.append([device.id])
         case let text?:
-            throw .usage("invalid value \"\(text)\" for --level, expected first, last or a number from 1 to \(ways.count + 1)")
+            throw .usage(
+                "invalid value \"\(text)\" for --level, expected first, last or a number from 1 to \(ways.count + 1)")
         case nil where known.listensForCrash: ways.insert([device.id], at: 0)
         case nil where known.isPrecondition:
             for index in ways.indices where !ways[index].contains(where: { isKind($0, \.listensForCrash) }) {
@@ -150,8 +157,11 @@ struct FencingPlan {
         guard let shortfall = FencingRace(planned)?.shortfall else { return }
         // A device that is tried before the delayed one takes the head start away.
         let leading = Set(nodes.flatMap { planned.ways(toFence: $0).first ?? [] })
-        let hasDelay = planned.devices.contains { device in leading.contains(device.id) && delays.contains { device[$0] != nil } }
-        guard !hasDelay, present.priorityDelay == .zero, let first = devices.first, leading.contains(first.id), !first.unfences,
+        let hasDelay = planned.devices.contains { device in
+            leading.contains(device.id) && delays.contains { device[$0] != nil }
+        }
+        guard !hasDelay, present.priorityDelay == .zero, let first = devices.first, leading.contains(first.id),
+            !first.unfences,
             !first.known.listensForCrash
         else {
             return notes.append(
@@ -196,7 +206,8 @@ extension FencingDevice {
         for parameter in parameters {
             let name = aliases[parameter.name] ?? parameter.name
             let isAboutAccess =
-                KnownFenceAgent.isCredential(name) || ["pcmk_", "ssl", "login", "verbose"].contains(where: name.hasPrefix)
+                KnownFenceAgent.isCredential(name)
+                || ["pcmk_", "ssl", "login", "verbose"].contains(where: name.hasPrefix)
                 || ["_timeout", "_wait"].contains(where: name.hasSuffix)
                 || ["username", "delay", "lanplus", "cipher", "privlvl", "method"].contains(name)
             if !isAboutAccess { address[name] = parameter.value }

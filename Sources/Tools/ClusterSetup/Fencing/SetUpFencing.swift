@@ -110,7 +110,8 @@ private func write(_ plan: FencingPlan, _ session: Session) throws(CommandFailur
     do throws(CommandFailure) {
         // Every node must have the secrets before the configuration refers to them.
         for (device, parameter) in secrets {
-            try session.connection().perform(.setSecret(resource: device, parameter: parameter.name, value: parameter.value))
+            try session.connection().perform(
+                .setSecret(resource: device, parameter: parameter.name, value: parameter.value))
         }
         try session.edit(consequences: .show) { draft throws(CommandFailure) in
             try plan.apply(to: &draft)

@@ -26,7 +26,8 @@ func setUpWatchdogs(_ session: Session, _ arguments: Arguments) throws {
     for node in nodes {
         try node.host.run(
             "[ -e \(device) ] || { echo \(device) does not exist; exit 1; }", to: "find a watchdog",
-            advice: "Nothing was changed. Load the driver of its watchdog, or else softdog, and have it loaded at boot.")
+            advice: "Nothing was changed. Load the driver of its watchdog, or else softdog, and have it loaded at boot."
+        )
     }
     let isConfigured = settings.resources.fencesByWatchdog && settings.resources.watchdogDevice == device
     if isConfigured, try session.currentDraft().clusterOption("fencing-watchdog-timeout") != nil {

@@ -149,7 +149,9 @@ struct FencingTest {
         }
         session.console.note("\(node) has rejoined the cluster: the fencing test passed")
         for device in try session.clusterSnapshot(of: session.connection().document()).fencing().devices {
-            guard let delay = device.automaticDelay, delay != fencing.device(device.id)?.automaticDelay else { continue }
+            guard let delay = device.automaticDelay, delay != fencing.device(device.id)?.automaticDelay else {
+                continue
+            }
             session.console.note("from the time that this took, pcmk_delay_base of \(device.id) is now \(delay)")
         }
     }

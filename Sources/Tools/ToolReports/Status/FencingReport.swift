@@ -23,7 +23,7 @@ package struct FencingEvent: Sendable, Equatable {
     /// The devices that carried out the action. A manual confirmation has none.
     package var devices: [String] = []
 
-    /// Whether this powers a node on after a reboot has switched it off, as opposed to unfencing it.
+    /// Whether this powers a node on after a reboot has powered it off, as opposed to unfencing it.
     package var completesReboot: Bool { action == "on" && client == "reboot" }
 
     package init(
@@ -72,7 +72,10 @@ package struct FencingReport {
     }
 
     package func line(_ event: FencingEvent) -> String {
-        let action = event.action == "on" ? (event.completesReboot ? "turning on" : "unfencing") : event.action == "off" ? "turning off" : event.action
+        let action =
+            event.action == "on"
+            ? (event.completesReboot ? "turning on" : "unfencing")
+            : event.action == "off" ? "turning off" : event.action
         let time = event.completed.map { clock.zoned($0) }
         let (word, reason): (String, String) =
             switch event.state {

@@ -3,7 +3,8 @@ import Testing
 
 @Suite struct CaptureTests {
     @Test(arguments: [
-        "^web-(.*)$", "([a-z]+)-?([0-9]*)", "(.*)-(.*)", "(db|db-main)", "^(x)?(web)", "((e)|(b))+", "b\\d", "[0-9]+$", "",
+        "^web-(.*)$", "([a-z]+)-?([0-9]*)", "(.*)-(.*)", "(db|db-main)", "^(x)?(web)", "((e)|(b))+", "b\\d", "[0-9]+$",
+        "",
     ])
     func capturesAreThoseOfTheCLibrary(pattern: String) throws {
         let bounded = try BoundedPattern(pattern, isForCaptures: true)

@@ -34,7 +34,9 @@ import XMLTree
                 for node in state.nodeOrder where state.nodes[node].kind == .cluster {
                     let name = state.nodes[node].name
                     let parameters = reader.parameters(of: primitive, on: name).map { ($0.name, $0.value) }
-                    #expect(Dictionary(uniqueKeysWithValues: parameters) == constraints.parameters(of: index, on: node), place)
+                    #expect(
+                        Dictionary(uniqueKeysWithValues: parameters) == constraints.parameters(of: index, on: node),
+                        place)
                     let scores = locations.flatMap(\.nodes).filter { $0.0 == node }.map(\.1)
                     let isBanned = scores.isEmpty ? !state.options.isSymmetric : scores.reduce(.zero, +) < .zero
                     #expect(banned.contains(name) == isBanned, place)

@@ -60,7 +60,8 @@ private final class Node {
             case .reportStep(let id, let result): send(fencing: .stepFinished(id, result))
             case .announce(let outcome): send(fencing: .outcomeAnnounced(outcome))
             case .concluded(let outcome): outcomes.append(outcome)
-            case .terminate, .arm, .cancel, .deviceOperationFinished, .reportCheck, .reportEvidence, .failureProved, .lateNodeIsOff,
+            case .terminate, .arm, .cancel, .deviceOperationFinished, .reportCheck, .reportEvidence, .failureProved,
+                .lateNodeIsOff,
                 .log:
                 break
             }

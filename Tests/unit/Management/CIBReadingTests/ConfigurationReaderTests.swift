@@ -9,7 +9,9 @@ import XMLTree
         return ConfigurationReader(try XMLElement(parsing: "<configuration>\(nodes)\(sections)</configuration>"))
     }
 
-    private func set(_ kind: String, _ name: String, _ value: String, _ attributes: String = "", rule: String = "") -> String {
+    private func set(_ kind: String, _ name: String, _ value: String, _ attributes: String = "", rule: String = "")
+        -> String
+    {
         "<\(kind) \(attributes)>\(rule)<nvpair name='\(name)' value='\(value)'/></\(kind)>"
     }
 
@@ -52,6 +54,7 @@ import XMLTree
 
     @Test func ruleThatContainsItselfIsFalse() throws {
         let rule = "<rule id='r' boolean-op='or'><rule id-ref='r'/><rule id-ref='r'/></rule>"
-        #expect(try reader("<crm_config>\(set("cluster_property_set", "a", "1", rule: rule))</crm_config>").options == [:])
+        #expect(
+            try reader("<crm_config>\(set("cluster_property_set", "a", "1", rule: rule))</crm_config>").options == [:])
     }
 }

@@ -1,9 +1,9 @@
-import CIBReading
 import ClusterTypes
 import Testing
 import XMLTree
 
-@testable 
+@testable import CIBReading
+
 /// Wednesday 2026-03-04 12:00:00Z in the time zone UTC+1.
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 
@@ -89,9 +89,9 @@ private func evaluation(_ text: String) throws -> (DateEvaluation, Int64?) {
                 rule.children.append(condition)
             }
             var evaluator = RuleEvaluator(clock: clock, references: References(rule))
-            let context = RuleContext(
-                nodeAttributes: ["1": "1", "a": pick(texts), "": "x"], parameters: ["a": "1"], meta: ["1": "2"],
-                operationName: "monitor", captures: ["a", "1"])
+            var context = RuleContext(nodeAttributes: ["1": "1", "a": pick(texts), "": "x"])
+            (context.parameters, context.meta) = (["a": "1"], ["1": "2"])
+            (context.operationName, context.captures) = ("monitor", ["a", "1"])
             _ = evaluator.passes(rule, context)
             let text = pick(texts) + pick(["", "s", "ms", "us", "min", "h", " hr", "x"])
             _ = (

@@ -71,7 +71,11 @@ struct Site {
         members = new
         bus.removeAll { !new.contains($0.sender) }
         let event = Fencer.Event.membersChanged(
-            new.map { FencingMember($0, incarnation: incarnations[$0] ?? 0, details: isCurrent ? .init(host: nil, hasWatchdog: false) : nil) }, controller: new.first ?? "",
+            new.map {
+                FencingMember(
+                    $0, incarnation: incarnations[$0] ?? 0,
+                    details: isCurrent ? .init(host: nil, hasWatchdog: false) : nil)
+            }, controller: new.first ?? "",
             isQuorate: isQuorate)
         for name in new {
             send(name, .operationsSynced(knowledge))

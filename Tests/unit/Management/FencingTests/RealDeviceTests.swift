@@ -6,14 +6,16 @@ import XMLTree
 
 extension Site {
     /// Describes an agent that is built on the Python library of fence-agents.
-    static let libraryMetadata = metadata.replacing("</parameters>", with: "<parameter name='power_wait'/></parameters>")
+    static let libraryMetadata = metadata.replacing(
+        "</parameters>", with: "<parameter name='power_wait'/></parameters>")
 
     /// A site whose last member, `b`, has been lost. Before that, `a` has watched it and verified its devices.
     static func losingB(
         _ devices: [FencingDevice], levels: [[String]] = [], members: [String] = ["a"], isCurrent: Bool = true
     ) throws -> Site {
         let configuration = FencingConfiguration(
-            devices: devices, levels: levels.enumerated().map { .init(index: $0 + 1, target: .node(NodeName("b")), devices: $1) },
+            devices: devices,
+            levels: levels.enumerated().map { .init(index: $0 + 1, target: .node(NodeName("b")), devices: $1) },
             nodes: (members + ["b"]).enumerated().map { .init(name: $1, number: UInt32($0 + 1)) })
         var site = Site(members + ["b"], configuration, metadata: libraryMetadata, isCurrent: isCurrent)
         site.send("a", .successorChanged("b"))
@@ -28,7 +30,9 @@ extension Site {
     /// The running agents as `NODE ACTION PLUG`.
     var calls: [String] {
         runs.map { run in
-            let values = ["action=", "plug="].compactMap { name in run.input.first { $0.hasPrefix(name) }?.dropFirst(name.count) }
+            let values = ["action=", "plug="].compactMap { name in
+                run.input.first { $0.hasPrefix(name) }?.dropFirst(name.count)
+            }
             return ([run.node[...]] + values).joined(separator: " ")
         }
     }
@@ -39,7 +43,8 @@ extension Site {
     }
 }
 
-private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], agent: String = "fence_x") -> FencingDevice {
+private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], agent: String = "fence_x") -> FencingDevice
+{
     var made = device(id, ["pcmk_host_map": "b:\(id)"].merging(parameters) { $1 })
     made.agent = agent
     return made
@@ -140,7 +145,8 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
 
     @Test func delayOfALaterLevelStillApplies() throws {
         var site = try Site.losingB(
-            [bmc("x", ["pcmk_reboot_retries": "1"]), bmc("y", ["pcmk_delay_base": "15s"])], levels: [["x"], ["y"]], isCurrent: false)
+            [bmc("x", ["pcmk_reboot_retries": "1"]), bmc("y", ["pcmk_delay_base": "15s"])], levels: [["x"], ["y"]],
+            isCurrent: false)
         site.fence("b")
         try site.end("a reboot x", 1)
         #expect(site.runs.isEmpty)
@@ -183,7 +189,8 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
 
     @Test func credentialsAreToldFromPathsToThem() {
         #expect(["passwd", "community", "secret-key", "hexadecimal_kg"].allSatisfy(KnownFenceAgent.isCredential))
-        #expect(!["password_script", "token_file", "key", "snmp_priv_prot"].contains(where: KnownFenceAgent.isCredential))
+        #expect(
+            !["password_script", "token_file", "key", "snmp_priv_prot"].contains(where: KnownFenceAgent.isCredential))
     }
 
     @Test(arguments: [false, true]) func startReportsAResultIfItsDeviceChangesWhileItsMetadataIsRead(isDeleted: Bool) {
@@ -199,7 +206,9 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
 @Suite struct FencingRaceTests {
     private func race(_ first: [String: String], priority: Duration = .zero, measured: String? = nil) -> FencingRace? {
         var configuration = FencingConfiguration(
-            devices: [device("fa", first.merging(["pcmk_host_list": "a"]) { $1 }), device("fb", ["pcmk_host_list": "b"])],
+            devices: [
+                device("fa", first.merging(["pcmk_host_list": "a"]) { $1 }), device("fb", ["pcmk_host_list": "b"]),
+            ],
             nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
         configuration.priorityDelay = priority
         configuration.devices[0].automaticDelay = "15s"
@@ -217,7 +226,9 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(race(["pcmk_delay_max": "10s"])?.shortfall != nil)
         #expect(race(["pcmk_delay_base": "15s"], priority: .seconds(10))?.shortfall != nil)
         #expect(race(["pcmk_delay_base": "15s"], measured: "14000ms")?.shortfall?.setting == "30s")
-        for sufficient in [race(["delay": "15"]), race([:], priority: .seconds(15)), race(["delay": "5"], measured: "2400ms")] {
+        for sufficient in [
+            race(["delay": "15"]), race([:], priority: .seconds(15)), race(["delay": "5"], measured: "2400ms"),
+        ] {
             #expect(sufficient != nil && sufficient?.shortfall == nil)
         }
     }

@@ -25,7 +25,8 @@ enum MessageSamples {
         hello.details = .init(host: HostIdentity(machine: 3, boot: 4), hasWatchdog: true)
         hello.fencing.holdings = [holding, Holding("n3")]
         return [
-            .hello(hello), .departing(.init(stage: .ready)), .departing(.init(stage: .final, leftRunning: ["web"], unrecorded: ["old"])),
+            .hello(hello), .departing(.init(stage: .ready)),
+            .departing(.init(stage: .final, leftRunning: ["web"], unrecorded: ["old"])),
             .defects(NodeDefects(invariantViolations: 1, daemonCrashTime: 2)),
             .unitProblems([UnitProblem(resource: "web", unit: "nginx.service", kind: "missing")]),
             .retriesPlanned([PlannedRetry(resource: "web", wait: .seconds(5))]),
