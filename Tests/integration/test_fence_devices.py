@@ -218,6 +218,7 @@ def test_fencing_test_shortens_the_delay_and_a_node_without_carrier_loses_despit
     pair.network.set_cable("n1", False, CLUSTER)
     assert_one_survivor(pair, n2)
     assert tested < int(untested.removesuffix("s"))
+    assert f"automatic-delay={tested}s" in n2.sh("crm configure show fence-n1")
 
 
 # Devices.

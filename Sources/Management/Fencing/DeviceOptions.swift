@@ -108,10 +108,8 @@ struct DeviceOptions {
         if let chosen = device["pcmk_\(action)_action"] ?? device["pcmk_\(action)_cmd"], !chosen.isEmpty {
             return chosen
         }
-        // Pacemaker 2 lets this legacy parameter stand in for `pcmk_reboot_action` and `pcmk_off_action`.
-        if ["reboot", "off"].contains(action), let legacy = device["action"], !["", "reboot"].contains(legacy) {
-            return legacy
-        }
+        // Pacemaker 2 treats this legacy parameter as `pcmk_reboot_action=off`. Other values would not fence the node.
+        if action == "reboot", device["action"] == "off" { return "off" }
         return action == "reboot" && metadata != nil && !supports("reboot") ? "off" : action
     }
 

@@ -66,7 +66,8 @@ struct EvidenceCollectors: Sendable {
         let activity = EvidenceCollector.Activity(
             fenced: operations.filter { !$0.request.completesReboot }.map(\.request.target),
             targets: open.map(\.request.target),
-            busyDevices: runner.busyDevices, failingDevices: runner.failingDevices)
+            busyDevices: runner.busyDevices + Self.devicesInUse(operations, context),
+            failingDevices: runner.failingDevices)
         var effects = member.advance(activity, context, &runIDs)
         for index in absent.indices { effects += absent[index].advance(activity, context, &runIDs) }
         reported.formIntersection(open.map(\.request.id))
@@ -78,5 +79,10 @@ struct EvidenceCollectors: Sendable {
             effects.append(.reportEvidence(FencingEvidence(request: request.id, evidence: evidence)))
         }
         return effects
+    }
+
+    /// Returns the devices that any member is running, or is about to run without a delay.
+    private static func devicesInUse(_ operations: [FencingOperation], _ context: FencerContext) -> [String] {
+        operations.compactMap(\.openStep).filter { context.longestDelay(of: $0) == .zero }.map(\.device)
     }
 }

@@ -70,6 +70,12 @@ struct FencerContext {
         return FencingRace(configuration)?.concession ?? .zero
     }
 
+    /// Returns how long a node, by default this one, may wait before it runs a step.
+    func longestDelay(of step: FencingStep, on node: String? = nil) -> Duration {
+        let own = options(step.device, on: node)?.longestDelay(step.target) ?? .zero
+        return step.delay.map { $0 + own + concession(to: step.target) } ?? .zero
+    }
+
     func isStarted(_ device: String, _ node: String) -> Bool { startedDevices[device]?.contains(node) ?? false }
 
     // MARK: - Choosing nodes

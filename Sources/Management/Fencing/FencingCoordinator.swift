@@ -221,8 +221,6 @@ struct FencingCoordinator: Sendable {
     /// Returns how long the coordinator waits for a step's result. As in Pacemaker, it adds 20% to the step's timeout
     /// for the round trip. The step may also have to wait for a query.
     private func limit(of step: FencingStep, on executor: String, _ context: FencerContext) -> Duration {
-        let own = context.options(step.device, on: executor)?.longestDelay(step.target) ?? .zero
-        let delay = step.delay.map { $0 + own + context.concession(to: step.target) } ?? .zero
-        return delay + step.timeout + step.timeout / 5 + DeviceRunner.patience
+        context.longestDelay(of: step, on: executor) + step.timeout + step.timeout / 5 + DeviceRunner.patience
     }
 }

@@ -38,6 +38,8 @@ package struct FencingOperation: Sendable, Equatable {
     private var executors: [String] = []
     private var stepCount: UInt64 = 0
     private var hasDeviceSucceeded = false
+    /// The devices that have cut their power supply for a reboot, in levels that then failed.
+    private var leftOff: [String] = []
     /// Whether any device has been run, regardless of the result.
     private var wasTried = false
     private var lastFailure = FencingOutcome.Result.noDevice
@@ -102,8 +104,9 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// The devices that have switched the target off for a reboot, if the operation has ended without powering it on.
     var devicesToPowerOn: [String] {
-        guard stage == .ended(.succeeded), way < plan.ways.count else { return [] }
-        return plan.ways[way].dropFirst(call).filter(\.mayFail).map(\.device)
+        guard stage == .ended(.succeeded), way < plan.ways.count else { return leftOff }
+        return leftOff
+            + plan.ways[way].dropFirst(call).filter { $0.mayFail && !leftOff.contains($0.device) }.map(\.device)
     }
 
     /// Whether it would help to know that the target is down already.
@@ -241,6 +244,7 @@ package struct FencingOperation: Sendable, Equatable {
         } else if plan.ways[way][call].mayFail {
             advance(context)
         } else {
+            if context.isCurrent { leftOff += plan.devicesOff(in: way, before: call).filter { !leftOff.contains($0) } }
             way += 1
             call = 0
             beginCall(context)

@@ -27,6 +27,12 @@ struct FencingTopologyPlan: Sendable, Equatable {
         ways[way].append(Call(device: device, action: .on, mayFail: true))
     }
 
+    /// Returns the devices that an alternative has powered off before a call, and would have powered on afterwards.
+    func devicesOff(in way: Int, before call: Int) -> [String] {
+        ways[way].prefix(call).map(\.device).filter { device in ways[way].contains { $0.mayFail && $0.device == device }
+        }
+    }
+
     /// Moves the alternative that fences with exactly these devices to the front. Returns whether there is one.
     mutating func prefer(_ devices: [String]) -> Bool {
         guard let index = ways.firstIndex(where: { $0.filter { $0.action != .on }.map(\.device) == devices }) else {

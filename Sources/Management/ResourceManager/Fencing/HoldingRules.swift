@@ -48,8 +48,10 @@ struct HoldingRules {
     /// Checks a client's change of the CIB, given the CIB that results from it.
     ///
     /// - Returns: The operations to add to the change, so that it keeps every `LeftRunningNote`.
-    /// - Throws: if it deletes or renames a node that may still hold something.
+    /// - Throws: if it deletes or renames a node that may still hold something, or brings back a deleted resource that
+    ///   an absent node may still be running.
     func check(_ changed: CIBDocument) throws(ClientFailure) -> [CIBOperation] {
+        try checkDeletedResources(in: changed)
         guard changed.section(.nodes) != cluster.document.section(.nodes) else { return [] }
         var operations: [CIBOperation] = []
         for node in absentNodes where cluster.document.nodeEntry(of: node.id) != nil {
@@ -69,6 +71,19 @@ struct HoldingRules {
             }
         }
         return operations
+    }
+
+    /// The node would otherwise be fenced, although it has shut down cleanly.
+    private func checkDeletedResources(in changed: CIBDocument) throws(ClientFailure) {
+        for record in holdings.all where record.proof == .stopped && cluster.options.isFencingEnabled {
+            for id in record.deleted.map(baseName) where changed.section(.resources)?.firstDescendant(id: id) != nil {
+                throw ClientFailure(
+                    .unavailable,
+                    "cannot add \(id): a resource with that name was running on \(record.node) when it was deleted, and "
+                        + "may still be. Start lockstepd on \(record.node). Or, if you have confirmed that it has stopped, "
+                        + "run: crm node clearstate \(record.node)")
+            }
+        }
     }
 
     /// Whether a cleanup must leave a resource's history on a node alone, because no probe could restore it.

@@ -17,7 +17,20 @@ extension ClusterSnapshot {
                 clock: CivilClock(now: input.now, offset: input.utcOffset)))
         // Only the daemon needs the real wait time.
         if status.summary.options.countsOnWatchdogs { fencing.watchdogResetWait = .zero }
+        // Neither node is favored while their resources have the same total priority.
+        if fencing.priorityDelay > .zero,
+            Set(status.nodes.filter { $0.kind == .member }.map { priority(of: $0.name) }).count < 2
+        {
+            fencing.priorityDelay = .zero
+        }
         return fencing
+    }
+
+    private func priority(of node: String) -> Int {
+        status.instances.filter { $0.places.contains { $0.node == node } }.reduce(0) { total, instance in
+            let own = Int(TextValue.score(instance.meta["priority"])?.value ?? 0)
+            return total + own + (own != 0 && instance.role == .promoted ? 1 : 0)
+        }
     }
 
     /// Describes the fencing that `old` has and this cluster lacks, or returns `nil` if nothing is lost.

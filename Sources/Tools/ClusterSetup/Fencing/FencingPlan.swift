@@ -68,8 +68,13 @@ struct FencingPlan {
         self.present = present
         var others = present.devices
         for var device in planned {
-            let twin = others.first { $0.hostAddress == device.configured.hostAddress }
-            if twin?.namedHosts?.contains(NodeName(device.node)) == true { continue }
+            let twin = others.first { !$0.hostAddresses.isDisjoint(with: device.configured.hostAddresses) }
+            if let twin, twin.namedHosts?.contains(NodeName(device.node)) == true {
+                if twin.hostAddresses == device.configured.hostAddresses { continue }
+                throw CommandFailure(
+                    .exists, "\(twin.id) already has some of these outlets of \(device.node)",
+                    advice: "Nothing was changed. To change it, run: crm configure edit \(twin.id)")
+            }
             // Both devices would report success, but one of the nodes would never be fenced.
             if let twin, device.canBeQueried, device.known.plug != .isNodeName || device["plug"] != nil {
                 let own = device.known.hostSelector ?? (device["plug"] == nil ? "ip" : "plug")
@@ -199,8 +204,8 @@ struct FencingPlan {
 }
 
 extension FencingDevice {
-    /// The agent and the parameters that decide which host it switches.
-    fileprivate var hostAddress: [String: String] {
+    /// For each of its outlets, the agent and the parameters that decide which host it switches.
+    fileprivate var hostAddresses: Set<[String: String]> {
         let aliases = ["ipaddr": "ip", "port": "plug"]
         var address = ["agent": agent]
         for parameter in parameters {
@@ -212,6 +217,7 @@ extension FencingDevice {
                 || ["username", "delay", "lanplus", "cipher", "privlvl", "method"].contains(name)
             if !isAboutAccess { address[name] = parameter.value }
         }
-        return address
+        guard let outlets = address["plug"]?.split(separator: ",") else { return [address] }
+        return Set(outlets.map { address.merging(["plug": String($0)]) { $1 } })
     }
 }

@@ -29,6 +29,7 @@ import XMLTree
                 }
                 let locations = constraints.constraints.locations.filter {
                     [index, state.resources[index].root].contains($0.resource) && $0.role <= .started
+                        && $0.id != "node-health"
                 }
                 let banned = reader.bannedNodes(of: primitive)
                 for node in state.nodeOrder where state.nodes[node].kind == .cluster {

@@ -249,7 +249,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
             "<resource-agent name='x'><actions><action name='off'/><action name='on'/></actions></resource-agent>"
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])), metadata: metadata)
         site.fence("b")
-        #expect(site.runs.map(\.input) == [["action=off", "nodename=b"]])
+        #expect(site.runs.map(\.input) == [["action=off", "nodename=b", "port=b"]])
     }
 
     @Test func deviceWithoutHostListIsAskedForItsTargetsBeforeFencing() throws {
@@ -297,7 +297,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.steps.map(\.executor) == ["b"])
         site.runs.removeAll()
         try site.fireNext()
-        #expect(site.now == .origin + .seconds(73))
+        #expect(site.now == .origin + .seconds(74))
         #expect(site.outcomes.map(\.result) == [.timedOut])
     }
 
@@ -362,6 +362,8 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
             guard case .run(let id, _)? = metadata.first else { return #expect(Bool(false)) }
             _ = fencer.receive(
                 .agentFinished(id, AgentOutcome(.exited(1))), at: .origin, wallTime: WallTime(seconds: 0))
+            let request = FencingRequest(id: .init("r"), target: "b", action: .reboot, origin: "a", client: "test")
+            _ = fencer.receive(.fencingRequested(request), at: .origin, wallTime: WallTime(seconds: 0))
             let step = FencingStep(
                 id: .init(request: .init("r"), number: 1), device: "d", target: "b", action: .reboot,
                 timeout: .seconds(60), delay: .zero)
@@ -385,7 +387,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(free.runs.count == 2)
     }
 
-    @Test func fencingPreemptsTheRunningDeviceMonitor() throws {
+    @Test func fencingPreemptsADeviceMonitorThatDoesNotEndSoon() throws {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
         site.send(
             "a",
@@ -393,6 +395,8 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
                 AgentRunID(9), DeviceOperation(device: "d", operation: "start", isProbe: false, timeout: .seconds(20))))
         let monitor = try #require(site.runs.first?.id)
         site.fence("b")
+        #expect(site.terminated.isEmpty)
+        try site.fireNext()
         #expect(site.terminated == [monitor])
         site.end(monitor, on: "a", .terminated)
         #expect(site.runs.map { $0.input[0] } == ["action=reboot"])

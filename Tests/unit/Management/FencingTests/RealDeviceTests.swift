@@ -102,6 +102,14 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(site.outcomes.map(\.result) == [.succeeded] && site.runs.isEmpty)
     }
 
+    @Test func powerSupplyOfALevelThatFailsIsPoweredOnAgain() throws {
+        var site = try Site.losingB([bmc("p"), bmc("q", ["pcmk_off_retries": "1"])], levels: [["p", "q"]])
+        site.fence("b")
+        try site.end("a off p")
+        try site.end("a off q", 1)
+        #expect(site.outcomes.first?.result != .succeeded && site.calls == ["a on p"])
+    }
+
     @Test func orderToPowerOffEndsAnEarlierReboot() throws {
         var site = try Site.losingB([bmc()])
         site.fence("b")

@@ -182,7 +182,7 @@ extension TestCluster {
         #expect(cluster.interruptedActions.isEmpty)
     }
 
-    @Test func deletedResourceCountsAsLeftRunningWhenItIsConfiguredAgain() throws {
+    @Test func deletedResourceThatMayStillRunCannotBeConfiguredAgainWhileItsNodeIsDown() throws {
         let cluster = try TestCluster.withWatchdogs()
         cluster.leaveWebRunning()
         cluster.change([.deleteMatching(xpath: "//rsc_location"), .deleteMatching(xpath: "//primitive")])
@@ -192,10 +192,12 @@ extension TestCluster {
         cluster.shutDown(1)
         cluster.run()
         #expect(cluster[2].status.unreleasedWork.isEmpty)
-        try cluster.configure(2, "<primitive id='web' class='ocf' provider='test' type='Service'/>", in: .resources)
-        cluster.run(.seconds(10))
-        #expect(cluster[2].status.unreleasedWork.map(\.resources) == [["web"]])
-        #expect(cluster.nodes.dropFirst().flatMap(\.active).isEmpty)
+        let web = XMLElement("primitive", ["id": "web", "class": "ocf", "provider": "test", "type": "Service"])
+        #expect(cluster.change([.create(web, in: .section(.resources))])?.hasPrefix("cannot add web") == true)
+        cluster.start(1)
+        cluster.run()
+        #expect(cluster.change([.create(web, in: .section(.resources))]) == nil)
+        #expect(cluster.nodes.flatMap(\.active) == ["web"])
     }
 
     @Test func resourceLeftRunningDoesNotBlockOtherResources() throws {

@@ -24,7 +24,7 @@ import ToolReports
         #expect(
             try device("fence-n1", in: cluster) == """
                 primitive fence-n1 stonith:fence_test params ip=10.0.9.1 username=admin password="lrm://" pcmk_host_list=n1 \
-                pcmk_delay_base=2s op monitor interval=60s
+                pcmk_delay_base=15s meta automatic-delay=15s op monitor interval=60s
                 """)
         #expect(try !device("fence-n2", in: cluster).contains("delay"))
         #expect(cluster.calls == ["secret password of fence-n1: swordfish", "secret password of fence-n2: swordfish"])
