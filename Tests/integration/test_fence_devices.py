@@ -207,6 +207,9 @@ def test_fencing_test_shortens_the_delay_and_a_node_without_carrier_loses_despit
     n1, n2 = pair.hosts
     start_app(pair, n1)
     (_, untested), = values(n1, "pcmk_delay_base")
+    n1.sh("crm --wait maintenance on")
+    assert "app would go down with n1" in said(n2, "crm fencing test --for-real n1 --yes")[1]
+    n1.sh("crm --wait maintenance off")
     n1.sh("crm fencing test --for-real n2 --yes")
     measured = int(dict(values(n1, "fencing-duration"))["n2"].removesuffix("ms")) / 1000
     tested = math.ceil(2 * measured + 2)
@@ -355,7 +358,10 @@ def test_setup_rejects_wrong_answers_and_takes_bmcs_on_one_address_the_users_del
             ("fence_kdump", "has no other fence device"),
             ("watchdog", "requires three nodes")):
         assert_refused(n1, arguments, error)
+    assert_refused(n1, "fence_apc_snmp ip=10.77.1.211 n1:plug=1,3 n2:plug=3,2", "refers to the host that fence-n1 already fences")
     set_up(n1, f"{common} {ports} n1:pcmk_delay_base=10s")
+    assert_refused(n1, "fence_heuristics_ping ping_targets=10.77.0.1 --level first", "--level does not apply")
+    assert_refused(n1, "fence_kdump --level 1", "--level does not apply")
     assert values(n1, "ipport") == [("fence-n1", "6231"), ("fence-n2", "6232")]
     assert values(n1, "pcmk_delay_base") == [("fence-n1", "10s")]
     remove_devices(n1)

@@ -19,6 +19,9 @@ struct DeviceOptions {
     let device: FencingDevice
     let metadata: AgentMetadata?
 
+    /// Why the device cannot be used if `FenceAgentCall` finds no program for it.
+    var invalidAgentReason: String { "\(device.agent) is not a valid fence agent name" }
+
     // MARK: - Hosts
 
     var hostCheck: HostCheck {

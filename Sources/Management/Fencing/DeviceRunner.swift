@@ -21,8 +21,8 @@ struct DeviceRunner: Sendable {
     /// The fence devices that the executor has started on this node.
     private(set) var startedDevices: Set<String> = []
 
-    /// Whether a fencing action is running or waiting to run.
-    var isFencing: Bool { tasks.contains(where: \.isFencing) }
+    /// Whether a fencing action is running or waiting to run, other than the second half of a reboot.
+    var isFencing: Bool { tasks.contains(where: \.isUrgent) }
     /// The devices on which an action is running or waiting to run.
     var busyDevices: [String] { tasks.filter { !$0.isDelayed }.map(\.device) }
     /// The devices on which fencing has failed and is tried again.
@@ -141,9 +141,20 @@ struct DeviceRunner: Sendable {
                 targetIncarnation.isSpared(at: context.incarnation(of: target))
             else { continue }
             tasks[index].isSpared = true
+            if tasks[index].isDetached, let run = tasks[index].run {
+                tasks[index].isAbandoned = true
+                effects.append(.terminate(run))
+            }
             if !tasks[index].isRunning { effects += finish(index, Self.spared(target), AgentOutcome(.terminated)) }
         }
         return effects
+    }
+
+    /// Lets the reboots of a node that have begun continue, although the witness has made them unnecessary.
+    mutating func detachReboots(of name: String, _ context: FencerContext) {
+        for index in tasks.indices where tasks[index].target == name && tasks[index].defersPowerOn {
+            if let options = context.options(tasks[index].device) { tasks[index].detach(options) }
+        }
     }
 
     /// Ends the tasks that switch a node's power, unless a pending request needs them. An agent that is waiting for an
@@ -202,7 +213,7 @@ struct DeviceRunner: Sendable {
             let call = FenceAgentCall(settings: settings).invocation(
                 options, .init(command: options.command(action)), target: action == "list" ? nil : tasks[index].target,
                 timeout: options.timeout(action) ?? .seconds(20), context)
-            guard let call else { return giveUp(index, noAgent(options)) }
+            guard let call else { return giveUp(index, options.invalidAgentReason) }
             let run = runIDs.next()
             tasks[index].attempts += 1
             tasks[index].phase = .checking(run, action: action)
@@ -218,7 +229,7 @@ struct DeviceRunner: Sendable {
         else {
             return enqueue(index, context, &runIDs)
         }
-        var total = requested + generator.duration(in: options.baseDelay(target)...options.longestDelay(target))
+        var total = requested + generator.duration(in: context.delay(of: options, for: target))
         var effects: [Effect] = []
         if steps.first?.number == 1, case let concession = context.concession(to: target), concession > .zero {
             total += concession
@@ -280,16 +291,12 @@ struct DeviceRunner: Sendable {
         let spent = task.began.map { context.now - $0 } ?? .zero
         let call = FenceAgentCall(settings: settings).invocation(
             options, task.calls[0], target: task.target, timeout: max(.seconds(1), task.timeout - spent), context)
-        guard let call else { return giveUp(index, noAgent(options)) }
+        guard let call else { return giveUp(index, options.invalidAgentReason) }
         let run = runIDs.next()
         tasks[index].began = task.began ?? context.now
         tasks[index].attempts += 1
         tasks[index].phase = .running(run, since: context.now)
         return [.run(run, call)]
-    }
-
-    private func noAgent(_ options: DeviceOptions) -> String {
-        "\(options.device.agent) is not a valid fence agent name"
     }
 
     // MARK: - Results

@@ -50,6 +50,8 @@ struct DeviceTask: Sendable {
     var isPreempted = false
     /// Whether nothing needs the result, because the device was stopped or the target is down. It is not run again.
     var isAbandoned = false
+    /// Whether its operation has ended, and it only finishes the reboot that it has begun.
+    private(set) var isDetached = false
     /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false
     /// What the request behind a fencing step asks for.
@@ -100,12 +102,19 @@ struct DeviceTask: Sendable {
         calls += (target.map(options.outlets) ?? []).map { .init(command: "on", outlet: $0, mayFail: true) }
     }
 
+    /// Lets a reboot whose `off` is running go on by itself. The device may cut the power at any moment, and would ignore
+    /// an `on` before that.
+    mutating func detach(_ options: DeviceOptions) {
+        appendPowerOn(options)
+        (isDetached, isSpared, manner.completesReboot) = (true, true, true)
+    }
+
     /// Queues a preempted task again, as if it had never run.
     mutating func requeue() { (isPreempted, attempts, began, phase) = (false, 0, nil, .queued) }
 
     /// Returns whether this task powers off or reboots a node, or completes a reboot, for none of these requests.
     func switchesPower(of node: String, forNoneOf requests: [FencingRequest.ID]) -> Bool {
-        guard case .fence(node, _, let action, let steps, _) = kind else { return false }
+        guard !isDetached, case .fence(node, _, let action, let steps, _) = kind else { return false }
         return (action != .on || manner.completesReboot) && !steps.contains { requests.contains($0.request) }
     }
 

@@ -239,6 +239,7 @@ package struct Fencer: Sendable {
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
         if let proof { holdings.release(outcome.target, by: proof) }
+        if proof == .watchdog { runner.detachReboots(of: outcome.target, context) }
         if outcome.result == .succeeded, outcome.action != .on {
             effects += runner.endTasks(for: outcome.target, pending: operations.flatMap(\.requests))
         }

@@ -70,9 +70,17 @@ struct FencerContext {
         return FencingRace(configuration)?.concession ?? .zero
     }
 
+    /// Returns a device's own delay. The head start that setup has written is pointless once a third node, a witness or a
+    /// quorum device decides.
+    func delay(of options: DeviceOptions, for target: String) -> ClosedRange<Duration> {
+        let isAutomatic = options.device.automaticDelay.map { $0 == options.device["pcmk_delay_base"] } ?? false
+        if isAutomatic, hasMajority, incarnation(of: target) == nil { return .zero ... .zero }
+        return options.baseDelay(target)...options.longestDelay(target)
+    }
+
     /// Returns how long a node, by default this one, may wait before it runs a step.
     func longestDelay(of step: FencingStep, on node: String? = nil) -> Duration {
-        let own = options(step.device, on: node)?.longestDelay(step.target) ?? .zero
+        let own = options(step.device, on: node).map { delay(of: $0, for: step.target).upperBound } ?? .zero
         return step.delay.map { $0 + own + concession(to: step.target) } ?? .zero
     }
 

@@ -60,6 +60,11 @@ package struct FencingConfiguration: Sendable, Equatable {
             var problems = hosts.compactMap { ambiguity(of: device, for: $0) }.prefix(1).map {
                 $0 + ", so it will not be used"
             }
+            let isAlone = !levels.contains { $0.devices.contains(device.id) && $0.devices.count > 1 }
+            if KnownFenceAgent(device.agent).isPrecondition, isAlone {
+                problems.append(
+                    "\(device.id) cannot fence a node, so it is used only in a fencing level with other devices")
+            }
             if let value = device["missing_as_off"], Bool(flagText: value) == false {
                 problems.append(
                     "\(device.id): missing_as_off=\(value) has the same effect as missing_as_off=1. Remove the parameter"

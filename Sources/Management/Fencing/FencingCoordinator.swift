@@ -86,7 +86,7 @@ struct FencingCoordinator: Sendable {
                 context.configuration.nodes.contains(where: { $0.name == request.target && $0.number != nil }),
                 context.objectionToWatchdog(for: request) == nil
             else { continue }
-            operations[index].targetWasReset(context)
+            operations[index].targetWasReset()
             effects += [.cancel(.answer(step.id))] + nextEffects(operations[index], context)
         }
         return effects

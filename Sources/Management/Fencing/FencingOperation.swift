@@ -177,11 +177,7 @@ package struct FencingOperation: Sendable, Equatable {
     }
 
     /// Ends the operation successfully, because the target's watchdog has reset it.
-    mutating func targetWasReset(_ context: FencerContext) {
-        // The device may have cut the power already.
-        if let step = openStep, step.action == .reboot, context.options(step.device)?.canSplitReboot == true {
-            plan.powerOn(step.device, in: way)
-        }
+    mutating func targetWasReset() {
         invariant(request.action != .on, "a reset counts as unfencing \(request.target)")
         (stage, lastExecutor, usedDevices, wasTried) = (
             .ended(.succeeded), coordinator, [FencingConfiguration.watchdog], true

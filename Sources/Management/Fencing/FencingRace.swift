@@ -98,6 +98,7 @@ package struct FencingRace: Sendable {
         var used: [FencingDevice] = []
         for way in configuration.ways(toFence: node) {
             let level = way.compactMap(configuration.device)
+            if level.contains(where: { $0.namedHosts?.contains(NodeName(node)) == false }) { continue }
             used += level
             if !level.contains(where: { KnownFenceAgent($0.agent).listensForCrash }) {
                 return level.isEmpty ? [] : used

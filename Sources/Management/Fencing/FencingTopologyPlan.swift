@@ -45,7 +45,12 @@ struct FencingTopologyPlan: Sendable, Equatable {
     /// Builds the plan for a target node, with one alternative for each of its topology levels. If it has none, each
     /// device in `candidates` is an alternative of its own.
     init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {
-        let levels = Self.levels(configuration, target)
+        // A device such as fence_heuristics_ping succeeds without doing anything to the node.
+        func fences(_ id: String) -> Bool {
+            configuration.device(id).map { !KnownFenceAgent($0.agent).isPrecondition } ?? true
+        }
+        let candidates = candidates.filter(fences)
+        let levels = Self.levels(configuration, target).filter { $0.devices.contains(where: fences) }
         let unfencingDevices = configuration.devices.filter(\.unfences).map(\.id)
         // Each unfencing device guards a different resource, so all of them must unfence the node.
         let needed = action == .on ? candidates.filter(unfencingDevices.contains) : []

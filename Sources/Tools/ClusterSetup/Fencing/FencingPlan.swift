@@ -118,12 +118,18 @@ struct FencingPlan {
                 .configuration, "\(device.agent) cannot power off \(device.node), which has no other fence device",
                 advice: "Nothing was changed. Set up a BMC, PDU or hypervisor first.")
         }
+        if level != nil, known.isPrecondition || known.listensForCrash && level != "first" {
+            throw .usage("--level does not apply to \(device.agent), which works only in one place. Omit the option")
+        }
         // A watchdog takes longest, so it stays last.
         let end = ways.count - (ways.last == [FencingConfiguration.watchdog] ? 1 : 0)
         let joined = level.flatMap { Int($0) }.map { $0 - 1 }
         switch level {
         case "first": ways.insert([device.id], at: 0)
         case "last": ways.insert([device.id], at: end)
+        case _
+        where joined.map { ways.indices.contains($0) && ways[$0].contains { isKind($0, \.listensForCrash) } } == true:
+            throw .usage("level \(level ?? "") waits for a crash kernel, and no other device can join it")
         case _ where joined.map(ways.indices.contains) == true: ways[joined ?? 0].append(device.id)
         case _ where joined == ways.count: ways.append([device.id])
         case let text?:

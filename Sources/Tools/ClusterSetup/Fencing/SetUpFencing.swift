@@ -59,7 +59,8 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     }
 }
 
-/// Adds a device for each node that has none. If all nodes have one, a named agent adds another to each.
+/// Adds a device for each node that has none. If all nodes have one, a named agent adds another to each, or to
+/// those for which there are values.
 private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
     let (fencing, all) = (present.fencing(), try session.fencedNodes([], present.status))
@@ -79,8 +80,10 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
                     ? "For that, enter \"witness\" as the agent"
                     : "For that, run: \(session.programName) fencing setup witness HOST"))
     }
-    let nodes = bare.isEmpty ? all : bare
-    var dialog = FenceDeviceDialog(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
+    let named = all.filter { node in arguments.words.contains { $0.hasPrefix(node + ":") } }
+    let nodes = !bare.isEmpty ? bare : named.isEmpty ? all : named
+    var dialog = FenceDeviceDialog(
+        session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, bare.isEmpty ? all : bare))
     try dialog.chooseAgent()
     if dialog.answers.agent == "witness" {
         session.console.write("Witness host or directory: ")
@@ -89,7 +92,11 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
     let devices = try dialog.devices().map { try SBDTimeouts.added(to: $0, session) }
     var plan = try FencingPlan(
         adding: devices, to: fencing, level: arguments.value("level"), takenIDs: try session.currentDraft().resourceIDs)
-    guard !plan.devices.isEmpty else { return session.console.note("every node already has this fence device") }
+    guard !plan.devices.isEmpty else {
+        return session.console.note(
+            "every node already has this fence device, so nothing was changed. To change a parameter, use "
+                + "\"\(session.programName) resource param\" or \"\(session.programName) resource secret\"")
+    }
     var slowest = Duration.zero
     for device in plan.devices { slowest = max(slowest, try dialog.check(device)) }
     if hasRace { plan.addHeadStart(among: all, queryTime: slowest) }

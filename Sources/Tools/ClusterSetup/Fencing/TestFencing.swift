@@ -240,6 +240,16 @@ struct FencingTest {
                     "without \(node), \(other) would stop too: it cannot rely on the witness, because \(problem)",
                     advice: "Fix that first, or use --force.")
             }
+            let unmanaged = status.instances.filter {
+                !$0.isManaged && fencing.device($0.configuredID) == nil && $0.places.contains { $0.node == node }
+            }
+            if !unmanaged.isEmpty {
+                throw CommandFailure(
+                    .unsafe,
+                    "\(list(unmanaged.map(\.name), last: "and")) would go down with \(node), because the cluster may not move "
+                        + "resources that are unmanaged or in maintenance mode",
+                    advice: "End the maintenance first, or use --force.")
+            }
             if losesQuorum {
                 throw CommandFailure(
                     .unsafe, "without \(node), the remaining nodes would lose quorum and stop all resources",

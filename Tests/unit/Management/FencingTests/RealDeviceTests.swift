@@ -195,6 +195,12 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(site.runs.isEmpty && site.outcomes.first?.result != .succeeded)
     }
 
+    @Test(arguments: [[], [["ping"], ["bmc"]]]) func pingAloneFencesNobody(levels: [[String]]) throws {
+        var site = try Site.losingB([bmc("ping", agent: "fence_heuristics_ping"), bmc()], levels: levels)
+        site.fence("b")
+        #expect(site.calls == ["a off bmc"])
+    }
+
     @Test func credentialsAreToldFromPathsToThem() {
         #expect(["passwd", "community", "secret-key", "hexadecimal_kg"].allSatisfy(KnownFenceAgent.isCredential))
         #expect(

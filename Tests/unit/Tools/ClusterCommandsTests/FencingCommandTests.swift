@@ -33,6 +33,14 @@ import ToolReports
             again.contains("every node already has a fence device") && again.contains("crm fencing setup --for-real"))
     }
 
+    @Test(arguments: [false, true]) func priorityDelayIsNoHeadStartWhileNoResourceHasAPriority(hasPriority: Bool) throws
+    {
+        let cluster = try TestCluster()
+        if hasPriority { _ = try run("configure property priority-fencing-delay=30", on: cluster) }
+        _ = try run("fencing setup fence_test username=admin n1:ip=10.0.9.1 n2:ip=10.0.9.2", on: cluster)
+        #expect(try device("fence-n1", in: cluster).contains("pcmk_delay_base=15s"))
+    }
+
     @Test func setupShowsEachFenceAgentWarningOnce() throws {
         let outcome = try run(
             "fencing setup fence_test username=guest n1:ip=10.0.9.1 n2:ip=10.0.9.2", on: TestCluster())
