@@ -1,9 +1,9 @@
-"""`crm fencing setup watchdog`, on the hosts of the random operator, which have simulated watchdogs and a stand-in for SSH."""
+"""Setup of watchdogs and of a witness with devices, on hosts that have simulated watchdogs and a stand-in for SSH."""
 import sys
 import tempfile
 
 from harness import REPOSITORY
-from harness.lab import eventually
+from harness.lab import CLUSTER, eventually
 
 sys.path.insert(0, f"{REPOSITORY}/Tests/chaos")
 from operating.installation import Installation  # noqa: E402
@@ -30,3 +30,23 @@ def test_three_nodes_get_watchdog_fencing_while_a_service_keeps_running(request,
     eventually(lambda: not n3.pid, "the watchdog to reset n3")
     eventually(lambda: cluster.truth.active().get("web"), "web to start on another node")
     assert not cluster.has_failed(), cluster.violations.entries
+
+
+def test_node_is_powered_on_again_if_the_witness_is_faster_than_its_bmc(request, start_lab):
+    cluster = Installation(tempfile.mkdtemp(prefix="lab."), "witness", is_verbose=True)
+    lab, (n1, n2) = cluster.lab, cluster.hosts
+    request.addfinalizer(lambda: lab.save_journals(request.node.log_directory))
+    lab.form_cluster()
+    n1.sh("crm fencing setup witness 10.77.0.3")
+    n1.sh("crm --wait " + lab.add_bmcs())
+    assert "pcmk_delay_base" not in n1.sh("crm configure show")
+    # The loser is still stopping this when the winner sends "off".
+    lab.configure("primitive slow ocf:heartbeat:Delay params startdelay=0 mondelay=0 stopdelay=1\nclone copies slow")
+    n1.sh("crm_resource --wait")
+    for host in lab.hosts:
+        host.bmc.off_delay = 8
+
+    with lab.network.dropping([("n1", "n2"), ("n2", "n1")], links=[CLUSTER]):
+        eventually(lambda: any("off" in host.bmc.commands for host in lab.hosts), "a node to be powered off")
+        loser = n1 if "off" in n1.bmc.commands else n2
+        eventually(lambda: "on" in loser.bmc.commands, f"{loser.name} to be powered on")

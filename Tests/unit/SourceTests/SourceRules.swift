@@ -67,6 +67,15 @@ import Testing
         }
     }
 
+    /// A CIB that crashes the scheduler must end only its worker process.
+    @Test func daemonUsesTheSchedulerOnlyInItsWorker() {
+        let users = Self.sources.filter { file in
+            ["Management", "Node"].contains(file.layer) && file.imports.contains { $0.module == "Scheduler" }
+        }
+        #expect(
+            users.filter { $0.target != "Explanation" }.map(\.testDescription) == ["NodeRuntime/WorkerProgram.swift"])
+    }
+
     @Test func layersImportOnlyLowerLayers() {
         #expect(Set(Self.sources.map(\.layer)) == Set(Self.below.keys))
         let layers = Dictionary(Self.sources.map { ($0.target, $0.layer) }) { first, _ in first }

@@ -1,4 +1,5 @@
 internal import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 import Fencing

@@ -1,6 +1,5 @@
 internal import ClusterTypes
 internal import ResourceManager
-internal import Scheduler
 internal import TransitionGraph
 internal import XMLTree
 
