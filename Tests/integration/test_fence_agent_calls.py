@@ -15,7 +15,7 @@ def compare(*arguments):
 
 
 def test_common_fence_agents_are_called_as_under_pacemaker():
-    compare("fence_ipmilan", "fence_kdump", "fence_sbd", "fence_scsi", "own-nodename", "own-port", "action-other", "host-argument-nodename",
+    compare("fence_ipmilan", "fence_kdump", "fence_sbd", "fence_scsi", "own-nodename", "own-port", "action-off", "host-argument-nodename",
             "two-outlets", "fencer-parameters", "empty-values")
 
 

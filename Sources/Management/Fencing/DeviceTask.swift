@@ -102,7 +102,7 @@ struct DeviceTask: Sendable {
         calls += (target.map(options.outlets) ?? []).map { .init(command: "on", outlet: $0, mayFail: true) }
     }
 
-    /// Lets a reboot whose `off` is running go on by itself. The device may cut the power at any moment, and would ignore
+    /// Lets a reboot whose `off` is running continue by itself. The device may cut the power at any moment, and would ignore
     /// an `on` before that.
     mutating func detach(_ options: DeviceOptions) {
         appendPowerOn(options)
