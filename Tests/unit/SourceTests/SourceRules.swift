@@ -73,7 +73,9 @@ import Testing
             ["Management", "Node"].contains(file.layer) && file.imports.contains { $0.module == "Scheduler" }
         }
         #expect(
-            users.filter { $0.target != "Explanation" }.map(\.testDescription) == ["NodeRuntime/WorkerProgram.swift"])
+            users.filter { $0.target != "Explanation" }.map(\.testDescription) == [
+                "NodeRuntime/SchedulerWorker/WorkerProgram.swift"
+            ])
     }
 
     @Test func layersImportOnlyLowerLayers() {

@@ -3,9 +3,8 @@ internal import ClusterTypes
 /// Checks each fencing action against the injected faults: there must be a reason to fence the target, and it must not
 /// be fenced twice for the same reason.
 struct FencingChecker {
-    /// How long fencing is still justified after a fault has ended, to allow for a slow fence device. The value is
-    /// negative because it is added to the current time to get the start of that period.
-    private static let grace = Duration.seconds(-5)
+    /// How long fencing is still justified after a fault has ended, to allow for a slow fence device.
+    var grace = Duration.seconds(5)
 
     private struct FencingRecord {
         var time: Instant
@@ -52,7 +51,7 @@ struct FencingChecker {
             )
             return
         }
-        if groundTruth.isUp(node), groundTruth.areOthersHealthy(since: time + Self.grace, at: time) {
+        if groundTruth.isUp(node), groundTruth.areOthersHealthy(since: time + (.zero - grace), at: time) {
             violations.append(
                 .init(
                     .noNeedlessFencing, at: time,

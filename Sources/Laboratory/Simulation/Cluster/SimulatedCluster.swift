@@ -137,6 +137,7 @@ final class SimulatedCluster {
         for index in nodes.indices { nodes[index].storedRingSequence = faultInjection.firstRingSequence }
         outcome = SimulationOutcome(seed: options.seed)
         outcome.nodeCount = count
+        if options.hasSlowFenceDevice { fencingChecker.grace += .seconds(10) }
         selfTestIsDue = options.selfTest != nil
         let drawnCount = 1 + generator.below(4)
         if let counts = options.resourceCounts {
@@ -288,11 +289,10 @@ final class SimulatedCluster {
         case .busyOperatorActs(let number): actAsBusyOperator(number)
         case .hostileUserActs(let users): act(as: users)
         case .powerSwitched(let action, let target, let node, let incarnation, let powerCycle, let targetView):
-            // A slow device carries out its order even if the node that gave it has lost power since.
-            let isOrphan = nodes[node].machine.powerCycle != powerCycle
-            if isOrphan, options.hasSlowFenceDevice, action != "on" { fencingChecker.expectFencing(nodes[target].id) }
-            if !isOrphan || options.hasSlowFenceDevice {
+            if nodes[node].machine.powerCycle == powerCycle {
                 switchPower(action, target, by: node, incarnation: incarnation, targetView)
+            } else if options.hasSlowFenceDevice {
+                finishOrphanedOrder(action, target, by: node, incarnation: incarnation, targetView)
             }
         case .failCountCheckIsDue: checkFailCounts()
         case .adversaryActs: actAsAdversary()

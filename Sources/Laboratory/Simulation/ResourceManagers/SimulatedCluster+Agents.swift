@@ -208,6 +208,17 @@ extension SimulatedCluster {
         schedule(.machineStarts(node: victim), after: absence)
     }
 
+    /// A slow device carries out its order even if the node that gave it has lost power since. The simulated pairs have
+    /// no sufficient head start, so that can leave both nodes off, until an administrator powers them on.
+    func finishOrphanedOrder(
+        _ action: String, _ victim: Int, by node: Int, incarnation: UInt32, _ targetView: AgentTask.TargetView
+    ) {
+        if action != "on" { fencingChecker.expectFencing(nodes[victim].id) }
+        switchPower(action, victim, by: node, incarnation: incarnation, targetView)
+        guard action == "off", randomOperator == nil else { return }
+        for each in [victim, node] { schedule(.machineStarts(node: each), after: .seconds(1)) }
+    }
+
     /// Makes a random resource on the node fail. Its monitor will detect the failure, in half of the cases at once.
     func breakResource(_ node: Int) {
         let active = nodes[node].machine.active
