@@ -32,18 +32,17 @@ struct FenceAgentMetadataCache: Sendable {
 
     mutating func giveUp(_ agent: String) { entries[agent] = .unavailable }
 
-    /// Stores the result of a metadata run and returns the agent's name, or `nil` if the run was not a metadata
-    /// request.
-    mutating func store(_ outcome: AgentOutcome, of run: AgentRunID) -> String? {
+    /// Stores the result of a metadata run. Returns `false` if the run was not a metadata request.
+    mutating func store(_ outcome: AgentOutcome, of run: AgentRunID) -> Bool {
         let agent = entries.first { entry in
             if case .fetching(run) = entry.value { return true }
             return false
         }?.key
-        guard let agent else { return nil }
+        guard let agent else { return false }
         entries[agent] = .unavailable
         if outcome.ending == .exited(0), let metadata = try? AgentMetadata(parsing: outcome.output) {
             entries[agent] = .known(metadata)
         }
-        return agent
+        return true
     }
 }

@@ -263,10 +263,9 @@ package struct Fencer: Sendable {
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
-        if metadata.store(outcome, of: run) != nil {
-            return runner.prepareWaitingTasks(context(now, wallTime), &runIDs)
-        }
+        let isMetadata = metadata.store(outcome, of: run)
         let context = context(now, wallTime)
+        if isMetadata { return runner.prepareWaitingTasks(context, &runIDs) }
         return evidence.agentFinished(run, outcome, context) ?? runner.agentFinished(run, outcome, context, &runIDs)
     }
 

@@ -73,8 +73,7 @@ struct FencerContext {
     /// Returns a device's own delay. The head start that setup has written is pointless once a third node, a witness or a
     /// quorum device decides.
     func delay(of options: DeviceOptions, for target: String) -> ClosedRange<Duration> {
-        let isAutomatic = options.device.automaticDelay.map { $0 == options.device["pcmk_delay_base"] } ?? false
-        if isAutomatic, hasMajority, incarnation(of: target) == nil { return .zero ... .zero }
+        if options.device.hasAutomaticDelay, hasMajority, incarnation(of: target) == nil { return .zero ... .zero }
         return options.baseDelay(target)...options.longestDelay(target)
     }
 

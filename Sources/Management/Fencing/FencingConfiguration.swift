@@ -121,6 +121,9 @@ package struct FencingDevice: Sendable, Equatable {
         self.bannedNodes = bannedNodes
     }
 
+    /// Whether `pcmk_delay_base` is still the value that Lockstep wrote.
+    var hasAutomaticDelay: Bool { automaticDelay != nil && automaticDelay == self["pcmk_delay_base"] }
+
     /// Whether both control the same hosts in the same way, whatever their delays are.
     func isSameDevice(as other: FencingDevice) -> Bool {
         func settings(_ device: FencingDevice) -> [XMLElement.Attribute] {

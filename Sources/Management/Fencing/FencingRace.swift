@@ -76,7 +76,7 @@ package struct FencingRace: Sendable {
     package func adjustment(afterTesting node: String, took: Duration) -> (device: String, delay: String)? {
         guard nodes.contains(node), let peer = nodes.first(where: { $0 != node }), longestDelay(node) == .zero,
             let device = devices(peer).first(where: { $0.automaticDelay != nil }),
-            device.automaticDelay == device["pcmk_delay_base"]
+            device.hasAutomaticDelay
         else { return nil }
         let delay = "\(Self.headStart(measured: took).milliseconds / 1000)s"
         return delay == device.automaticDelay ? nil : (device.id, delay)
