@@ -27,7 +27,7 @@ inside() { at gamma "$@"; }
 install() { apt_get gamma "$@"; }
 files() { inside find / -xdev -path /root -prune -o -path /var/cache -prune -o -path /tmp -prune -o -print | sort; }
 # Install the dependencies first, because they stay when the packages are removed.
-install_packages gamma libjansson4 libknet1 libmicrohttpd12 libstonithd26 libxml2 pacemaker-common pacemaker-resource-agents
+install_packages gamma libcurl4 libjansson4 libknet1 libmicrohttpd12 libstonithd26 libxml2 pacemaker-common pacemaker-resource-agents
 files >"$scratch/before"
 
 # After installation, the daemon stays disabled until it is configured.

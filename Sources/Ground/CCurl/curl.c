@@ -1,0 +1,41 @@
+#include "CCurl.h"
+
+#include "../CLateLibraries/optional.h"
+
+/// Debian has one build of libcurl for each TLS library. They have the same interface.
+static const char *soname(void) {
+    static const char *const sonames[] = {"libcurl.so.4", "libcurl-gnutls.so.4"};
+    static _Atomic(const char *) chosen;
+    for (int index = 0; chosen == NULL && index < 2; index++) {
+        if (dlopen(sonames[index], RTLD_NOW | RTLD_LOCAL) != NULL) chosen = sonames[index];
+    }
+    return chosen == NULL ? sonames[0] : chosen;
+}
+
+#define FUNCTIONS(F) \
+    F(soname(), CURL *, curl_easy_init, (void), ()) \
+    F(soname(), CURLcode, curl_easy_perform, (CURL *handle), (handle)) \
+    F(soname(), void, curl_easy_cleanup, (CURL *handle), (handle)) \
+    F(soname(), const char *, curl_easy_strerror, (CURLcode code), (code)) \
+    F(soname(), struct curl_slist *, curl_slist_append, (struct curl_slist *list, const char *text), (list, text)) \
+    F(soname(), void, curl_slist_free_all, (struct curl_slist *list), (list))
+
+LATE_OPTIONAL(lockstep_load_curl, FUNCTIONS)
+
+CURLcode lockstep_curl_set_number(CURL *handle, CURLoption option, long value) {
+    return LATE_ADDRESS(soname(), curl_easy_setopt)(handle, option, value);
+}
+
+CURLcode lockstep_curl_set_pointer(CURL *handle, CURLoption option, const void *value) {
+    return LATE_ADDRESS(soname(), curl_easy_setopt)(handle, option, value);
+}
+
+CURLcode lockstep_curl_set_callback(CURL *handle, CURLoption option, curl_write_callback value) {
+    return LATE_ADDRESS(soname(), curl_easy_setopt)(handle, option, value);
+}
+
+long lockstep_curl_status(CURL *handle) {
+    long status = 0;
+    LATE_ADDRESS(soname(), curl_easy_getinfo)(handle, CURLINFO_RESPONSE_CODE, &status);
+    return status;
+}
