@@ -264,7 +264,7 @@ let package = Package(
                     "ResourceWatching", ["Agents", "ClusterTypes", "EventLoop", "ResourceProcesses", "SystemAccess"]),
                 library(
                     "AddressOwnership",
-                    ["Agents", "CLinux", "EventLoop", "Invariants", "NetworkAddresses", "SystemAccess"]),
+                    ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Invariants", "NetworkAddresses", "SystemAccess"]),
                 tests("AddressOwnership", ["Agents"]),
                 library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
@@ -429,9 +429,18 @@ let package = Package(
                         "SystemdUnits", "ToolReports", "XMLTree",
                     ]),
                 library(
+                    "Applications",
+                    [
+                        "Accounts", "AddressOwnership", "Agents", "APIMessages", "CIB", "CIBReading",
+                        "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "Scheduler", "SystemAccess",
+                        "SystemdUnits", "ToolReports", "URLTransfers", "XMLTree",
+                    ]),
+                library(
                     "ClusterCommands",
                     [
-                        "Agents", "APIMessages", "BZip2", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration",
+                        "Agents", "APIMessages", "Applications", "BZip2", "CIB", "CIBReading", "ClusterClient",
+                        "ClusterConfiguration",
                         "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
                         "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "JSONText", "LocalServices",
                         "NetworkAddresses", "ProcessSupervision", "RegularExpressions", "Scheduler", "SimulateCommand",
@@ -459,7 +468,8 @@ let package = Package(
                 library(
                     "ClusterSetup",
                     [
-                        "Agents", "APIMessages", "CIB", "CLinux", "ClusterCommands", "ClusterConfiguration",
+                        "AddressOwnership", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux",
+                        "ClusterClient", "ClusterCommands", "ClusterConfiguration",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
                         "JSONText", "NetworkAddresses", "PacemakerTools", "Scheduler", "SystemAccess", "TLSSessions",
                         "ToolReports", "TransitionGraph", "XMLTree",
@@ -477,7 +487,8 @@ let package = Package(
                 library(
                     "ClusterShell",
                     [
-                        "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages", "CIB", "ClusterClient",
+                        "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages", "Applications", "CIB",
+                        "ClusterClient",
                         "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
                         "CommandLineSupport", "ConfigurationLanguage", "JSONText", "LineEditing", "PacemakerTools",
                         "ToolReports", "WebConsole",

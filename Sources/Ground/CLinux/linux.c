@@ -1,12 +1,10 @@
 #define _GNU_SOURCE
 #include "CLinux.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <sched.h>
 #include <stdbool.h>
-#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -40,36 +38,6 @@ int lockstep_open_sysfs(void) {
     int root = is_created ? (int)syscall(SYS_fsmount, context, close_on_exec, 0) : -1;
     close(context);
     return root;
-}
-
-int lockstep_remove_address(unsigned interface, const char *address, uint8_t prefix_length) {
-    int family = strchr(address, ':') ? AF_INET6 : AF_INET;
-    size_t size = family == AF_INET6 ? sizeof(struct in6_addr) : sizeof(struct in_addr);
-    struct {
-        struct nlmsghdr header;
-        struct ifaddrmsg entry;
-        char attributes[2 * RTA_SPACE(sizeof(struct in6_addr))];
-    } request = {
-        .header = {NLMSG_LENGTH(sizeof request.entry + 2 * RTA_SPACE(size)), RTM_DELADDR, NLM_F_REQUEST | NLM_F_ACK, 0, 0},
-        .entry = {.ifa_family = family, .ifa_prefixlen = prefix_length, .ifa_index = interface}};
-    // IPv4 compares the prefix length only if the request also has IFA_ADDRESS.
-    for (int index = 0; index < 2; index++) {
-        struct rtattr *attribute = (struct rtattr *)(request.attributes + index * RTA_SPACE(size));
-        *attribute = (struct rtattr){RTA_LENGTH(size), index == 0 ? IFA_LOCAL : IFA_ADDRESS};
-        if (inet_pton(family, address, RTA_DATA(attribute)) != 1) return EINVAL;
-    }
-    struct {
-        struct nlmsghdr header;
-        struct nlmsgerr result;
-    } reply;
-    int descriptor = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-    if (descriptor < 0) return errno;
-    // The kernel has queued its reply when send(2) returns.
-    bool is_answered = send(descriptor, &request, request.header.nlmsg_len, 0) >= 0
-        && recv(descriptor, &reply, sizeof reply, MSG_DONTWAIT) >= 0;
-    int failure = is_answered ? -reply.result.error : errno;
-    close(descriptor);
-    return failure;
 }
 
 int lockstep_enter_network_namespace(int descriptor) { return setns(descriptor, CLONE_NEWNET); }

@@ -65,6 +65,23 @@ package struct HostAddress: Sendable {
         return String(decoding: digits.map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
+    /// Returns whether another address is in the same network.
+    package func sharesPrefix(ofLength length: Int, with other: HostAddress) -> Bool {
+        let range = family == AF_INET6 ? 8..<24 : 4..<8
+        return family == other.family
+            && zip(bytes[range], other.bytes[range]).enumerated().allSatisfy { index, pair in
+                (pair.0 ^ pair.1).leadingZeroBitCount >= min(8, length - 8 * index)
+            }
+    }
+
+    /// The address that this host would send from to reach this one, or `nil` if there is no route.
+    package var source: HostAddress? {
+        let descriptor = socket(family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        guard descriptor >= 0 else { return nil }
+        defer { close(descriptor) }
+        return withPointer { Glibc.connect(descriptor, $0, $1) } == 0 ? Self.own(of: descriptor) : nil
+    }
+
     /// Passes the address to a system call and returns its result, or -1 if the address is empty.
     package func withPointer(_ call: (UnsafePointer<sockaddr>, socklen_t) -> Int32) -> Int32 {
         bytes.withUnsafeBytes { raw in

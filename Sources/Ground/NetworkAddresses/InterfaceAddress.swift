@@ -95,3 +95,10 @@ package struct InterfaceAddress: Sendable, Equatable {
         return bytes.reduce(0) { $0 + $1.nonzeroBitCount }
     }
 }
+
+/// Empties a socket from `lockstep_open_network_events`. The kernel drops notifications under load, so it is safer to
+/// read its tables again than to interpret them.
+package func discardNetworkEvents(from descriptor: Int32) {
+    var byte: UInt8 = 0
+    for _ in 0..<1000 { if recv(descriptor, &byte, 1, 0) < 0, errno != ENOBUFS { break } }
+}

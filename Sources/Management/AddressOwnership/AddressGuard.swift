@@ -12,7 +12,6 @@ package final class AddressGuard: Sendable {
     /// The state that only the queue's thread uses.
     private struct State {
         var ledger = AddressLedger()
-        var linkAddresses: Set<String> = []
         /// The resources whose last result was a successful monitor. Another one changes nothing.
         var running: Set<String> = []
         /// The resources whose address is known to be assigned without belonging to them.
@@ -23,6 +22,7 @@ package final class AddressGuard: Sendable {
     private let warn: @Sendable (String) -> Void
     private let queue: WorkQueue
     private let state = Mutex(State())
+    private let linkAddresses = Mutex<Set<String>>([])
     /// For each resource that is starting, the assignments of its address before the start.
     private let beforeStart = Mutex<[String: [PresentAddress]]>([:])
 
@@ -38,10 +38,10 @@ package final class AddressGuard: Sendable {
 
     /// Sets the addresses of this node's cluster links, which no resource can adopt. Host names are ignored.
     package func protect(_ addresses: [String]) {
-        queue.submit { [self] in
-            state.withLock { $0.linkAddresses = Set(addresses.compactMap(AddressOperation.canonical)) }
-        }
+        linkAddresses.withLock { $0 = Set(addresses.compactMap(AddressOperation.canonical)) }
     }
+
+    func isLinkAddress(_ address: String) -> Bool { linkAddresses.withLock { $0.contains(address) } }
 
     /// Call this just before the agent runs. It may block.
     package func willRun(_ operation: AddressOperation) {
@@ -90,7 +90,7 @@ package final class AddressGuard: Sendable {
         }
         state.ledger.keep(present, of: operation)
         if let before, operation.action == .start { state.ledger.started(operation, before: before, after: present) }
-        if isRunning, !state.linkAddresses.contains(operation.address) {
+        if isRunning, !isLinkAddress(operation.address) {
             state.ledger.foundRunning(operation, present: present)
         }
         let isStopped =

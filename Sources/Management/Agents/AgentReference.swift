@@ -30,6 +30,14 @@ package struct AgentReference: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension AgentReference {
+    package static let process = AgentReference(.ocf, provider: "lockstep", "Process")
+    package static let podman = AgentReference(.ocf, provider: "heartbeat", "podman")
+
+    /// Whether Lockstep knows where to find what the agent's application prints.
+    package var hasApplicationOutput: Bool {
+        [.systemd, .service].contains(standard) || self == .process || self == .podman
+    }
+
     /// The program to run for a fence device, or `nil` if the name is invalid. For a cluster-glue plugin such as
     /// `external/ipmi`, this is the wrapper program together with the plugin name.
     package var fenceProgram: (name: String, plugin: String?)? {

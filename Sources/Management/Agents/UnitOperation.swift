@@ -47,13 +47,13 @@ package enum UnitControl: Sendable, Equatable {
 
 /// What systemd on this node says about the unit of a resource.
 package struct UnitCondition: Sendable, Equatable {
-    /// A mistake in the installation of a unit. The raw values are part of the protocol and the local API.
-    package enum Problem: String, Sendable {
+    /// A mistake in the installation of a unit.
+    package enum Problem: Sendable {
         /// The unit does not exist, is masked or is invalid.
         case missing
         case enabled
         /// The unit comes from a generator, which also has it started at boot.
-        case generatedForBoot = "generated_for_boot"
+        case generatedForBoot
     }
 
     /// Whether the unit is running or starting.

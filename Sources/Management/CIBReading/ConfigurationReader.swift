@@ -1,3 +1,4 @@
+package import Agents
 package import ClusterTypes
 package import XMLTree
 
@@ -142,6 +143,14 @@ package struct ConfigurationReader: Sendable {
             of: resource, ancestors: ancestors, defaults: configuration.child("rsc_defaults"), parentMeta: parentMeta,
             into: &meta)
         return meta
+    }
+
+    /// Returns a primitive's health check. It is not inherited, because the other members of a group would wait for it.
+    package func healthCheck(of primitive: ConfiguredPrimitive) -> HealthCheck? {
+        guard values(of: primitive.element, in: "meta_attributes")["health-check"] != nil,
+            primitive.element["class"] != "stonith", primitive.ancestors.last?.name != "bundle"
+        else { return nil }
+        return HealthCheck(meta: primitive.meta)
     }
 
     /// Whether a primitive's parameters can differ between nodes or times.

@@ -11,6 +11,8 @@ package struct ExecutorSettings: Sendable, Equatable {
     package var root: String?
     /// Additional environment variables for every agent, such as `PATH`. They never include `OCF_RESKEY_*`.
     package var extraEnvironment: [AgentInvocation.Variable]
+    /// The path of the `lockstep` program, which runs health checks and tasks, or `nil` if it is not installed.
+    package var commandProgram: String?
     /// Whether this executor manages a Pacemaker Remote node. If so, it runs no agents itself and passes every
     /// operation on with a `delegate` effect.
     package var isRemote = false
@@ -36,5 +38,14 @@ package struct ExecutorSettings: Sendable, Equatable {
         self.stateDirectory = stateDirectory
         self.root = root
         self.extraEnvironment = extraEnvironment
+    }
+
+    /// Returns the invocation of a hidden command of the `lockstep` program, or `nil` if that is not installed.
+    package func invocation(ofCommand words: [String], input: String, timeout: Duration) -> AgentInvocation? {
+        commandProgram.map {
+            AgentInvocation(
+                executables: [$0], arguments: words, environment: AgentEnvironment(settings: self).all,
+                standardInput: Array(input.utf8), timeout: timeout)
+        }
     }
 }

@@ -79,6 +79,7 @@ package struct OperationExecutor: Sendable {
     private var purposes: [AgentRunID: Purpose] = [:]
     private var metadata = MetadataCache()
     private var interrupted: InterruptedResources
+    private var health: HealthChecks
     /// `nil` unless this executor runs the cluster's resources on this host.
     private var active: ActiveResources?
     private var lastRun: UInt64 = 0
@@ -90,6 +91,7 @@ package struct OperationExecutor: Sendable {
     package init(settings: ExecutorSettings, lastCall: Int32 = 0) {
         self.settings = settings
         self.lastCall = lastCall
+        health = HealthChecks(settings: settings)
         let isOwn = !settings.isRemote && !settings.servesIPCClients
         interrupted = InterruptedResources(isOwn ? settings.interruptedActions : [])
         active = isOwn ? ActiveResources(settings.activeResources) : nil
@@ -115,6 +117,7 @@ package struct OperationExecutor: Sendable {
         case .timerFired(let timer): return elapse(timer.operation, moment)
         case .monitorTriggered(let event):
             let resource = event.resource
+            health.noteEvent(event, at: now)
             let effects = resources[resource]?.triggerMonitor(by: event.activity, at: now) ?? []
             return effects + dispatch(resource, moment)
         case .historyForgotten(let resource): return resources[resource]?.cancelRecurring() ?? []
@@ -124,6 +127,14 @@ package struct OperationExecutor: Sendable {
 
     /// Sets whether fencing is enabled and there is another member to do it. See `InterruptedResources`.
     package mutating func setCanBeFenced(_ canBeFenced: Bool) { interrupted.canBeFenced = canBeFenced }
+
+    /// Replaces the health checks, by the ID of the primitive.
+    package mutating func setHealthChecks(_ checks: [String: HealthCheck]) {
+        health.configure(checks, running: resources.lazy.filter(\.value.running.isActive).map(\.key))
+    }
+
+    /// Why the result of a health check is being ignored, by resource.
+    package var ignoredHealthChecks: [String: String] { health.ignored }
 
     /// The resources that may be running on this host, sorted, whether or not the operation history shows them.
     package var resourcesThatMayRun: [String] { (active?.names ?? []).union(interrupted.resources).sorted() }
@@ -231,7 +242,15 @@ package struct OperationExecutor: Sendable {
                 queue.remove(index)
             } else if let times = operation.running {
                 let standard = OperationInvocation(settings: settings).resolved(operation.request.agent.standard)
-                var verdict = known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard)
+                var (verdict, outcome) = (
+                    known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard), outcome
+                )
+                switch health.next(after: verdict, outcome, of: operation.request, run: run, at: moment.now) {
+                case .finish(let final, let reported): (verdict, outcome) = (final, reported)
+                case .run(let invocation):
+                    purposes[run] = .operation(resource: resource)
+                    return [.run(run, invocation)]
+                }
                 let isSettled = interrupted.review(
                     &verdict, of: operation.request, isUnit: standard == .systemd, at: moment.now)
                 var isHeld = false
@@ -372,10 +391,4 @@ extension OperationExecutor {
             }
         }
     }
-}
-
-/// The monotonic and wall-clock time of an event.
-struct Moment {
-    let now: Instant
-    let wallTime: WallTime
 }

@@ -82,6 +82,8 @@ struct OperationInvocation {
             // All instances of a clone share the same secrets.
             invocation.secretsResource = baseName(request.resource)
             invocation.runsWithoutSecrets = operation == "stop"
+        } else if request.agent == .virtualIP {
+            invocation.isBuiltInAddress = ["start", "stop", "monitor"].contains(operation)
         }
         return invocation
     }

@@ -87,8 +87,13 @@ package struct OperationRequest: Sendable, Equatable {
     /// Whether a systemd unit's own timeouts extend `timeout`, because the CIB sets none.
     var usesUnitTimeout: Bool { self[Self.unitTimeoutFlag] == "true" }
 
-    /// How long the operation may run on its node. It exceeds `timeout` if the unit's own timeouts apply.
-    package var longestTimeout: Duration { usesUnitTimeout ? max(timeout, UnitOperation.longestTimeout) : timeout }
+    /// How long the operation may run on its node. It exceeds `timeout` if the unit's own timeouts apply, or if a
+    /// start waits for a health check.
+    package var longestTimeout: Duration {
+        let own = usesUnitTimeout ? max(timeout, UnitOperation.longestTimeout) : timeout
+        // The last monitor during the wait for the health check may take as long as the start.
+        return duration("CRM_meta_" + HealthCheck.allowanceAttribute).map { own * 2 + $0 } ?? own
+    }
 
     /// The delay before the first run.
     package var startDelay: Duration { duration("CRM_meta_start_delay") ?? .zero }

@@ -297,3 +297,9 @@ struct ResourceOperations: Sendable {
 
     var recurringKeys: [OperationKey] { operations.filter { $0.isRecurring && !$0.isCancelled }.map(\.key) }
 }
+
+/// The monotonic and wall-clock time of an event.
+struct Moment {
+    let now: Instant
+    let wallTime: WallTime
+}

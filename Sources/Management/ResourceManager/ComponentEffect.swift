@@ -31,6 +31,10 @@ enum ComponentEffect {
     case executor(OperationExecutor.Event, remote: String? = nil)
     case connection(RemoteConnection.Event, remote: String)
     case alert(AlertEvent)
+    /// Replaces this node's findings from one source.
+    case findings(NodeFindings.Source, [NodeFinding])
+    /// A start or recurring monitor of this resource has failed on this node.
+    case applicationFailed(String)
     /// Evaluates the configuration's rules again, if it has any.
     case reevaluateRules
     /// Leaves the group, as the last step of a clean shutdown.
@@ -43,6 +47,7 @@ enum ComponentEffect {
     /// filters the status; it is `nil` for an unrestricted client.
     case respondWithStatus(RequestID, NodeStateAccess?)
     case changeFiles(ClusterFileChange, RequestID)
+    case runTask(NodeTask, NodeID, RequestID)
     case beginShutdown
 
     static func log(_ level: LogLevel, _ text: String) -> Self { .emit(.report(level, text)) }

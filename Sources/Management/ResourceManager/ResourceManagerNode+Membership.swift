@@ -11,6 +11,8 @@ extension ResourceManagerNode {
         attributes.groupChanged()
         remotes.groupChanged(in: document)
         health.groupChanged()
+        findings.groupChanged()
+        perform(tasks.groupChanged())
         lifecycle.shutdown.groupChanged()
         if var hello = membership.viewChanged(view, settings: settings) {
             attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
@@ -60,6 +62,7 @@ extension ResourceManagerNode {
         for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
         if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
         attributes.membershipSettled(in: cluster)
+        perform(findings.share(in: cluster))
     }
 
     /// Starts or resumes this node's work as DC. After a cold start, the DC first waits for absent nodes

@@ -76,6 +76,7 @@ extension ResourceManagerNode {
                 // The others have been told that this node runs nothing more. They abandon the action when it has left.
                 if lifecycle.phase == .departing { return }
                 lifecycle.shutdown.actionBegan()
+                perform(tasks.actionBegan(in: cluster))
             }
             perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):
@@ -101,6 +102,7 @@ extension ResourceManagerNode {
             membership.controllerBecameActive(isOwn: sender == settings.member)
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName))
+            perform(links.updateAttributes(in: cluster))
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):
@@ -110,7 +112,11 @@ extension ResourceManagerNode {
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
         case .clock(let time): health.setClock(time, of: sender.node, at: now)
         case .defects(let defects): health.setDefects(defects, of: sender.node)
-        case .unitProblems(let problems): health.setUnitProblems(problems, of: sender.node)
+        case .findings(let source, let list): findings.delivered(list, source: source, from: sender.node, in: cluster)
+        case .runTask(let task, let node, let number):
+            if node == settings.node { perform(tasks.delivered(task, number: number, from: sender.node, in: cluster)) }
+        case .taskFinished(let origin, let number, let isSuccess, let text):
+            if origin == settings.node { perform(tasks.answered(number, isSuccess: isSuccess, text: text)) }
         case .enabledAtBoot(let isEnabled): health.setEnabledAtBoot(isEnabled, on: sender.node)
         case .paused(let pause): detection.record(pause, at: now)
         case .witnessProblem(let problem): detection.setWitnessProblem(problem, of: sender.node)

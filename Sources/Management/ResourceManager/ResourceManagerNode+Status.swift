@@ -33,7 +33,7 @@ extension ResourceManagerNode {
         status.diskFailures = diskFailures
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.defects = health.defects(in: cluster)
-        for (node, problems) in health.unitProblems { status.unitProblems[cluster.name(of: node)] = problems }
+        status.findings = findings.all(in: cluster)
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
         status.witness = quorum.view?.witness.map {
@@ -61,8 +61,9 @@ extension ResourceManagerNode {
         status.disabledAtBoot.removeAll { access[$0] == .none }
         status.defects = status.defects.filter { access[$0.key] != .none }
         status.retries = status.retries.filter { !access.hiddenResources.contains(baseName($0.key)) }
-        status.unitProblems = status.unitProblems.filter { access[$0.key] != .none }.mapValues { problems in
-            problems.filter { !access.hiddenResources.contains($0.resource) }
+        let hiddenPrimitives = Set(access.hiddenResources.map(baseName))
+        status.findings = status.findings.filter { access[$0.key] != .none }.mapValues { findings in
+            findings.filter { $0.kind != .file && !hiddenPrimitives.contains($0.subject) }
         }
         status.pauses.removeAll { access[$0.node] == .none }
         status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }

@@ -34,6 +34,9 @@ package struct ResourceManagerNode: Sendable {
     var fencing: ClusterFencing
     var attributes = NodeAttributes()
     var alerts = Alerts()
+    var findings = NodeFindings()
+    var tasks = NodeTasks()
+    var links = ServiceLinks()
     var clusterFiles = ClusterFileChanges()
     var requests = ClientRequests()
     /// The time of the current event.
@@ -126,6 +129,8 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
+        case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
+        case .linksRead(let dead): perform(links.linksRead(dead: dead, in: cluster))
         case .resourceChanged(let event):
             report(.info, "running the monitor of \(event.resource) because \(event.reason)")
             tellExecutor(of: nil, .monitorTriggered(event))
@@ -149,7 +154,7 @@ package struct ResourceManagerNode: Sendable {
         case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
         case .unitsRead(let conditions):
             perform(operations.units.conditionsRead(conditions, in: cluster))
-            perform(health.unitProblemsRead(operations.units.problems(conditions), in: cluster))
+            perform(findings.replace(.units, with: operations.units.problems(conditions), in: cluster))
         case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
         case .applicationsConnected: fencing.applicationsConnected()
         case .shutdownRequested: beginShutdown()
@@ -181,6 +186,7 @@ package struct ResourceManagerNode: Sendable {
         case .lateNodes: fencing.lateNodes.timerFired()
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
+        case .readiness: perform(tasks.readinessIsDue(isClusterIdle: activity == .idle, in: cluster))
         case .heartbeat: perform(channel.heartbeatDue())
         case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
         case .store: tellReplica(.storeTimedOut)
@@ -217,6 +223,9 @@ package struct ResourceManagerNode: Sendable {
             case .executor(let event, let remote): tellExecutor(of: remote, event)
             case .connection(let event, let remote): tellConnection(to: remote, event)
             case .alert(let event): if !alerts.isEmpty { perform(alerts.notify(of: event, in: cluster)) }
+            case .findings(let source, let list): perform(findings.replace(source, with: list, in: cluster))
+            case .applicationFailed(let resource): perform(tasks.operationFailed(of: resource, in: cluster))
+            case .runTask(let task, let node, let id): perform(tasks.request(task, on: node, for: id))
             case .reevaluateRules: if configuration.hasRules { evaluateRules() }
             case .changeForClient(let change, let id, let request): submit(change, for: .client(id, request))
             case .respondWithStatus(let id, let access): emit(.respond(id, .status(status(visibleWith: access))))

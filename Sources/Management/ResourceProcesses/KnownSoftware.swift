@@ -5,7 +5,9 @@ package import SystemAccess
 /// What is known about the processes of common agents.
 package enum KnownAgents {
     /// Agents that only change the kernel's network settings. What they leave behind merely announces the change.
-    private static let withoutService: Set = ["IPaddr", "IPaddr2", "IPsrcaddr", "IPv6addr", "Route", "SendArp"]
+    private static let withoutService: Set = [
+        "IPaddr", "IPaddr2", "IPsrcaddr", "IPv6addr", "Route", "SendArp", "VirtualIP",
+    ]
 
     /// Agents and init scripts whose stop leaves processes running on purpose.
     private static let sharing: Set = [

@@ -122,9 +122,7 @@ final class KernelTableWatcher {
     }
 
     private func changed(_ descriptor: Int32) {
-        // The notifications are discarded, because the kernel drops some under load. Comparing tables misses nothing.
-        var byte: UInt8 = 0
-        for _ in 0..<1000 where table == .network { if recv(descriptor, &byte, 1, 0) < 0, errno != ENOBUFS { break } }
+        if table == .network { discardNetworkEvents(from: descriptor) }
         if refresh == nil { refresh = loop.schedule(at: dutyCycle.nextStart) { [unowned self] in compare() } }
     }
 

@@ -43,6 +43,7 @@ extension Node {
                 "the previous lockstepd ended during the \(action.operation) action of \(action.resource), which must now be stopped"
             )
         }
+        managerSettings.executor.commandProgram = AgentSearchPaths.commandProgram
         managerSettings.executor.interruptedActions = interrupted
         managerSettings.executor.activeResources = journal.activeResources()
         if settings.watchdogLimits != nil, cluster.totem.token == nil {

@@ -1,6 +1,7 @@
 internal import AISCommands
 internal import AMFCommands
 internal import APIMessages
+internal import Applications
 internal import ClusterCommands
 package import ClusterSession
 internal import ClusterSetup
@@ -14,13 +15,14 @@ package let commandLevels: [CommandLevel] = [
 ]
 
 /// The top-level commands that belong to no level.
-package let plainCommands: [Command] = [
-    statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
-    reportCommand, superviseCommand, lockCommand, lockGuardianCommand, keygenCommand,
-    completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand, amfAgentCommand,
-    tablesCommand, helpCommand,
-    stopCommand,
-]
+package let plainCommands: [Command] =
+    [
+        statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
+        reportCommand, superviseCommand, lockCommand, lockGuardianCommand, keygenCommand,
+        completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand, amfAgentCommand,
+        tablesCommand, helpCommand,
+        stopCommand, protectCommand, unprotectCommand,
+    ] + hiddenNodeCommands
 
 extension Session {
     /// The names of all levels and top-level commands.

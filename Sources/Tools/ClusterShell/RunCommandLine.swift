@@ -192,8 +192,9 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
     session.invalidateCachedCIB()
     session.printedMessages = []
     defer { session.options = before }
-    // A command that runs another program has its own --wait and --timeout, which are those of flock(1).
-    let own = command.programPosition == nil ? [] : command.options.map(\.long)
+    // A command that runs another program has its own --wait and --timeout, which are those of flock(1). A command's own
+    // --file is not a CIB.
+    let own = command.options.map(\.long).filter { command.programPosition != nil || $0 == "file" }
     try session.options.apply(Arguments(words: [], values: arguments.values.filter { !own.contains($0.option) }))
     try command.run(session, arguments)
     if session.options.confirmTimeout != nil, !session.hasUnconfirmedChange, !session.isShell {

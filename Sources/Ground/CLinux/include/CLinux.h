@@ -1,5 +1,6 @@
 // Thin wrappers for Linux system calls that Swift's Glibc overlay does not provide.
 #pragma once
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/epoll.h>
@@ -34,6 +35,14 @@ int lockstep_open_sysfs(void);
 /// Returns a non-blocking socket that receives a message whenever a network interface or IP address changes, or -1 with
 /// errno. See rtnetlink(7).
 int lockstep_open_network_events(void);
+
+/// Adds an IPv4 or IPv6 address, given as text, to the interface with that index. Returns 0 or an error number. An IPv6
+/// address is usable at once, and is not chosen as the source of new connections. See RTM_NEWADDR in rtnetlink(7).
+int lockstep_add_address(unsigned interface, const char *_Nonnull address, uint8_t prefix_length);
+
+/// Tells the neighbors on an Ethernet link that an address is now here. Returns 0, also for a link without neighbors, or
+/// an error number. See RFC 5227, section 3, and RFC 4861, section 7.2.6.
+int lockstep_announce_address(const char *_Nonnull link, const char *_Nonnull address, bool is_router);
 
 /// Removes an IPv4 or IPv6 address, given as text, from the interface with that index. Returns 0 or an error number. See
 /// RTM_DELADDR in rtnetlink(7).

@@ -38,6 +38,23 @@ extension OptionTable {
             "leftover-processes", .choice(["auto", "terminate", "keep"]), "auto",
             for: "What happens to processes that remain after a stop; auto terminates all but known shared daemons"),
         .init(
+            "health-check", .text,
+            for: "An HTTP or HTTPS URL, tcp://HOST:PORT or /path/to/command that must succeed at each start and monitor"
+        ),
+        .init("health-timeout", .timeout, "5s", for: "How long one health check may take"),
+        .init(
+            "health-startup", .timeout, "60s", for: "How long a service may take to pass its health check after a start"
+        ),
+        .init(
+            "health-rise", .number, "1", for: "How many health checks in a row must pass before the service is healthy"),
+        .init("health-fall", .number, "3", for: "How many health checks in a row must fail before the monitor fails"),
+        .init(
+            "required-files", .text,
+            for: "Files and directories, separated by spaces, that should be the same on all nodes"),
+        .init(
+            "readiness-check", .flag, "true",
+            for: "Whether nodes check regularly that they could start the resource"),
+        .init(
             "multiple-active", .choice(["block", "stop_only", "stop_start", "stop_unexpected"]), "stop_start",
             for: "What the cluster does if it finds the resource active on several nodes"),
         .init(

@@ -10,7 +10,7 @@ extension SimulatedCluster {
         switch run {
         case .executor: task = AgentTask(operation: invocation)
         case .fencer: task = AgentTask(fencing: invocation)
-        case .alert: task = .query
+        case .alert, .task: task = .query
         }
         nodes[node].manager?.openRuns.insert(run)
         if case .powerStatus(let target) = task { return reportPower(of: target, run, on: node) }

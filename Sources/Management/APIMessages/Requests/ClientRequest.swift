@@ -59,6 +59,8 @@ package enum ClientRequest: Sendable, Equatable {
     case reportFailure(resource: String, node: String)
     /// Makes a service that runs on the node reread its own configuration. The answer is sent when that has finished.
     case reloadService(resource: String, node: String)
+    /// Runs a task on a member. The answer is `.text`.
+    case runTask(NodeTask, node: String)
     /// Sets or deletes a node attribute. The answer is sent once every member has received the change. A dampened
     /// attribute reaches the CIB later, and a private one never does.
     case setAttribute(NodeAttributeChange)
@@ -143,6 +145,7 @@ extension ClientRequest {
         case .cleanup(let resource, let node): return .cleanup(resource: resource, node: node.map(spelled))
         case .refresh(let resource, let node): return .refresh(resource: resource, node: node.map(spelled))
         case .reloadService(let resource, let node): return .reloadService(resource: resource, node: spelled(node))
+        case .runTask(let task, let node): return .runTask(task, node: spelled(node))
         case .reportFailure(let resource, let node): return .reportFailure(resource: resource, node: spelled(node))
         case .setAttribute(var change):
             change.node = spelled(change.node)

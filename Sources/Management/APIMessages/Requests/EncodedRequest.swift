@@ -34,6 +34,7 @@ package struct EncodedRequest: Sendable, Equatable {
         case .refresh(let id, let node): self.init(["resources", id, "refresh"], ["node": node], post: Self.empty)
         case .reloadService(let id, let node): self.init(["resources", id, "reload"], ["node": node], post: Self.empty)
         case .reportFailure(let id, let node): self.init(["resources", id, "fail"], ["node": node], post: Self.empty)
+        case .runTask(let task, let node): self.init(["nodes", node, "tasks"], post: task.json)
         case .setAttribute(let change):
             self.init(["nodes", change.node, "attributes"], post: AttributeBody.json(change))
         case .setSecret(let resource, let parameter, let value):

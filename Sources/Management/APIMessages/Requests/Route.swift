@@ -141,6 +141,7 @@ extension Route {
                 throw .invalid("missing query parameter: expected /v1/nodes/NAME/check-device?device=DEVICE&from=NODE")
             }
             return .request(.checkDevice(device, target: name, from: member))
+        case "tasks": return .request(.runTask(try NodeTask(body: body), node: name))
         case "confirm-fenced": return .request(.confirmFenced(node: name))
         case "attributes": return .request(.setAttribute(try AttributeBody.read(body, node: name)))
         default:

@@ -17,6 +17,8 @@ package enum ClientResponse: Sendable, Equatable {
     /// - `diskFailures`: The members that could not write a configuration change to disk. All other members have
     ///   written it.
     case changed(CIBVersion, isDurable: Bool, diskFailures: [DiskFailure] = [])
+    /// The output of a `NodeTask`.
+    case text(String)
     /// The request succeeded: for example, the attribute is set, the node is fenced, or the shutdown has begun.
     case done
     case refused(ClientFailure)

@@ -55,6 +55,7 @@ package struct EncodedResponse: Sendable, Equatable {
                     "version": .string(version.description), "quorate": .bool(isDurable),
                     "disk_failures": DiskFailure.json(failures),
                 ]))
+        case .text(let text): self.init(200, json: .object(["output": .string(text)]))
         case .done: self.init(200, json: .object([:]))
         case .groupsRequired: self.init(RouteFailure(500, "failed", "cannot determine the user's groups"))
         case .refused(let failure): self.init(RouteFailure(failure))
@@ -73,6 +74,7 @@ extension ClientResponse {
         case .status:
             guard let status = NodeStatus(json) else { return nil }
             self = .status(status)
+        case .runTask: self = .text(json["output"]?.string ?? "")
         case .fencingHistory: self = .fencingHistory((json.array ?? []).compactMap(FencingOutcome.init))
         default:
             guard let version = json["version"]?.string.flatMap({ CIBVersion($0) }) else {

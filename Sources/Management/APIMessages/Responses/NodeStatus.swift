@@ -109,8 +109,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var disabledAtBoot: [String] = []
     /// The members that have crashed or violated an invariant, by node name.
     package var defects: [String: NodeDefects] = [:]
-    /// The systemd units of resources that are missing or start at boot, by node name.
-    package var unitProblems: [String: [UnitProblem]] = [:]
+    /// What each member has found out about its resources and alerts, by node name.
+    package var findings: [String: [NodeFinding]] = [:]
     /// The nodes that are reachable but were excluded from the cluster. Maps each node name to the reason and the
     /// remedy.
     package var excludedNodes: [String: String] = [:]

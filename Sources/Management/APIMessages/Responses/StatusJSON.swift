@@ -23,7 +23,7 @@ extension NodeStatus {
         let pending = pendingActions.map { action in
             JSON.object(["operation": .string(action.operation), "node": .string(action.node)])
         }
-        let units = unitProblems.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .array($0.value.map(\.json))) }
+        let found = findings.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .array($0.value.map(\.json))) }
         return .object([
             "node": json(localNode), "phase": .string(phase.rawValue),
             "members": .array(memberNodes.map(json)), "quorate": .bool(isQuorate),
@@ -31,7 +31,7 @@ extension NodeStatus {
             "unreadable": .array(nodesWithOtherKey.map(JSON.string)),
             "disabled_at_boot": .array(disabledAtBoot.map(JSON.string)),
             "defects": .object(defects.sorted { $0.key < $1.key }.map { JSON.Member($0.key, $0.value.json) }),
-            "unit_problems": .object(units),
+            "findings": .object(found),
             "pacemaker_nodes": .array(pacemakerNodes.map(JSON.string)),
             "excluded": .object(
                 excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
@@ -104,8 +104,8 @@ extension NodeStatus {
         if case .object(let nodes) = json["defects"] {
             for node in nodes { defects[node.name] = NodeDefects(node.value) }
         }
-        if case .object(let nodes) = json["unit_problems"] {
-            for node in nodes { unitProblems[node.name] = node.value.array?.compactMap(UnitProblem.init) }
+        if case .object(let nodes) = json["findings"] {
+            for node in nodes { findings[node.name] = node.value.array?.compactMap(NodeFinding.init) }
         }
         if case .object(let nodes) = json["excluded"] {
             for node in nodes { excludedNodes[node.name] = node.value.string }

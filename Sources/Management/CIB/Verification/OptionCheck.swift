@@ -1,3 +1,4 @@
+internal import Agents
 internal import ClusterTypes
 internal import XMLTree
 
@@ -23,6 +24,7 @@ struct OptionCheck {
             default:
                 check(element, .resourceMeta, "resource meta-attribute")
                 checkOverriddenNames(element.children, .resourceMeta)
+                checkApplicationSettings(element, of: parent)
             }
         case "instance_attributes" where parent?.name == "node": checkNodeAttributes(element)
         case "instance_attributes" where parent?["class"] == "stonith":
@@ -66,6 +68,29 @@ struct OptionCheck {
                 .warning,
                 "\(name)=\"\(value)\" has no effect: it is the old name of \(option.name), which is set to \"\(current)\". "
                     + "Remove one of them", pair)
+        }
+    }
+
+    private mutating func checkApplicationSettings(_ set: XMLElement, of owner: XMLElement?) {
+        for pair in set.children {
+            guard let name = pair["name"], ["health-check", "required-files"].contains(name), let value = pair["value"]
+            else { continue }
+            let isMonitored = owner?.child("operations")?.children.contains {
+                $0["name"] == "monitor" && Duration(intervalText: $0["interval"] ?? "0") != .zero
+            }
+            if !["primitive", "template"].contains(owner?.name) || owner?["class"] == "stonith" {
+                report(.warning, "\(name) has no effect here: set it on the primitive of a service", pair)
+            } else if name == "required-files" {
+                guard let path = value.split(separator: " ").first(where: { !$0.hasPrefix("/") }) else { continue }
+                report(.error, "required-files contains \"\(path)\": expected absolute paths", pair)
+            } else if HealthCheck.Target(value) == nil {
+                report(.error, "health-check=\"\(value)\": expected \(HealthCheck.Target.forms)", pair)
+            } else if isMonitored != true, owner?["template"] == nil {
+                report(
+                    .warning,
+                    "health-check runs only at the start of \(owner?.id ?? ""), which has no monitor. Add: op monitor interval=5s",
+                    pair)
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 internal import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 import Fencing
@@ -45,7 +46,7 @@ struct ClientAccess {
             return try RequestLimits.check(
                 "a request from a user restricted by ACLs", bytes: bytes, limit: RequestLimits.restrictedRequest)
         case .queryCIB, .awaitCIB, .changeCIB, .setSecret, .shareSecrets, .changeFiles, .fencingConfiguration,
-            .registerFencing:
+            .registerFencing, .runTask:
             return
         case .setAttribute(let change):
             try RequestLimits.check(request)
@@ -88,6 +89,46 @@ struct ClientAccess {
     func requirePrivilege(to action: String) throws(ClientFailure) {
         guard client.subject != nil else { return }
         throw ClientFailure(.forbidden, "only root and hacluster may \(action), not user \"\(client.user)\"")
+    }
+
+    /// Throws unless the client may run a task on a node. Reading a log requires read access to the node, and to the
+    /// configuration and history of the resources.
+    func permit(_ task: NodeTask, on node: String) throws(ClientFailure) {
+        guard [.log, .readiness, .inspect, .unit].contains(task.kind) else {
+            return try requirePrivilege(to: "read or write the files of a node")
+        }
+        guard let rules else { return }
+        guard task.kind == .log else {
+            throw ClientFailure(
+                .forbidden, "user \"\(client.user)\" is restricted by ACLs, and may not examine or prepare nodes")
+        }
+        let states = try states(rules)
+        var readable: Set<String> = []
+        try visibleCIB().child("configuration")?.child("resources")?.forEachDescendant {
+            // Of an element that is hidden but has visible children, only the ID is left.
+            if $0.name == "primitive", $0["type"] ?? $0["template"] != nil, let id = $0.id { readable.insert(id) }
+        }
+        readable.subtract(states.hiddenResources.map(baseName))
+        guard states[node] == .none || !task.arguments.allSatisfy(readable.contains) else { return }
+        throw ClientFailure(
+            .forbidden, "the access rules do not permit user \"\(client.user)\" to read this log on \(node)")
+    }
+
+    /// Throws if a restricted user sets a meta-attribute that makes root run a command or read a file. The right to
+    /// change meta-attributes is commonly granted only so that operators can start and stop resources.
+    func permitPrivilegedSettings(in changed: CIBDocument) throws(ClientFailure) {
+        guard rules != nil else { return }
+        func settings(_ document: CIBDocument) -> Set<[String?]> {
+            var found: Set<[String?]> = []
+            document.root.child("configuration")?.forEachDescendant {
+                if ["health-check", "required-files"].contains($0["name"]) {
+                    found.insert([$0["name"], $0["value"], $0["id-ref"]])
+                }
+            }
+            return found
+        }
+        guard !settings(changed).isSubset(of: settings(cluster.document)) else { return }
+        try requirePrivilege(to: "set health-check or required-files while ACLs are enabled")
     }
 
     // MARK: - Reading
@@ -205,7 +246,7 @@ extension ClientRequest {
     fileprivate var leastAccess: AccessLevel {
         switch self {
         case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
-            .attributes:
+            .attributes, .runTask:
             .read
         case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .reloadService, .setAttribute,
             .setSecret, .shareSecrets,

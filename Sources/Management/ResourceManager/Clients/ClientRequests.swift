@@ -59,6 +59,7 @@ struct ClientRequests: Sendable {
             var change = access.change(operations, expecting: version, isFromClient: true)
             if let changed = try access.dryRunBeforeSending(change) {
                 try WatchdogFencingTimeout.check(changed, in: cluster)
+                try access.permitPrivilegedSettings(in: changed)
                 change.operations += try HoldingRules(cluster).check(changed)
             }
             return [.changeForClient(change, id, request)]
@@ -71,9 +72,13 @@ struct ClientRequests: Sendable {
             return try InjectedFailure.effects(for: resource, on: node, in: cluster) + [done]
         case .reloadService(let resource, let name):
             try cluster.requireMembership()
-            let node = try ServiceReload.member(named: name, in: cluster)
+            let node = try cluster.requireUpgradedMember(name)
             let key = ServiceReload.key(of: awaitMessage(for: id), in: cluster)
             return [.send(.reloadService(ServiceReload(resource: resource, node: node, key: key)))]
+        case .runTask(let task, let name):
+            try cluster.requireMembership()
+            try access.permit(task, on: name)
+            return [.runTask(task, try cluster.requireUpgradedMember(name), id)]
         case .attributes:
             return [.respond(id, .elements(try access.visible(nodeStates: attributes.elements(in: cluster.document))))]
         case .setAttribute(let change): return try setAttribute(change, id: id, access: access, attributes: attributes)
@@ -309,6 +314,18 @@ extension ClusterView {
         guard !groupMembers.isEmpty else {
             throw ClientFailure(.unavailable, "this node is not in the cluster yet, or is leaving it; try again later")
         }
+    }
+
+    /// Returns the member with this name, provided that all members know the requests of protocol version 4.
+    fileprivate func requireUpgradedMember(_ name: String) throws(ClientFailure) -> NodeID {
+        guard let node = node(named: name), isMember(node) else {
+            throw ClientFailure(.notFound, "node \"\(name)\" is not a member of the cluster")
+        }
+        guard isSettled else { throw ClientFailure(.unavailable, "the cluster's membership is changing; try again") }
+        guard protocolVersion >= 4 else {
+            throw ClientFailure(.unavailable, "a member runs Lockstep 1.0.0 or older. Upgrade all nodes first")
+        }
+        return node
     }
 
     @discardableResult

@@ -21,6 +21,8 @@ package enum RequestLimits {
     /// The maximum total size, in bytes, of one node's transient attributes in the CIB. A separate limit of the same
     /// size applies to the cluster's private and dampened attributes taken together.
     static let attributes = 8 << 20
+    /// The maximum size of the input or output of a `NodeTask`.
+    static let task = 4 << 20
     /// The length to which the name of a client program is truncated when it is recorded in the CIB.
     static let clientName = 64
 
@@ -57,6 +59,10 @@ package enum RequestLimits {
             do { return try CIBLimits.check(element, ancestors: 3, &budget) } catch { throw ClientFailure(error) }
         case .cleanup(let resource, let node), .refresh(let resource, let node): names = [resource, node]
         case .reportFailure(let resource, let node), .reloadService(let resource, let node): names = [resource, node]
+        case .runTask(let job, let node):
+            names = [node, job.kind.rawValue]
+            try check("the task's arguments", bytes: job.arguments.reduce(0) { $0 + $1.utf8.count + 1 }, limit: value)
+            try check("the task's input", bytes: job.input.utf8.count, limit: task)
         case .checkDevice(let device, let target, let member): names = [device, target, member]
         case .fence(let node, _, _, _, _), .confirmFenced(let node): names = [node]
         case .forgetFencing(let node): names = [node]

@@ -52,6 +52,8 @@ extension ResourceManagerNode {
         case bootSettingRead(isEnabled: Bool)
         /// The conditions of the units from `.configureUnit`, by name. It is repeated every few seconds.
         case unitsRead([String: UnitCondition])
+        /// The interface of each address from `.watchLinks` whose link is dead, by resource.
+        case linksRead(dead: [String: String])
         /// The crashes and invariant violations of this node so far. It is repeated every few seconds.
         case defectsRead(NodeDefects)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then
@@ -88,6 +90,8 @@ extension ResourceManagerNode {
         /// Sets the drop-in of a configured systemd unit, whose condition then arrives in `.unitsRead`. `nil` means
         /// that the unit is no longer configured.
         case configureUnit(String, UnitControl?)
+        /// Replaces the addresses whose links are watched. Changes arrive as `.linksRead`.
+        case watchLinks([ServiceAddress])
         /// Performs a socket operation, such as opening the connection, for a Pacemaker Remote node. Changes in the
         /// socket's state arrive as `.remoteConnectionChanged` events.
         case remoteConnection(RemoteSocketRequest)
@@ -157,6 +161,8 @@ extension ResourceManagerNode {
         case restartBackoff
         /// A resource that has failed on every node is due to be tried again.
         case failureRetry
+        /// The next readiness check is due.
+        case readiness
         /// This node attribute has been unchanged for its dampening delay.
         case attribute(String)
         /// A CIB write is taking too long, or a failed one is due to be retried.
@@ -170,12 +176,15 @@ package enum AgentRun: Hashable, Sendable, CustomStringConvertible {
     case fencer(AgentRunID)
     /// A run of an alert agent. It should be allowed to finish even if the daemon exits.
     case alert(AgentRunID)
+    /// A run of a `NodeTask`.
+    case task(AgentRunID)
 
     package var description: String {
         switch self {
         case .executor(let id): "executor \(id)"
         case .fencer(let id): "fencer \(id)"
         case .alert(let id): "alert \(id)"
+        case .task(let id): "task \(id)"
         }
     }
 }

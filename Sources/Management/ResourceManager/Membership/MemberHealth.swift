@@ -1,8 +1,7 @@
 internal import APIMessages
 import ClusterTypes
 
-/// The load, clock, boot setting, defects and unit problems of each member, and the nodes whose packets cannot be
-/// authenticated.
+/// The load, clock, boot setting and defects of each member, and the nodes whose packets cannot be authenticated.
 struct MemberHealth: Sendable {
     private(set) var loads = NodeLoads()
     private var clocks = MemberClocks()
@@ -12,14 +11,12 @@ struct MemberHealth: Sendable {
     private(set) var disabledAtBoot: Set<NodeID> = []
     private var ownDefects = NodeDefects()
     private var reportedDefects: [NodeID: NodeDefects] = [:]
-    private(set) var unitProblems: [NodeID: [UnitProblem]] = [:]
 
     mutating func groupChanged() {
         loads.groupChanged()
         clocks.groupChanged()
         disabledAtBoot = []
         reportedDefects = [:]
-        unitProblems = [:]
     }
 
     mutating func setProcessors(_ count: Int, of node: String) { loads.processors[node] = count }
@@ -53,16 +50,6 @@ struct MemberHealth: Sendable {
     func defects(in cluster: ClusterView) -> [String: NodeDefects] {
         let all = reportedDefects.merging([cluster.settings.node: ownDefects]) { $1 }
         return Dictionary(all.filter { $0.value != NodeDefects() }.map { (cluster.name(of: $0.key), $0.value) }) { $1 }
-    }
-
-    mutating func setUnitProblems(_ problems: [UnitProblem], of node: NodeID) {
-        unitProblems[node] = problems.isEmpty ? nil : problems
-    }
-
-    /// Reports the problems of this node's systemd units unless the members already know them.
-    func unitProblemsRead(_ problems: [UnitProblem], in cluster: ClusterView) -> [ComponentEffect] {
-        let isKnown = problems == unitProblems[cluster.settings.node, default: []]
-        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 4 ? [.send(.unitProblems(problems))] : []
     }
 
     mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }

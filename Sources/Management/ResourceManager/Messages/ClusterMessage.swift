@@ -51,7 +51,8 @@ extension ManagerMessage {
         switch self {
         case .hello: .state
         case .activity, .retriesPlanned, .reloadService, .serviceReloaded, .execute, .shutDown, .departing, .load,
-            .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .unitProblems, .fencingEvidence:
+            .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .findings, .fencingEvidence, .runTask,
+            .taskFinished:
             .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,

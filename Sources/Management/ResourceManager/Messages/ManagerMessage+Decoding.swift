@@ -77,12 +77,23 @@ extension ManagerMessage {
                 NodeDefects(
                     invariantViolations: Int(count), daemonCrashTime: daemon > 0 ? daemon : nil,
                     schedulerCrashTime: scheduler > 0 ? scheduler : nil))
-        case .unitProblems:
-            return .unitProblems(
+        case .findings:
+            return .findings(
+                source: try reader.read(),
                 try reader.readList { (reader) throws(DecodingFailure) in
-                    UnitProblem(
-                        resource: try reader.readText(), unit: try reader.readText(), kind: try reader.readText())
+                    NodeFinding(
+                        subject: try reader.readText(), kind: .init(rawValue: try reader.readText()),
+                        detail: try reader.readText())
                 })
+        case .runTask:
+            let kind = NodeTask.Kind(rawValue: try reader.readText())
+            let arguments = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
+            let task = NodeTask(kind, arguments, input: try reader.readText())
+            return .runTask(task, node: try NodeID(from: &reader), number: try reader.read())
+        case .taskFinished:
+            return .taskFinished(
+                origin: try NodeID(from: &reader), number: try reader.read(), isSuccess: try reader.readFlag(),
+                text: try reader.readText())
         case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)

@@ -74,11 +74,25 @@ extension ManagerMessage {
             writer.write(Kind.defects.rawValue)
             writer.write(UInt32(clamping: defects.invariantViolations))
             for time in [defects.daemonCrashTime, defects.schedulerCrashTime] { writer.write(time ?? 0) }
-        case .unitProblems(let problems):
-            writer.write(Kind.unitProblems.rawValue)
-            writer.writeList(problems) { writer, problem in
-                for text in [problem.resource, problem.unit, problem.kind] { writer.write(text) }
+        case .findings(let source, let findings):
+            writer.write(Kind.findings.rawValue)
+            writer.write(source)
+            writer.writeList(findings) { writer, finding in
+                for text in [finding.subject, finding.kind.rawValue, finding.detail] { writer.write(text) }
             }
+        case .runTask(let task, let node, let number):
+            writer.write(Kind.runTask.rawValue)
+            writer.write(task.kind.rawValue)
+            writer.writeList(task.arguments) { $0.write($1) }
+            writer.write(task.input)
+            writer.write(node.rawValue)
+            writer.write(number)
+        case .taskFinished(let origin, let number, let isSuccess, let text):
+            writer.write(Kind.taskFinished.rawValue)
+            writer.write(origin.rawValue)
+            writer.write(number)
+            writer.write(isSuccess)
+            writer.write(text)
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -143,8 +157,8 @@ extension ManagerMessage {
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
-        case paused, witnessProblem, enabledAtBoot, departing, defects, unitProblems
-        case retriesPlanned, reloadService, serviceReloaded, fencingEvidence
+        case paused, witnessProblem, enabledAtBoot, departing, defects, findings
+        case retriesPlanned, reloadService, serviceReloaded, fencingEvidence, runTask, taskFinished
     }
 }
 

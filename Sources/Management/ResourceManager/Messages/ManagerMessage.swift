@@ -41,8 +41,13 @@ enum ManagerMessage: Sendable, Equatable {
     case enabledAtBoot(Bool)
     /// The sender's crashes and invariant violations. Each new view assumes none. Since protocol version 4.
     case defects(NodeDefects)
-    /// The problems of the sender's systemd units. Each new view assumes none. Since protocol version 4.
-    case unitProblems([UnitProblem])
+    /// Replaces the sender's findings from one `NodeFindings.Source`. Each new view assumes none. Since protocol
+    /// version 4.
+    case findings(source: UInt8, [NodeFinding])
+    /// Asks a member to run a task. It answers with `taskFinished`. Since protocol version 4.
+    case runTask(NodeTask, node: NodeID, number: UInt64)
+    /// `origin` and `number` identify the request, and `text` is the task's output or the reason for its failure.
+    case taskFinished(origin: NodeID, number: UInt64, isSuccess: Bool, text: String)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
     /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is

@@ -29,16 +29,20 @@ struct LeftoverSettings: Sendable {
 }
 
 extension ClusterView {
-    /// Returns the value of a meta-attribute for each primitive that sets or inherits it, by the primitive's ID.
-    func values(ofMetaAttribute name: String) -> [String: String] {
+    /// Returns all primitives, or none if no resource or default has a setting with this name. Evaluating inherited
+    /// meta-attributes is expensive, so it is skipped in the usual case.
+    func primitives(ifAnyUses name: String) -> [ConfiguredPrimitive] {
         var isUsed = false
         for section in ["resources", "rsc_defaults"] {
             configuration.plain.configuration.child(section)?.forEachDescendant {
                 if $0["name"] == name { isUsed = true }
             }
         }
-        // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
-        guard isUsed else { return [:] }
-        return Dictionary(reader.primitives().compactMap { each in each.meta[name].map { (each.id, $0) } }) { $1 }
+        return isUsed ? reader.primitives() : []
+    }
+
+    /// Returns the value of a meta-attribute for each primitive that sets or inherits it, by the primitive's ID.
+    func values(ofMetaAttribute name: String) -> [String: String] {
+        Dictionary(primitives(ifAnyUses: name).compactMap { each in each.meta[name].map { (each.id, $0) } }) { $1 }
     }
 }

@@ -1,5 +1,7 @@
+import APIMessages
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import Fencing
@@ -13,6 +15,7 @@ struct OperationRunner: Sendable {
     private var watched = WatchedResources()
     private(set) var units = UnitResources()
     private var leftovers = LeftoverSettings()
+    private var ignoredHealthChecks: [String: String] = [:]
 
     init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
 
@@ -30,21 +33,34 @@ struct OperationRunner: Sendable {
         return executor.receive(event, at: now, wallTime: wallTime)
     }
 
-    /// Starts or stops watching a resource after an event that may have changed its recurring operations.
+    /// Starts or stops watching a resource, and reports on its health check, after an event of the executor.
     mutating func updateWatch(after event: OperationExecutor.Event) -> [ComponentEffect] {
         let resource: String
         switch event {
         case .executionRequested(let request): resource = request.resource
         case .cancellationRequested(let key): resource = key.resource
         case .historyForgotten(let forgotten): resource = forgotten
-        default: return []
+        default: return updateHealthFindings()
         }
         return executor.watch(of: resource).map { watched.monitorBegan($0) } ?? watched.monitorsEnded(of: resource)
     }
 
+    private mutating func updateHealthFindings() -> [ComponentEffect] {
+        guard executor.ignoredHealthChecks != ignoredHealthChecks else { return [] }
+        ignoredHealthChecks = executor.ignoredHealthChecks
+        let findings = ignoredHealthChecks.sorted { $0.key < $1.key }.map {
+            NodeFinding(subject: baseName($0), kind: .healthCheckIgnored, detail: $1)
+        }
+        return [.findings(.healthChecks, findings)]
+    }
+
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
         leftovers.configurationChanged(in: cluster)
-        return watched.configurationChanged(in: cluster) + units.configurationChanged(in: cluster)
+        let (reader, checked) = (cluster.reader, cluster.primitives(ifAnyUses: "health-check"))
+        executor.setHealthChecks(
+            Dictionary(checked.compactMap { each in reader.healthCheck(of: each).map { (each.id, $0) } }) { $1 })
+        return updateHealthFindings() + watched.configurationChanged(in: cluster)
+            + units.configurationChanged(in: cluster)
     }
 
     /// Converts a request from an operation executor into agent runs, CIB changes and result messages.
@@ -117,6 +133,11 @@ struct OperationRunner: Sendable {
         // A probe that finds the expected state causes no alert.
         if !report.judgement.isProbe || report.code != report.expectedCode {
             effects.append(.alert(.operation(report, took: result.executionTime, node: cluster.name(of: report.place))))
+        }
+        if report.judgement.isFailure, !report.judgement.isProbe, report.remote == nil,
+            result.request.agent.hasApplicationOutput
+        {
+            effects.append(.applicationFailed(result.request.resource))
         }
         guard result.needsRestart else { return effects }
         let text =

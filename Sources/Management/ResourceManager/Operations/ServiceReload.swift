@@ -21,19 +21,6 @@ struct ServiceReload: Equatable {
         return number.flatMap { Self.key(of: $0, in: cluster) == key ? $0 : nil }
     }
 
-    /// Returns the member with this name.
-    ///
-    /// - Throws: If it cannot be asked to reload a service.
-    static func member(named name: String, in cluster: ClusterView) throws(ClientFailure) -> NodeID {
-        guard let node = cluster.node(named: name), cluster.isMember(node) else {
-            throw ClientFailure(.notFound, "node \"\(name)\" is not a member of the cluster")
-        }
-        guard cluster.protocolVersion >= 4 else {
-            throw ClientFailure(.unavailable, "a member runs Lockstep 1.0.0 or older. Upgrade all nodes first")
-        }
-        return node
-    }
-
     /// Passes the request to the executor, if it is for this node.
     func delivered(in cluster: ClusterView) -> [ComponentEffect] {
         guard node == cluster.settings.node else { return [] }

@@ -137,12 +137,18 @@ struct UnitResources: Sendable {
     }
 
     /// Returns the problems of this node's units, sorted by resource.
-    func problems(_ conditions: [String: UnitCondition]) -> [UnitProblem] {
-        var found: [String: UnitProblem] = [:]
+    func problems(_ conditions: [String: UnitCondition]) -> [NodeFinding] {
+        var found: [String: NodeFinding] = [:]
         for (resource, entry) in entries {
-            guard let kind = conditions[entry.unit]?.problem else { continue }
+            guard let problem = conditions[entry.unit]?.problem else { continue }
+            let kind: NodeFinding.Kind =
+                switch problem {
+                case .missing: .unitMissing
+                case .enabled: .unitEnabled
+                case .generatedForBoot: .unitGeneratedForBoot
+                }
             let id = baseName(resource)
-            found[id] = UnitProblem(resource: id, unit: entry.unit, kind: kind.rawValue)
+            found[id] = NodeFinding(subject: id, kind: kind, detail: entry.unit)
         }
         return found.sorted { $0.key < $1.key }.map(\.value)
     }

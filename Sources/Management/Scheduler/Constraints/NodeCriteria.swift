@@ -1,3 +1,4 @@
+import Agents
 import CIBReading
 import ClusterTypes
 import TransitionGraph
@@ -24,6 +25,10 @@ extension ConstraintReader {
                 if hasFailCounts { applyFailureThreshold(resource, node) }
                 applyExclusiveDiscovery(resource, node)
             }
+        }
+        let prefix = ServiceAddress.deadLinkPrefix
+        if state.nodeOrder.contains(where: { state.nodes[$0].attributes.keys.contains { $0.hasPrefix(prefix) } }) {
+            for resource in placement.topLevel { applyDeadLinks(resource) }
         }
     }
 
@@ -53,6 +58,28 @@ extension ConstraintReader {
         {
             addScore(index, on: node, .minusInfinity, because: .restartBackoff)
         }
+    }
+
+    /// Bans a virtual IP address from the nodes on which its link is dead, provided that another node can take it. The
+    /// addresses of a group are decided together, because banning them from different nodes would stop them all.
+    private mutating func applyDeadLinks(_ index: ResourceIndex) {
+        let resource = state.resources[index]
+        let members = resource.isPrimitive ? [index] : children(of: index)
+        guard members.allSatisfy({ state.resources[$0].isPrimitive }), resource.isPrimitive || resource.isGroup else {
+            return
+        }
+        let names = members.map { (member: $0, attribute: ServiceAddress.deadLinkPrefix + state.resources[$0].id) }
+        let dead = state.nodeOrder.flatMap { node in
+            names.filter { state.nodes[node].attributes[$0.attribute] != nil }.map { (member: $0.member, node: node) }
+        }
+        let hasRefuge = state.nodeOrder.contains { node in
+            !dead.contains { $0.node == node } && placement.isAvailable(node)
+                && ([index] + members).allSatisfy {
+                    placement[$0, node].isCandidate && placement[$0, node].score >= .zero
+                }
+        }
+        guard hasRefuge else { return }
+        for (member, node) in dead { addScore(member, on: node, .minusInfinity, because: .deadLink) }
     }
 
     private mutating func applyFailureThreshold(_ index: ResourceIndex, _ node: NodeIndex) {

@@ -1,3 +1,4 @@
+import Agents
 import CIBReading
 import ClusterTypes
 import XMLTree
@@ -66,6 +67,9 @@ extension SchedulerContext {
         }
         state.options.unitDefaults.apply(to: &meta, standard: context.agent?.standard, isRecurring: interval > 0) {
             mostFrequentMonitor(resource) != nil
+        }
+        if name == "start", let check = HealthCheck(meta: state.resources[resource].meta) {
+            meta[HealthCheck.allowanceAttribute] = String((check.startup + check.programTimeout * 2).milliseconds)
         }
         let timeout = TextValue.milliseconds(meta["timeout"]).flatMap { $0 > 0 ? $0 : nil } ?? 20_000
         meta["timeout"] = String(min(timeout, Int64(Int32.max)))

@@ -22,6 +22,8 @@ package enum ScoreCause: Sendable, Hashable {
     case failureThreshold
     /// The resource is active elsewhere, and its next start on this node is delayed by the restart backoff.
     case restartBackoff
+    /// The interface that a virtual IP address would use on this node has no carrier.
+    case deadLink
     /// A failed operation bans the resource, through `on-fail` or a hard or fatal error.
     case failure(Failure)
     /// The named ticket is revoked, missing or in standby.

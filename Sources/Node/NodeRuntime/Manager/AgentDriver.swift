@@ -68,6 +68,7 @@ final class AgentDriver {
     private let secretsDisk: WorkQueue
     private let journal: ActionJournal?
     private let addresses: AddressGuard
+    private let virtualAddresses: VirtualAddressRunner<AgentRun>
     private let containment: ResourceContainment
     private let loop: EventLoop
     private let log: Log
@@ -93,6 +94,8 @@ final class AgentDriver {
         self.journal = journal
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.addresses = addresses
+        virtualAddresses = try VirtualAddressRunner(
+            loop: loop, addresses: addresses, warn: { log.warning($0) }, completion: callbacks.finished)
         containment = try ResourceContainment(
             ledger: ledger, loop: loop, warn: { log.warning($0) }, monitorSucceeded: callbacks.monitorSucceeded)
         self.loop = loop
@@ -104,6 +107,7 @@ final class AgentDriver {
         switch message {
         case .run(let run, let invocation):
             guard !ending.hasBegun else { return }
+            if invocation.isBuiltInAddress { return virtualAddresses.run(run, invocation) }
             containment.prepare(invocation) { [unowned self] in start(run, $0, conclude: $1) }
         case .terminate(let run): runner.terminate(run)
         case .note(let note): journal?.note(note)
@@ -118,6 +122,7 @@ final class AgentDriver {
         case .livenessCheck(let answer): answer()
         case .killAll:
             runner.killAll()
+            virtualAddresses.abandonAll()
             containment.close()
         }
     }

@@ -28,6 +28,7 @@ final class ManagerDriver {
         case carrierRead(Bool)
         case defectsRead(NodeDefects)
         case unitsRead([String: UnitCondition])
+        case linksRead(dead: [String: String])
         case secretsRead([Secret])
         case remoteConnection(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
@@ -139,6 +140,7 @@ final class ManagerDriver {
         case .resourceChanged(let event): process(.resourceChanged(event))
         case .bootSettingRead(let isEnabled): process(.bootSettingRead(isEnabled: isEnabled))
         case .unitsRead(let conditions): process(.unitsRead(conditions))
+        case .linksRead(let dead): process(.linksRead(dead: dead))
         case .defectsRead(let defects): process(.defectsRead(defects))
         case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteConnection(let change): process(.remoteConnectionChanged(change))
@@ -244,6 +246,7 @@ final class ManagerDriver {
         case .noteInJournal(let note): callbacks.agents.post(.note(note))
         case .watchResource(let watch): callbacks.watcher.post(.watch(watch))
         case .configureUnit(let unit, let control): callbacks.watcher.post(.configureUnit(unit, control))
+        case .watchLinks(let addresses): callbacks.watcher.post(.watchLinks(addresses))
         case .unwatchResource(let resource): callbacks.watcher.post(.unwatch(resource))
         case .remoteConnection(let request): callbacks.remoteConnection(request)
         case .remoteClientMessage(let message, let remote):

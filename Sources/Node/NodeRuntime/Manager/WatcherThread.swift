@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AddressOwnership
 internal import Agents
 internal import ClusterConfiguration
 internal import EventLoop
@@ -16,6 +17,7 @@ struct WatcherThread {
         case monitorSucceeded(String)
         case unwatch(String)
         case configureUnit(String, UnitControl?)
+        case watchLinks([ServiceAddress])
         /// This node's addresses on the cluster links.
         case linksConfigured([String])
         /// Asks for a `.carrierRead` message.
@@ -33,12 +35,14 @@ struct WatcherThread {
         let watcher = ResourceWatcher(
             loop: worker.loop, ledger: ledger, warn: { log.warning($0) }, trigger: upgrades.pass)
         watcher.reportUnits = { manager.post(.unitsRead($0)) }
+        let serviceLinks = ServiceLinkWatcher(loop: worker.loop) { manager.post(.linksRead(dead: $0)) }
         var links: [String] = []
         worker.setReceiver { message in
             switch message {
             case .monitorSucceeded(let resource): watcher.monitorSucceeded(resource)
             case .watch(let watch): watcher.watch(watch)
             case .configureUnit(let unit, let control): watcher.configureUnit(unit, control)
+            case .watchLinks(let addresses): serviceLinks.watch(addresses)
             case .linksConfigured(let addresses):
                 links = InterfaceAddress.ofLocalHost().filter { addresses.contains($0.address) }.map(\.link)
             case .readCarrier:

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Applications
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
@@ -17,8 +18,9 @@ package let checkLevel = CommandLevel(
             usage: ["[NODE …]"],
             details: """
                 This is a dry run: the cluster is not changed. Starting from the current state, it simulates the loss of
-                each node and of each link in corosync.conf, and reports which resources would stop, assuming that all
-                agents succeed. If a node has only one fence device, the loss of both together is also simulated. The
+                each node and of each link in corosync.conf, and reports which resources would stop. Every node is asked
+                whether it has the agents, units, programs, images and files that they need; apart from that, agents are
+                assumed to succeed. If a node has only one fence device, the loss of both together is also simulated. The
                 exit status is 0 if every resource would survive the loss of any single node or link.
                 """,
             options: [
@@ -30,8 +32,11 @@ package let checkLevel = CommandLevel(
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
     let settings = try? LocalCorosyncConfiguration(session).settings
-    let problems = settings?.witness == nil ? nil : try session.connection().activity()?.witness?.problems
-    let trial = FailureSimulation(present, settings, witnessProblems: Set((problems ?? [:]).keys))
+    let activity = try session.connection().activity()
+    let findings = activity.map { $0.findings.merging(readinessFindings(of: $0.members, session)) { $1 } } ?? [:]
+    let problems = settings?.witness == nil ? nil : activity?.witness?.problems
+    var trial = FailureSimulation(present, settings, witnessProblems: Set((problems ?? [:]).keys))
+    trial.note(findings)
     let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
     for name in named where !trial.members.contains(name) {
         throw CommandFailure.noSuchObject(
@@ -71,6 +76,9 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
             "A node that relies on watchdog self-fencing is considered fenced after "
                 + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
                 + "Its resources are down until then.")
+    }
+    for difference in FileDifference.all(in: findings) {
+        session.console.warning(difference.warning(programName: session.programName))
     }
     guard isSafe else { throw ProgramExit(status: ExitCode.failure.rawValue) }
 }

@@ -1,4 +1,6 @@
+internal import APIMessages
 internal import Agents
+internal import Applications
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
@@ -72,6 +74,8 @@ struct FailureSimulation {
     private let before: [String: Places]
     /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
     private let failedDevices: Set<String>
+    /// The resources that a node could not start, and why.
+    private var unready: [(node: String, resource: String, reason: String)] = []
     /// Calculates the quorum state of the partition `part`. `rivals` are the other partitions that stay up. Each
     /// partition is a list of node names.
     private let votes: (_ part: [String], _ rivals: [[String]]) -> Votes
@@ -108,6 +112,16 @@ struct FailureSimulation {
             return (places.count { $0.promoted.contains(node) }, places.count { $0.all.contains(node) }, -id)
         }
         claimants = members.sorted { rank($0) > rank($1) }.filter { !witnessProblems.contains($0) }
+    }
+
+    /// Takes into account which nodes could not start which resources.
+    mutating func note(_ findings: [String: [NodeFinding]]) {
+        unready = findings.sorted { $0.key < $1.key }.flatMap { node, all in
+            all.filter {
+                [.notReady, .unitMissing].contains($0.kind) && before[$0.subject]?.all.contains(node) != true
+            }
+            .map { (node, $0.subject, $0.kind == .notReady ? $0.detail : unitIsMissing($0.detail)) }
+        }
     }
 
     func survival(of loss: FailoverPrediction.Loss) -> FailoverPrediction {
@@ -156,6 +170,11 @@ struct FailureSimulation {
         let others = members.filter { !nodes.contains($0) }
         var input = present.input
         input.cib.lose(others, controller: nodes.first, keepsQuorum: votes.isQuorate)
+        for (index, (node, resource, _)) in unready.enumerated() {
+            let ban = XMLElement(
+                "rsc_location", ["id": "not-ready-\(index)", "rsc": resource, "node": node, "score": "-INFINITY"])
+            input.cib.withChild("configuration") { $0.withChild("constraints") { $0.children.append(ban) } }
+        }
         if resetsWithoutQuorum, !votes.isQuorate {
             return Part(nodes: nodes, isQuorate: false, fenced: [], notFenced: [], places: [:], input: input)
         }
@@ -225,7 +244,13 @@ struct FailureSimulation {
             for index in survival.ends[end].services.indices where survival.ends[end].services[index].after.isEmpty {
                 let name = survival.ends[end].services[index].name
                 let subject = subjects.first { $0.name == name || $0.name.hasPrefix(name + ":") }
-                survival.ends[end].services[index].reason = subject?.brief.first
+                let top = present.status.resources.first { !$0.find(name).isEmpty }
+                let lack = unready.first {
+                    survival.ends[end].nodes.contains($0.node) && top?.find($0.resource).isEmpty == false
+                }
+                survival.ends[end].services[index].reason =
+                    lack.map { "\($0.node) could not start \($0.resource), because \($0.reason)." }
+                    ?? subject?.brief.first
             }
         }
     }

@@ -1,3 +1,4 @@
+internal import Applications
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -81,9 +82,7 @@ package let resourceLevel = CommandLevel(
         Command(
             "operations", "Show the most recent operations and their results", usage: ["[RESOURCE] [NODE]"],
             words: [.resource, .node], run: listOperations),
-        Command(
-            "log", "Show recent output of a resource's agent on this node", usage: ["RESOURCE"],
-            words: [.resource], run: showAgentLog),
+        resourceLogCommand, resourceSyncCommand,
         Command("scores", "Show allocation scores, as crm_simulate does") { session, _ in
             try session.simulate(["--show-scores", "--show-utilization"])
         },

@@ -54,7 +54,8 @@ package struct StatusRequest {
         if format == .json { return json(status, activity, obstacles, now.seconds) }
         // Structured formats already have these as fields.
         if showsWarnings, let activity, !activity.isJoining(status.nodes) {
-            obstacles = activity.fencing.map(\.text) + obstacles + StatusWarnings(session).failureLines(status)
+            obstacles =
+                activity.fencing.map(\.text) + obstacles + StatusWarnings(session).failureLines(status, activity)
         }
         let form: ToolOutput.Form =
             switch format {

@@ -1,5 +1,6 @@
 package import APIMessages
 internal import Agents
+internal import Applications
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
@@ -44,6 +45,7 @@ package struct StatusWarnings {
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let boot = bootWarning(activity) { lines.append(boot) }
         lines += unitWarnings(present, activity, programName: programName)
+        lines += applicationWarnings(activity, programName: programName)
         lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {
@@ -56,8 +58,9 @@ package struct StatusWarnings {
         return lines + Maintenance.warnings(present, root: session.root, programName: programName)
     }
 
-    /// Returns the latest failure, with its exit reason, of each of the three most recently failed resources.
-    func failureLines(_ status: ClusterStatus) -> [String] {
+    /// Returns the latest failure, with its exit reason and the last lines of the application, of each of the three most
+    /// recently failed resources.
+    package func failureLines(_ status: ClusterStatus, _ activity: NodeStatus? = nil) -> [String] {
         var seen: Set<String> = []
         let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
             seen.insert($0.name.resource).inserted
@@ -65,9 +68,11 @@ package struct StatusWarnings {
         return last.prefix(3).map { failure in
             let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
             let id = baseName(failure.name.resource)
+            let output = activity?.findings(.output).first { $0.node == failure.node && $0.subject == id }?.detail
+            let lines = output?.split(separator: "\n").map { "\n      > \($0)" } ?? []
             return
                 "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). After fixing the cause, run: "
-                + "\(programName) resource cleanup \(id)"
+                + "\(programName) resource cleanup \(id)" + lines.joined()
         }
     }
 

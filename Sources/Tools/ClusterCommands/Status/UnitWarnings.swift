@@ -16,22 +16,21 @@ func unitWarnings(_ present: ClusterSnapshot, _ activity: NodeStatus, programNam
             resource.isManaged, !resource.isOrphaned, seen.insert(resource.configuredID).inserted
         else { return [] }
         let (id, unit) = (resource.configuredID, AgentReference(.systemd, agent.type ?? "").unitName)
-        func nodes(with problem: UnitCondition.Problem) -> String? {
-            let names = activity.unitProblems.filter { node, problems in
-                problems.contains { $0.resource == id && $0.kind == problem.rawValue }
-                    && (problem != .missing || !isBanned(resource, from: node, in: present.input.cib))
+        func nodes(with kind: NodeFinding.Kind) -> String? {
+            let names = activity.findings(kind).filter { $0.subject == id }.map(\.node).filter {
+                kind != .unitMissing || !isBanned(resource, from: $0, in: present.input.cib)
             }
-            return names.isEmpty ? nil : list(names.keys.sorted(), last: "and")
+            return names.isEmpty ? nil : list(names, last: "and")
         }
-        let missing = nodes(with: .missing).map {
+        let missing = nodes(with: .unitMissing).map {
             "\(id) cannot run on \($0), where the unit \(unit) is missing, masked or invalid. Check the name, or "
                 + "install the unit. To see its state, run there: systemctl status \(unit)"
         }
-        let enabled = nodes(with: .enabled).map {
+        let enabled = nodes(with: .unitEnabled).map {
             "\(unit) is enabled at boot on \($0), so a reboot starts \(id) outside the cluster's control. "
                 + "On \($0), run: systemctl disable \(unit)"
         }
-        let generated = nodes(with: .generatedForBoot).map {
+        let generated = nodes(with: .unitGeneratedForBoot).map {
             "\(unit) starts at boot on \($0), outside the cluster's control. Change the file that it is generated "
                 + "from, or disable its init script. To find the file, run there: systemctl cat \(unit)"
         }

@@ -7,6 +7,8 @@ package protocol AgentSource: AnyObject {
     var catalog: AgentCatalog { get }
     /// Returns the agent's parsed metadata, or `nil` if it is not installed or does not respond.
     func metadata(of agent: AgentReference) -> AgentMetadata?
+    /// Returns whether the program of an OCF, fence or LSB agent exists, without running it.
+    func isInstalled(_ agent: AgentReference) -> Bool
     /// Returns the agent's metadata as raw XML.
     func metadataText(of agent: AgentReference) -> String?
     /// Returns what systemd says about an agent's unit, or `nil` if the agent is not a unit or systemd cannot be asked.
@@ -40,4 +42,8 @@ package struct ProgramOutput: Sendable {
         let reason = AgentOutcome(.exited(status), errorOutput: String(decoding: text, as: UTF8.self)).exitReason
         return reason.isEmpty ? nil : reason
     }
+}
+
+extension AgentSource {
+    package func isInstalled(_ agent: AgentReference) -> Bool { catalog.agents.contains(agent) }
 }

@@ -48,6 +48,11 @@ package final class InstalledAgents: AgentSource {
         return metadata
     }
 
+    package func isInstalled(_ agent: AgentReference) -> Bool {
+        guard resolved(agent.standard) == .lsb else { return path(of: agent) != nil }
+        return agent.isWellFormed && access("\(directories.initScriptDirectory)/\(agent.type)", X_OK) == 0
+    }
+
     private func readCatalog() -> AgentCatalog {
         let providers = directories.ocfDirectories.flatMap { directory in
             directoryEntries(directory).filter { $0 != "fence" && $0 != ".ocf-shellfuncs" }.map { provider in

@@ -1,8 +1,8 @@
-internal import Agents
+package import Agents
 
 extension AgentReference {
     /// The pseudo-agent for a remote node connection. The cluster implements it, so no such program needs to exist.
-    static let remoteConnection = AgentReference(.ocf, provider: "pacemaker", "remote")
+    package static let remoteConnection = AgentReference(.ocf, provider: "pacemaker", "remote")
 
     /// The Debian package that provides most agents of this agent's class and provider, such as `fence-agents`, or
     /// `nil` if there is no single package.

@@ -39,6 +39,11 @@ package protocol ClusterConnection: AnyObject {
     /// - Throws: `.unavailable` when the request needs a running cluster and this is a file.
     func perform(_ request: ClientRequest) throws(CommandFailure)
 
+    /// Runs a task on a member, and returns its output.
+    ///
+    /// - Throws: `.unavailable` for a file, or if a member is too old for tasks.
+    func ask(_ node: String, _ task: NodeTask) throws(CommandFailure) -> String
+
     /// Returns the fence devices as `primitive` elements, including those registered outside the CIB.
     func fenceDevices() throws(CommandFailure) -> [XMLElement]
 
@@ -51,6 +56,10 @@ package protocol ClusterConnection: AnyObject {
 
 extension ClusterConnection {
     package func fencing() throws(CommandFailure) -> [FencingEvent] { [] }
+
+    package func ask(_ node: String, _ task: NodeTask) throws(CommandFailure) -> String {
+        throw CommandFailure(.unavailable, "examining \(node) needs a running cluster")
+    }
 
     package func fenceDevices() throws(CommandFailure) -> [XMLElement] {
         try query(xpath: "//primitive[@class='stonith']")

@@ -86,6 +86,10 @@ package final class LiveConnection: ClusterConnection {
 
     package func perform(_ request: ClientRequest) throws(CommandFailure) { _ = try send(request) }
 
+    package func ask(_ node: String, _ task: NodeTask) throws(CommandFailure) -> String {
+        if case .text(let text) = try send(.runTask(task, node: node)) { text } else { "" }
+    }
+
     package func fenceDevices() throws(CommandFailure) -> [XMLElement] {
         let found = try elements(in: asking { () throws(RequestFailure) in try client.xml(.fencingConfiguration) })
         var devices: [XMLElement] = []

@@ -1,10 +1,13 @@
 internal import APIMessages
+internal import AddressOwnership
 internal import Agents
+internal import ClusterClient
 internal import ClusterCommands
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
+internal import NetworkAddresses
 internal import ToolReports
 internal import XMLTree
 
@@ -51,6 +54,8 @@ package let scriptLevel = CommandLevel(
             details: """
                 Creates the resource, in a group with the resources that it depends on. From then on only the cluster
                 starts the service: its systemd unit is disabled on the cluster nodes, including those that join later.
+                nginx and haproxy run on all nodes, and only their address moves, unless they use a file system or database.
+                If the server listens only on the virtual address, add all-nodes=false.
                   script run apache id=web virtual-ip:ip=10.0.0.10
                 """, words: scriptWords, run: runServiceScript),
     ],
@@ -78,13 +83,26 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
         for statement in statements { try draft.add(statement) }
     }
     let agents = statements.compactMap { AgentReference(of: $0.element) }
-    try disableUnitsOnAllNodes(agents.flatMap(\.competingUnits).uniqued, session)
+    let units = agents.flatMap(\.competingUnits).uniqued
+    guard !units.isEmpty, hasServiceManager(session), let activity = try session.connection().activity() else { return }
+    // A service that may stay where it is keeps running; the cluster will find it by probing.
+    let isCloned = lines.contains { $0.first == "clone" }
+    for unit in session.disableUnits(units, alsoStop: false) {
+        if !isCloned, runShellLine("systemctl is-active --quiet \"$1\"", unit) {
+            session.console.note(
+                "\(unit) is already running on this node; the cluster may restart it when it takes it over")
+        }
+        for node in activity.members where node != activity.node {
+            disable(unit, on: node, alsoStop: !isCloned, session)
+        }
+    }
 }
 
 /// Rejects a resource if its agent reports that required software is not installed on this node, unless forced.
 private func requireSoftware(of resource: XMLElement, _ session: Session) throws(CommandFailure) {
     guard !session.options.forces, let agent = AgentReference(of: resource), agent.standard == .ocf else { return }
     let parameters = resource.values(in: "instance_attributes").map { ($0.name, $0.value) }
+    if agent == .virtualIP { return try checkAddress(Dictionary(parameters) { $1 }, session) }
     // Ignore other validation errors, which may go away once the resource's dependencies have started.
     guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
         ResultCode(rawValue: answer.status) == .notInstalled
@@ -97,24 +115,28 @@ private func requireSoftware(of resource: XMLElement, _ session: Session) throws
     )
 }
 
-/// Disables units that the cluster now manages. Other members are changed over SSH, with a warning for each that
-/// fails.
-private func disableUnitsOnAllNodes(_ units: [String], _ session: Session) throws(CommandFailure) {
-    guard !units.isEmpty, hasServiceManager(session), let activity = try session.connection().activity() else { return }
-    // Leave a local service running; the cluster will find it by probing.
-    let ours = session.disableUnits(units, alsoStop: false)
-    for unit in ours where runShellLine("systemctl is-active --quiet \"$1\"", unit) {
-        session.console.note(
-            "\(unit) is already running on this node; the cluster may restart it when it takes it over")
+/// Rejects an invalid address, and warns about one that is probably mistyped.
+private func checkAddress(_ parameters: [String: String], _ session: Session) throws(CommandFailure) {
+    guard parameters["ip"] != nil else { return }
+    let address: VirtualAddress
+    do { address = try VirtualAddress(parameters: parameters) } catch {
+        throw CommandFailure(.configuration, error.reason)
     }
-    for member in activity.members where member != activity.node {
-        for unit in ours {
-            let order = "systemctl disable --now \(unit)"
-            if (try? shellOutput(on: member, order, mayPrompt: false)) == nil {
-                session.console.warning(
-                    "could not disable \(unit) on \(member). If it starts at boot there, run on that node: \(order)"
-                )
-            }
+    guard session.place == .cluster, parameters["nic"] == nil,
+        address.network(among: InterfaceAddress.ofLocalHost()) == nil
+    else { return }
+    session.console.warning("no interface of this node is in the same network as \(address.address). Check the address")
+}
+
+/// Keeps systemd on a member from starting a unit that the cluster now manages, or warns that this failed.
+func disable(_ unit: String, on node: String, alsoStop: Bool, _ session: Session) {
+    do {
+        if try !session.connection().ask(node, NodeTask(.unit, [alsoStop ? "disable-now" : "disable", unit])).isEmpty {
+            session.console.note("disabled \(unit) in systemd on \(node) because the cluster now starts it")
         }
+    } catch {
+        session.console.warning(
+            "could not disable \(unit) on \(node) (\(error.message)). If it starts at boot there, run on that node: "
+                + "systemctl disable \(alsoStop ? "--now " : "")\(unit)")
     }
 }

@@ -1,10 +1,12 @@
+internal import ClusterTypes
 package import CommandLineSupport
 internal import ConfigurationLanguage
 
 /// A template for the resources of a common service, such as a web server with its IP address. crmsh calls this a
 /// script.
 ///
-/// - Source: the configuration that crmsh 4.4.1 generates for its scripts of the same names.
+/// - Source: the configuration that crmsh 4.4.1 generates for its scripts of the same names. The differences
+///   are the address agent, and that stateless services are cloned.
 package struct ServiceScript: Sendable {
     /// Another service template that this one depends on. Its resource is placed earlier in the same group, so it
     /// starts first.
@@ -25,6 +27,8 @@ package struct ServiceScript: Sendable {
     package var needs: [ScriptDependency] = []
     /// Example values for the required parameters.
     var example: String
+    /// Whether the service keeps no data, so that it can run on all nodes while only its address moves.
+    var isStateless = false
 
     package static let all = [
         ServiceScript(
@@ -34,10 +38,11 @@ package struct ServiceScript: Sendable {
         ServiceScript(
             name: "nginx", summary: "Nginx web server with a virtual IP address", agent: "ocf:heartbeat:nginx",
             settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=30", needs: webNeeds,
-            example: "id=web virtual-ip:ip=10.0.0.10"),
+            example: "id=web virtual-ip:ip=10.0.0.10", isStateless: true),
         ServiceScript(
             name: "haproxy", summary: "HAProxy", agent: "systemd:haproxy", settings: "op monitor interval=10s",
-            example: "id=proxy"),
+            needs: [ScriptDependency(script: "virtual-ip", ending: "vip")], example: "id=proxy virtual-ip:ip=10.0.0.10",
+            isStateless: true),
         ServiceScript(
             name: "database", summary: "MySQL or MariaDB", agent: "ocf:heartbeat:mysql",
             settings: "op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s",
@@ -49,9 +54,16 @@ package struct ServiceScript: Sendable {
                 + "op monitor interval=20s timeout=40s",
             example: "id=data device=/dev/sdb1 directory=/srv fstype=ext4"),
         ServiceScript(
-            name: "virtual-ip", summary: "Virtual IP address", agent: "ocf:heartbeat:IPaddr2",
+            name: "virtual-ip", summary: "Virtual IP address", agent: "ocf:lockstep:VirtualIP",
             settings: "op start timeout=20 op stop timeout=20 op monitor interval=10 timeout=20",
             example: "id=vip ip=10.0.0.10"),
+    ]
+
+    /// The beginnings of the parameter names that only IPaddr2 has.
+    private static let ipaddr2Parameters = [
+        "broadcast=", "iflabel=", "lvs_", "mac=", "clusterip_hash=", "unique_clone_address=", "arp_interval=",
+        "arp_count_refresh=", "arp_bg=", "arp_sender=", "send_arp_opts=", "flush_routes=", "run_arping=", "nodad=",
+        "noprefixroute=", "preferred_lft=", "network_namespace=", "monitor_retries=",
     ]
 
     private static let webNeeds = [
@@ -72,6 +84,7 @@ package struct ServiceScript: Sendable {
     package func lines(_ answers: [String]) throws(CommandFailure) -> [[String]] {
         var values: [String: [String]] = [:]
         var ids: [String: String] = [:]
+        var wantsAllNodes: Bool?
         for answer in answers {
             guard let pair = splitPair(answer) else {
                 throw .usage(
@@ -94,6 +107,11 @@ package struct ServiceScript: Sendable {
             }
             if parameter == "id" {
                 ids[script] = pair.value
+            } else if pair.name == "all-nodes" {
+                wantsAllNodes = Bool(flagText: pair.value)
+                if wantsAllNodes == nil {
+                    throw .usage("script \(name): all-nodes must be true or false, not \"\(pair.value)\"")
+                }
             } else {
                 values[script, default: []].append("\(parameter)=\(pair.value)")
             }
@@ -103,19 +121,46 @@ package struct ServiceScript: Sendable {
         }
         var lines: [[String]] = []
         var members: [String] = []
+        var hasData = false
         for need in needs where !need.isOptional || ids[need.script] != nil || values[need.script] != nil {
             let member = ids[need.script] ?? "\(id)-\(need.ending)"
             members.append(member)
+            hasData = hasData || need.script != "virtual-ip"
             lines.append(try Self.named(need.script).line(member, values[need.script] ?? []))
         }
-        lines.append(line(id, values[name] ?? []))
-        if !members.isEmpty { lines.append(["group", "g-\(id)"] + members + [id]) }
-        return lines
+        guard wantsAllNodes != true || !hasData && needs.contains(where: { $0.script == "virtual-ip" }) else {
+            throw .usage("script \(name): all-nodes is only for a service without a file system or database")
+        }
+        let isOnAllNodes = wantsAllNodes ?? (isStateless && !hasData && !members.isEmpty)
+        return lines + [line(id, values[name] ?? [])]
+            + Self.arrangement(of: id, needing: members, onAllNodes: isOnAllNodes)
+    }
+
+    /// Returns the statements that tie a service to the resources that it needs. `g-ID` is what moves in either case.
+    ///
+    /// On all nodes, the first failure moves the addresses, which is faster than any restart. The failed instance is
+    /// started again after a minute, or sooner if none is left.
+    static func arrangement(of id: String, needing members: [String], onAllNodes: Bool) -> [[String]] {
+        let (group, clone) = ("g-\(id)", "\(id)-clone")
+        guard onAllNodes else { return members.isEmpty ? [] : [["group", group] + members + [id]] }
+        let lines = [["clone", clone, id, "meta", "migration-threshold=1", "failure-timeout=60s"]]
+        guard !members.isEmpty else { return lines }
+        return lines + [
+            ["group", group] + members, ["colocation", "\(group)-with-\(clone)", "inf:", group, clone],
+            ["order", "\(clone)-before-\(group)", "Optional:", clone, group, "symmetrical=false"],
+        ]
     }
 
     /// Returns the `primitive` statement of the service itself, with `values` as its parameters.
     package func line(_ id: String, _ values: [String]) -> [String] {
-        ["primitive", id, agent] + (values.isEmpty ? [] : ["params"] + values)
+        // Scripts that were written for crmsh may use any parameter of IPaddr2.
+        let needsIPaddr2 =
+            name == "virtual-ip"
+            && values.contains { value in
+                Self.ipaddr2Parameters.contains(where: { value.hasPrefix($0) })
+            }
+        return ["primitive", id, needsIPaddr2 ? "ocf:heartbeat:IPaddr2" : agent]
+            + (values.isEmpty ? [] : ["params"] + values)
             + settings.split(separator: " ").map(String.init)
     }
 }

@@ -1,0 +1,58 @@
+internal import JSONText
+
+/// A job that a member's daemon hands to the hidden command `lockstep __task KIND ARGUMENT…`, which runs as root. It
+/// lets a command look at and prepare every node without SSH, and keeps that work out of the daemon.
+///
+/// The command's standard output is the answer. If it fails, its standard error is the reason.
+package struct NodeTask: Sendable, Equatable {
+    /// The raw values are part of the protocol and the local API.
+    package struct Kind: Sendable, Hashable, RawRepresentable {
+        package let rawValue: String
+
+        package init(rawValue: String) { self.rawValue = rawValue }
+
+        /// Prints the recent output of the primitives that the arguments name, and of their agents.
+        package static let log = Kind(rawValue: "log")
+        /// Prints what a primitive's application printed last before a time. The arguments are its ID in the operation
+        /// history, and microseconds since the epoch.
+        package static let lastLines = Kind(rawValue: "last-lines")
+        /// Prints a JSON array of `NodeFinding`s about the configured resources.
+        package static let readiness = Kind(rawValue: "readiness")
+        /// Examines the primitives in the input, which are not configured yet.
+        package static let inspect = Kind(rawValue: "inspect")
+        /// Changes whether systemd starts a unit. The arguments are `disable`, `disable-now` or `enable-now`, and the
+        /// unit. It prints something if the unit was enabled.
+        package static let unit = Kind(rawValue: "unit")
+        package static let listFiles = Kind(rawValue: "list-files")
+        package static let readFile = Kind(rawValue: "read-file")
+        package static let writeFile = Kind(rawValue: "write-file")
+    }
+
+    package var kind: Kind
+    package var arguments: [String]
+    /// The command's standard input.
+    package var input: String
+
+    package init(_ kind: Kind, _ arguments: [String] = [], input: String = "") {
+        self.kind = kind
+        self.arguments = arguments
+        self.input = input
+    }
+}
+
+extension NodeTask {
+    var json: JSON {
+        .object([
+            "kind": .string(kind.rawValue), "arguments": .array(arguments.map(JSON.string)), "input": .string(input),
+        ])
+    }
+
+    init(body: [UInt8]) throws(RouteFailure) {
+        let json = try JSON(requestBody: body)
+        let words = json["arguments"]?.array ?? []
+        guard let kind = json["kind"]?.string, words.allSatisfy({ $0.string != nil }) else {
+            throw .invalid("expected an object with a \"kind\", and optionally strings in \"arguments\" and \"input\"")
+        }
+        self.init(Kind(rawValue: kind), words.compactMap(\.string), input: json["input"]?.string ?? "")
+    }
+}

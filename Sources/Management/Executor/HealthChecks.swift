@@ -1,0 +1,193 @@
+internal import Agents
+internal import ClusterTypes
+internal import XMLTree
+
+/// Continues the successful starts and recurring monitors of resources with their health checks.
+///
+/// A start ends when the check passes, when the startup period is over, or when the agent's monitor finds that the
+/// service has died. A monitor fails after `fall` failed checks in a row. Probes run no check, so that a service which
+/// is merely unwell is never taken for stopped.
+///
+/// - Source: docs/how-to/applications.md, "Health checks".
+struct HealthChecks: Sendable {
+    enum Step {
+        case finish(OutcomeTranslation, AgentOutcome)
+        /// Runs another program as part of the same operation.
+        case run(AgentInvocation)
+    }
+
+    /// An operation whose agent has succeeded, and whose result waits for the check.
+    private struct Continuation {
+        let run: AgentRunID
+        let check: HealthCheck
+        let verdict: OutcomeTranslation
+        let outcome: AgentOutcome
+        let began: Instant
+        /// Whether the agent's monitor is running, between two checks of a start.
+        var isMonitoring = false
+    }
+
+    private enum Result {
+        case passed
+        case failed(String)
+        /// The check could not be run, which says nothing about the service.
+        case unavailable(String)
+    }
+
+    private let settings: ExecutorSettings
+    /// By the ID of the primitive.
+    private var checks: [String: HealthCheck] = [:]
+    /// The following are by the resource's ID in the operation history.
+    private var continuations: [String: Continuation] = [:]
+    private var counts: [String: HealthCount] = [:]
+    /// Why the result of a check is being ignored. Each text can follow the word "because".
+    private(set) var ignored: [String: String] = [:]
+
+    init(settings: ExecutorSettings) { self.settings = settings }
+
+    /// Replaces the configured checks.
+    ///
+    /// - Parameter running: The resources that are running now. A new check of one of them counts only once it has
+    ///   passed, so that a typo does not take a healthy service down.
+    mutating func configure(_ new: [String: HealthCheck], running: some Sequence<String>) {
+        guard new != checks else { return }
+        for resource in running where new[baseName(resource)]?.target != checks[baseName(resource)]?.target {
+            counts[resource] = HealthCount(isProven: false)
+            ignored[resource] = nil
+        }
+        checks = new
+    }
+
+    /// Begins a new startup period if someone else is restarting the service.
+    mutating func noteEvent(_ event: ResourceEvent, at now: Instant) {
+        guard [.systemdJob, .orderlyStop, .packageUpgrade].contains(event.activity),
+            let check = checks[baseName(event.resource)]
+        else { return }
+        counts[event.resource, default: HealthCount()].excuseFailures(until: now + check.startup)
+    }
+
+    /// Returns what to do after a program of an operation has ended. `verdict` translates its outcome as the agent's.
+    mutating func next(
+        after verdict: OutcomeTranslation, _ outcome: AgentOutcome, of request: OperationRequest, run: AgentRunID,
+        at now: Instant
+    ) -> Step {
+        let (resource, isStart) = (request.resource, request.operation == "start")
+        let isRunning = verdict.status == .done && [.ok, .runningPromoted].contains(verdict.code.withoutDegradation)
+        guard var current = continuations.removeValue(forKey: resource), current.run == run else {
+            if isStart || request.operation == "stop" { (counts[resource], ignored[resource]) = (nil, nil) }
+            let isMonitor = request.operation == "monitor" && request.interval > .zero
+            guard isRunning, isStart || isMonitor && request.expectedCode != .notRunning, !checks.isEmpty,
+                let check = checks[baseName(resource)]
+            else { return .finish(verdict, outcome) }
+            let first = Continuation(run: run, check: check, verdict: verdict, outcome: outcome, began: now)
+            return runCheck(first, of: request)
+        }
+        if current.isMonitoring {
+            current.isMonitoring = false
+            if isRunning { return runCheck(current, of: request) }
+            let reason =
+                verdict.exitReason.isEmpty ? "it stopped before it passed its health check" : verdict.exitReason
+            return .finish(OutcomeTranslation(.done, .genericError, reason), outcome)
+        }
+        let result = Self.result(of: outcome)
+        ignored[resource] = nil
+        if case .unavailable(let reason) = result {
+            ignored[resource] = "it cannot be run (\(reason))"
+            return .finish(current.verdict, current.outcome)
+        }
+        let problem: String? = if case .failed(let reason) = result { reason } else { nil }
+        return isStart
+            ? continueStart(current, of: request, problem: problem, at: now)
+            : finishMonitor(current, of: request, problem: problem, at: now)
+    }
+
+    private mutating func runCheck(_ current: Continuation, of request: OperationRequest) -> Step {
+        let check = current.check
+        let patience = request.operation == "start" ? [String(check.rise)] : []
+        guard
+            let invocation = settings.invocation(
+                ofCommand: ["__health", String(check.timeout.milliseconds)] + patience, input: check.target,
+                timeout: check.programTimeout)
+        else {
+            ignored[request.resource] = "the lockstep program is not installed with lockstepd"
+            return .finish(current.verdict, current.outcome)
+        }
+        continuations[request.resource] = current
+        return .run(invocation)
+    }
+
+    private mutating func continueStart(
+        _ current: Continuation, of request: OperationRequest, problem: String?, at now: Instant
+    ) -> Step {
+        guard let problem else { return .finish(current.verdict, current.outcome) }
+        var monitor = request
+        monitor.operation = "monitor"
+        monitor.attributes =
+            request.attributes.filter { $0.name != "CRM_meta_interval" } + [.init("CRM_meta_interval", "1000")]
+        guard now - current.began < current.check.startup,
+            case .success(let invocation) = OperationInvocation(settings: settings).invocation(
+                of: monitor, metadata: nil)
+        else {
+            let reason = "the health check did not pass within \(current.check.startup.timeText): \(problem)"
+            return .finish(OutcomeTranslation(.done, .genericError, reason), current.outcome)
+        }
+        continuations[request.resource] = current
+        continuations[request.resource]?.isMonitoring = true
+        return .run(invocation)
+    }
+
+    private mutating func finishMonitor(
+        _ current: Continuation, of request: OperationRequest, problem: String?, at now: Instant
+    ) -> Step {
+        // The result of a check that has been replaced meanwhile must not prove the new one.
+        guard checks[baseName(request.resource)] == current.check else {
+            return .finish(current.verdict, current.outcome)
+        }
+        var count = counts[request.resource] ?? HealthCount()
+        count.record(problem, of: current.check, interval: request.interval, at: now)
+        counts[request.resource] = count
+        if let problem, !count.isProven {
+            ignored[request.resource] = "it has never passed since it was configured (\(problem))"
+        }
+        guard let failure = count.failure else { return .finish(current.verdict, current.outcome) }
+        let code: ResultCode =
+            current.verdict.code.withoutDegradation == .runningPromoted ? .failedPromoted : .genericError
+        return .finish(OutcomeTranslation(.done, code, "the health check failed: \(failure)"), current.outcome)
+    }
+
+    private static func result(of outcome: AgentOutcome) -> Result {
+        switch outcome.ending {
+        case .exited(0): .passed
+        case .exited(1) where !outcome.exitReason.isEmpty: .failed(outcome.exitReason)
+        case .timedOut: .failed("it did not finish")
+        default: .unavailable(outcome.lastErrorLine ?? "\(outcome.ending)")
+        }
+    }
+}
+
+/// Counts the results of one resource's health check between a start and a stop.
+struct HealthCount: Sendable {
+    /// Whether failures count at all.
+    private(set) var isProven: Bool
+    /// Why the service is unhealthy, or `nil` if it is healthy.
+    private(set) var failure: String?
+    /// How many results in a row have contradicted `failure`, and when the last of them was counted.
+    private var streak = 0
+    private var countedAt: Instant?
+    private var excusedUntil: Instant?
+
+    init(isProven: Bool = true) { self.isProven = isProven }
+
+    mutating func excuseFailures(until end: Instant) { (excusedUntil, streak) = (end, 0) }
+
+    /// Records a result. `problem` is `nil` if the check has passed.
+    mutating func record(_ problem: String?, of check: HealthCheck, interval: Duration, at now: Instant) {
+        if problem == nil { (isProven, excusedUntil) = (true, nil) }
+        guard isProven, excusedUntil.map({ now >= $0 }) ?? true else { return }
+        guard (problem == nil) != (failure == nil) else { return streak = 0 }
+        // Events can trigger several monitors within a moment, which are not independent evidence.
+        if streak > 0, let countedAt, now - countedAt < interval / 2 { return }
+        (streak, countedAt) = (streak + 1, now)
+        if streak >= (problem == nil ? check.rise : check.fall) { (failure, streak) = (problem, 0) }
+    }
+}

@@ -1,0 +1,78 @@
+package import APIMessages
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+
+/// Has the members check now whether they could start the resources, and returns their findings by node name. A node is
+/// left out if it cannot be asked, as during an upgrade, or by a user who is restricted by ACLs.
+package func readinessFindings(of nodes: [String], _ session: Session) -> [String: [NodeFinding]] {
+    var findings: [String: [NodeFinding]] = [:]
+    for node in nodes {
+        findings[node] = (try? session.connection().ask(node, NodeTask(.readiness))).flatMap(NodeFinding.list)
+    }
+    return findings
+}
+
+/// The files of a resource that are not the same on all nodes that have any of them.
+package struct FileDifference: Equatable {
+    package let resource: String
+    package let paths: [String]
+    package let nodes: [String]
+
+    package static func all(in findings: [String: [NodeFinding]]) -> [FileDifference] {
+        // By resource, path and node.
+        var summaries: [String: [Substring: [String: Substring]]] = [:]
+        for (node, all) in findings {
+            for finding in all where finding.kind == .file {
+                let parts = finding.detail.split(separator: "\t")
+                summaries[finding.subject, default: [:]][parts.first ?? "", default: [:]][node] = parts.last
+            }
+        }
+        return summaries.sorted { $0.key < $1.key }.compactMap { resource, files in
+            let nodes = Set(files.values.flatMap(\.keys))
+            let paths = files.filter { $0.value.count < nodes.count || Set($0.value.values).count > 1 }.keys
+            return paths.isEmpty
+                ? nil
+                : FileDifference(resource: resource, paths: paths.map(String.init).sorted(), nodes: nodes.sorted())
+        }
+    }
+
+    /// A clause such as "/etc/app.conf differs between n1 and n2".
+    package var problem: String {
+        let named = paths.count > 4 ? paths.prefix(3) + ["\(paths.count - 3) more files"] : paths
+        return
+            "\(list(named, last: "and")) \(paths.count == 1 ? "differs" : "differ") between \(list(nodes, last: "and"))"
+    }
+
+    package func warning(programName: String) -> String {
+        "\(problem), so \(resource) may behave differently after a failover. To compare and copy, run on the node with "
+            + "the right version: \(programName) resource sync \(resource)"
+    }
+}
+
+/// Returns the status warnings about dead links, nodes that are not ready, files that differ and ignored health checks.
+package func applicationWarnings(_ activity: NodeStatus, programName: String) -> [String] {
+    var lines: [String] = []
+    let dead = activity.findings(.linkDown)
+    for (node, link) in dead.map({ [$0.node, $0.detail] }).uniqued.map({ ($0[0], $0[1]) }) {
+        let resources = dead.filter { $0.node == node && $0.detail == link }.map(\.subject)
+        let named = resources.count > 3 ? resources.prefix(2) + ["\(resources.count - 2) more addresses"] : resources
+        lines.append(
+            "\(link) on \(node) has no carrier, so clients cannot reach \(list(named, last: "and")) there. Check the cable and "
+                + "the switch port. To see the state, run there: ip link show \(link)")
+    }
+    // A missing unit has a warning of its own.
+    let explained = activity.findings(.unitMissing).map { [$0.node, $0.subject] }
+    let unready = activity.findings(.notReady).filter { !explained.contains([$0.node, $0.subject]) }
+    for (node, reason) in unready.map({ [$0.node, $0.detail] }).uniqued.map({ ($0[0], $0[1]) }).prefix(5) {
+        let resources = unready.filter { $0.node == node && $0.detail == reason }.map(\.subject)
+        lines.append(
+            "\(node) could not start \(list(Array(resources.prefix(5)), last: "or")), because \(reason). After fixing that, run: "
+                + "\(programName) check survive")
+    }
+    lines += FileDifference.all(in: activity.findings).prefix(5).map { $0.warning(programName: programName) }
+    return lines
+        + activity.findings(.healthCheckIgnored).prefix(5).map { node, id, reason in
+            "The health check of \(id) on \(node) is being ignored, because \(reason). To correct it, run: \(programName) configure edit \(id)"
+        }
+}

@@ -1,0 +1,100 @@
+internal import Agents
+internal import CIBReading
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+/// Reads what resources and their agents have printed on this node.
+struct NodeLog {
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
+    /// Returns the last lines of the agents of some primitives, followed by those of their applications.
+    func recentLines(of ids: [String]) throws(CommandFailure) -> [String] {
+        var lines = String(decoding: (try? session.daemonLog()) ?? [], as: UTF8.self)
+            .split(separator: "\n").compactMap(AgentLogLine.init)
+            .filter { ids.contains(baseName($0.operation.resource)) }.suffix(20).map { line in
+                let interval = line.operation.interval > 0 ? " (every \(Double(line.operation.interval) / 1000) s)" : ""
+                return
+                    "\(line.time) \(line.node) \(line.operation.resource) \(line.operation.task)\(interval): \(line.text)"
+            }
+        let node = try NodeView(session)
+        for primitive in node.reader.primitives(where: { ids.contains($0.id ?? "") }) {
+            lines += (output(of: primitive, instance: primitive.id, node)?.recent() ?? []).suffix(20).map { line in
+                (line.time.map { TimeText.local.local($0 / 1_000_000) + " " } ?? "")
+                    + "\(node.name) \(primitive.id): \(line.text)"
+            }
+        }
+        return lines.map(printable)
+    }
+
+    /// Returns the last lines of the run of an application that failed at `time`, in microseconds since the epoch.
+    func lastLines(of instance: String, before time: Int64) throws(CommandFailure) -> [String] {
+        let node = try NodeView(session)
+        guard let primitive = node.reader.primitives(where: { $0.id == baseName(instance) }).first else { return [] }
+        return (output(of: primitive, instance: instance, node)?.ofRun(endingAt: time, session) ?? []).suffix(5).map(
+            printable)
+    }
+
+    private func output(of primitive: ConfiguredPrimitive, instance: String, _ node: NodeView) -> ApplicationOutput? {
+        guard let agent = AgentReference(of: primitive.element), agent.hasApplicationOutput else { return nil }
+        let parameters = node.parameters(of: primitive)
+        if agent == .podman { return .container(parameters["name"] ?? instance) }
+        guard agent == .process else { return .unit(agent.unitName) }
+        if let file = parameters["logfile"] { return .file(file) }
+        // These are the defaults of the Process agent.
+        if session.root == nil, fileExists("/run/systemd/journal/stdout") { return .identifier("lockstep-" + instance) }
+        return .file(NodeDirectory(root: session.root).agentState + "/Process-\(instance).log")
+    }
+}
+
+/// Shortens a line, and removes the control characters with which it could take over a terminal.
+func printable(_ line: String) -> String {
+    var (result, isInSequence) = (String.UnicodeScalarView(), false)
+    for scalar in line.unicodeScalars.prefix(400) {
+        if scalar == "\u{1b}" || isInSequence {
+            // A color sequence ends with a letter.
+            isInSequence = !scalar.properties.isAlphabetic
+        } else {
+            result.append(scalar.properties.generalCategory == .control ? " " : scalar)
+        }
+    }
+    return String(result)
+}
+
+private struct AgentLogLine {
+    var time: String
+    var node: String
+    var operation: OperationName
+    var text: String
+
+    /// Parses `TIME NODE lockstepd[PID] LEVEL: OPERATION printed: TEXT`, where the time is optional.
+    init?(_ line: Substring) {
+        guard let printed = PrintedLine(logLine: line), let operation = OperationName(printed.operation) else {
+            return nil
+        }
+        let words = line.prefix { $0 != "[" }.split(separator: " ")
+        guard words.count >= 2 else { return nil }
+        node = String(words[words.count - 2])
+        time = words.count > 2 ? CivilTime(words[0].prefix(19) + "Z").map { TimeText.local.local($0.epoch) } ?? "" : ""
+        (self.operation, text) = (operation, printed.text)
+    }
+}
+
+extension Session {
+    /// Returns the end of the daemon's log file or, if there is no file, the agent output in the journal.
+    fileprivate func daemonLog() throws(CommandFailure) -> [UInt8] {
+        let file = logFile
+        if fileExists(file) { return Array(try readFile(file).suffix(32 << 20)) }
+        let words = ["-q", "-t", "lockstepd", "-g", " printed: ", "-n", "2000", "-o", "short-iso", "--utc"]
+        guard root == nil, let journal = runProgram("/bin/journalctl", words, environment: [], limit: .seconds(20)),
+            journal.status == 0
+        else { throw CommandFailure(.noInput, "\(file) does not exist, and no agent output was found in the journal") }
+        return journal.text
+    }
+
+}

@@ -1,0 +1,103 @@
+internal import APIMessages
+internal import AddressOwnership
+internal import Agents
+package import ClusterSession
+internal import CommandLineSupport
+internal import JSONText
+internal import SystemAccess
+internal import ToolReports
+
+/// The hidden commands that the daemon and the agent `ocf:lockstep:VirtualIP` run.
+package let hiddenNodeCommands = [taskCommand, healthCommand, virtualIPCommand]
+
+/// `__task KIND ARGUMENT…`: carries out a `NodeTask`.
+private let taskCommand = Command("__task", "Carry out a task for the daemon", takesRawWords: true) {
+    session, arguments in
+    do {
+        let input = try File.input("-").readAll()
+        let task = NodeTask(
+            .init(rawValue: arguments.word(0) ?? ""), Array(arguments.words.dropFirst()),
+            input: String(decoding: input, as: UTF8.self))
+        session.console.write(try perform(task, session))
+    } catch {
+        throw failing(session, (error as? CommandFailure)?.message ?? "\(error)")
+    }
+}
+
+/// Prints the reason for a failure in the form that the daemon reads from agents, and returns the exit to throw.
+func failing(_ session: Session, _ reason: String) -> ProgramExit {
+    session.console.plainError("ocf-exit-reason:" + reason.split(whereSeparator: \.isNewline).joined(separator: " "))
+    return ProgramExit(status: 1)
+}
+
+/// Carries out a task on this node.
+func perform(_ task: NodeTask, _ session: Session) throws -> String {
+    func word(_ index: Int) -> String { index < task.arguments.count ? task.arguments[index] : "" }
+    switch task.kind {
+    case .log: return try NodeLog(session).recentLines(of: task.arguments).joined(separator: "\n")
+    case .lastLines:
+        return try NodeLog(session).lastLines(of: word(0), before: Int64(word(1)) ?? .max).joined(separator: "\n")
+    case .readiness: return JSON.array(try ReadinessCheck(session).findings().map(\.json)).text
+    case .inspect: return JSON.array(try Inspection(of: task.input, session).findings().map(\.json)).text
+    case .unit: return try changeUnit(word(1), word(0), session)
+    case .listFiles: return JSON.array(RequiredFile.all(under: task.arguments).map(\.json)).text
+    case .readFile: return HexText.text(try RequiredFile.content(of: word(0)))
+    case .writeFile:
+        guard let json = try? JSON(parsing: task.input.utf8), let file = json["file"].flatMap(RequiredFile.init),
+            let content = json["content"]?.string.flatMap(HexText.bytes)
+        else { throw CommandFailure(.dataError, "the description of the file is invalid") }
+        try file.install(content, under: word(0), backups: replacedFilesDirectory(session))
+        return ""
+    default: throw CommandFailure(.failure, "this node does not know the task \"\(task.kind.rawValue)\"; upgrade it")
+    }
+}
+
+private func changeUnit(_ unit: String, _ action: String, _ session: Session) throws(CommandFailure) -> String {
+    guard hasServiceManager(session), AgentReference(.systemd, unit).isWellFormed else { return "" }
+    let wasEnabled = systemCommand("systemctl", ["is-enabled", unit])?.lines.first == "enabled"
+    let words: [String]
+    switch action {
+    case "disable" where wasEnabled: words = ["disable", unit]
+    case "disable-now" where wasEnabled: words = ["disable", "--now", "--no-block", unit]
+    case "enable-now": words = ["enable", "--now", unit]
+    default: return ""
+    }
+    let result = systemCommand("systemctl", ["--quiet"] + words, limit: .seconds(45))
+    guard result?.status == 0 else { throw CommandFailure(.failure, result?.lines.last ?? "systemctl did not finish") }
+    return wasEnabled ? "enabled" : ""
+}
+
+/// Returns the path of a program in the directories that agents search, or `nil` if it is not there.
+package func findProgram(_ name: String) -> String? {
+    let paths = name.contains("/") ? [name] : AgentInvocation.standardPath.split(separator: ":").map { "\($0)/\(name)" }
+    return paths.first(where: File.isRegular)
+}
+
+/// Runs a system program, and returns its exit status with its output and errors. Returns `nil` if it is not installed
+/// or does not finish.
+package func systemCommand(_ name: String, _ arguments: [String], limit: Duration = .seconds(20)) -> (
+    status: Int32, lines: [String]
+)? {
+    let environment = ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"]
+    guard let path = findProgram(name),
+        let result = runProgram(path, arguments, environment: environment, limit: limit, includesStandardError: true)
+    else { return nil }
+    return (
+        result.status, String(decoding: result.text, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
+    )
+}
+
+/// `__virtual-ip ACTION`: carries out an action of `ocf:lockstep:VirtualIP` for a caller other than the daemon.
+private let virtualIPCommand = Command("__virtual-ip", "Run an action of the VirtualIP agent") { session, arguments in
+    let (outcome, started) = VirtualAddress.perform(
+        arguments.word(0) ?? "", parameters: VirtualAddress.parameters(in: session.environment))
+    session.console.plainError(outcome.errorOutput, end: "")
+    // A process that stayed behind to repeat the announcement could outlive a stop.
+    for index in 0..<(started?.announcements ?? 0) {
+        if index > 0 { session.facilities.pause(.milliseconds(10)) }
+        guard let problem = started?.announce() else { continue }
+        session.console.warning(problem)
+        break
+    }
+    if case .exited(let status) = outcome.ending { try ProgramExit.check(status) }
+}

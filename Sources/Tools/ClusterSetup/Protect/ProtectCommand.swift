@@ -1,0 +1,260 @@
+internal import APIMessages
+internal import Agents
+internal import Applications
+internal import CIB
+internal import CIBReading
+internal import ClusterCommands
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `protect …`: puts an application under the cluster's control, after checking every node.
+package let protectCommand = Command(
+    "protect", "Keep your own application running: a unit, command or container",
+    usage: ["UNIT [OPTIONS]", "--command COMMAND [OPTIONS]", "--container NAME [OPTIONS]", "--image IMAGE [OPTIONS]"],
+    details: """
+        Checks that every node could run the application, shows the plan, adds ordinary resources, and waits until they
+        have started. If a check fails, nothing is changed. A unit or container that is already running is adopted
+        without a restart, and the unit no longer starts at boot. "unprotect" undoes this.
+          protect myapp.service --address 10.0.0.10 --check http://localhost:8080/health --file /etc/myapp
+          protect --command '/opt/shop/server --port 8080' --user shop --address 10.0.0.11
+          protect --image localhost/wiki --run-options '-p 80:80' --address 10.0.0.12
+        """,
+    options: [
+        CommandOption(
+            "address", "a", value: "IP[/PREFIX]", "Virtual IP address that moves with the application (repeatable)"),
+        CommandOption("interface", value: "NAME", "Interface for the addresses (default: the one in their network)"),
+        CommandOption("check", value: "CHECK", "Health check: an HTTP or HTTPS URL, tcp://HOST:PORT, or a command"),
+        CommandOption("interval", value: "TIME", "Time between monitors (default: 5s with --check, otherwise 10s)"),
+        CommandOption("startup", value: "TIME", "Time allowed to pass the check after a start (default: 60s)"),
+        CommandOption("file", value: "PATH", "File or directory that should be the same on all nodes (repeatable)"),
+        CommandOption("copy-files", "Copy those files from this node to the others first"),
+        CommandOption("all-nodes", "Run a stateless application on all nodes, and move only the addresses"),
+        CommandOption("name", value: "ID", "Name of the resource (default: that of the application)"),
+        CommandOption("command", value: "COMMAND", "Shell command that runs in the foreground"),
+        CommandOption("user", value: "USER", "User that runs the command (default: root)"),
+        CommandOption("directory", value: "PATH", "Working directory of the command"),
+        CommandOption("container", value: "NAME", "Podman container that exists on every node"),
+        CommandOption("image", value: "IMAGE", "Podman image from which to create a container at each start"),
+        CommandOption("run-options", value: "OPTIONS", "Options of podman run for that container"),
+        CommandOption("dry-run", "n", "Only check the nodes and show the plan"),
+    ]
+) { session, arguments in
+    try ProtectProcedure(try Protection(arguments), session).run(
+        copiesFiles: arguments.has("copy-files"), isDryRun: arguments.has("dry-run"))
+}
+
+private struct ProtectProcedure {
+    private let protection: Protection
+    private let session: Session
+    private let activity: NodeStatus
+    private let statements: [ConfigurationStatement]
+    private var id: String { protection.id }
+
+    /// Checks the cluster and the configuration.
+    init(_ protection: Protection, _ session: Session) throws {
+        (self.protection, self.session) = (protection, session)
+        activity = try requireWorkingCluster(for: "protecting an application", session)
+        var draft = try session.currentDraft()
+        let reader = ConfigurationReader(draft.configuration)
+        if let other = reader.primitives().first(where: { Self.conflicts($0, with: protection, reader) }) {
+            throw CommandFailure(
+                .exists, "the resource \(other.id) already has this name, unit or address",
+                advice: "To see it, run: \(session.programName) configure show \(other.id)")
+        }
+        let defaults = reader.values(of: draft.configuration.child("rsc_defaults"), in: "meta_attributes")
+        statements = try protection.statements(needsStickiness: defaults["resource-stickiness"] == nil)
+        for statement in statements { try draft.add(statement) }
+        // The survey gives better advice about a missing unit or agent than the check before a commit.
+        let known = Set(draft.base.verify().map(\.message))
+        if let problem = try CIBDocument(draft.edited).verify().first(where: {
+            $0.severity == .error && !known.contains($0.message)
+        }) {
+            throw CommandFailure(.configuration, problem.message, advice: "Nothing was changed.")
+        }
+    }
+
+    private static func conflicts(
+        _ other: ConfiguredPrimitive, with protection: Protection, _ reader: ConfigurationReader
+    ) -> Bool {
+        let agent = AgentReference(of: other.element)
+        let units = agent?.competingUnits.map { AgentReference(.systemd, $0).unitName } ?? []
+        let address =
+            agent?.type.contains("IP") == true ? reader.parameters(of: other).first { $0.name == "ip" }?.value : nil
+        return other.id == protection.id
+            || protection.agent.standard == .systemd && units.contains(protection.agent.unitName)
+            || protection.addresses.contains { $0.parameters["ip"] == address }
+    }
+
+    func run(copiesFiles: Bool, isDryRun: Bool) throws {
+        var survey = try checkNodes(only: copiesFiles ? activity.node : nil)
+        if copiesFiles {
+            let sync = try FileSync(
+                protection.files, from: activity.node, to: activity.members.filter { $0 != activity.node }, session)
+            if sync.hasCopies {
+                try sync.showDifferences()
+                if isDryRun {
+                    session.console.note("the other nodes can be checked fully only after these files have been copied")
+                    return showPlan(survey)
+                }
+                try confirm(session, "These files will be copied from \(activity.node).")
+                try sync.copy()
+            }
+            survey = try checkNodes(
+                only: nil, outcome: sync.hasCopies ? "Only the files were copied." : "Nothing was changed.")
+        }
+        showPlan(survey)
+        if isDryRun { return }
+        try confirm(session, "")
+        try apply(survey)
+        try reportResult()
+    }
+
+    private func checkNodes(only node: String?, outcome: String = "Nothing was changed.") throws(CommandFailure)
+        -> NodeSurvey
+    {
+        let primitives = statements.map(\.element).filter { $0.name == "primitive" }
+        let survey = try NodeSurvey(protection, primitives: primitives, on: activity.members, session)
+        let problems = survey.problems(on: node)
+        guard problems.isEmpty else {
+            throw CommandFailure(.failure, problems.joined(separator: "\n"), advice: outcome)
+        }
+        return survey
+    }
+
+    private func showPlan(_ survey: NodeSurvey) {
+        let console = session.console
+        console.printLines("Checked \(list(activity.members, last: "and")). The plan:")
+        let (running, enabled) = (survey.nodes(.running), survey.nodes(.unitEnabled))
+        var steps = running.isEmpty ? [] : ["Adopt \(id) on \(list(running, last: "and")) without restarting it."]
+        if running.isEmpty || protection.isOnAllNodes && running.count < activity.members.count {
+            steps.append("Start \(id) on \(protection.isOnAllNodes ? "all nodes" : survey.home ?? "one node").")
+        }
+        if !enabled.isEmpty {
+            steps.append("Disable \(protection.agent.unitName) at boot on \(list(enabled, last: "and")).")
+        }
+        for step in steps + ["Add to the configuration:"] { console.printLines("  - " + step, hanging: 4) }
+        let renderer = ConfigurationText(of: XMLElement("configuration"), breaksLines: false)
+        let text = statements.map { "      " + renderer.render($0.element) }.joined(separator: "\n")
+        console.print(console.isTerminal ? continued(text, to: console.width) : text)
+    }
+
+    private func apply(_ survey: NodeSurvey) throws {
+        let waits = session.options.waits
+        session.options.waits = false
+        defer { session.options.waits = waits }
+        // A service restarts when a resource before it in its group starts, unless it is unmanaged until then.
+        let isAdopting = !protection.isOnAllNodes && !survey.nodes(.running).isEmpty && !protection.addresses.isEmpty
+        let pin = "protect-\(id)-adoption"
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            for statement in statements { try draft.add(statement) }
+            guard let home = survey.home else { return }
+            try draft.add(parseStatement(["location", pin, protection.outermost, "inf:", home]))
+            guard isAdopting else { return }
+            let hold = XMLElement("nvpair", ["id": pin + "-is-managed", "name": "is-managed", "value": "false"])
+            draft.configuration.withChild("resources") {
+                _ = $0.editResource(id) {
+                    $0.children.append(XMLElement("meta_attributes", ["id": pin + "-meta"], children: [hold]))
+                }
+            }
+        }
+        for node in survey.nodes(.unitEnabled) {
+            disable(protection.agent.unitName, on: node, alsoStop: false, session)
+        }
+        try awaitResult()
+        guard survey.home != nil else { return }
+        // Managing the service without its addresses would stop it.
+        let status = try session.status()
+        guard
+            !isAdopting
+                || protection.addresses.allSatisfy({ status.resources(named: $0.id).contains(where: \.isActive) })
+        else {
+            let reasons = StatusWarnings(session).failureLines(status)
+            try session.edit(checks: false) { draft throws(CommandFailure) in
+                try removeProtection(of: id, from: &draft, keeping: true)
+            }
+            throw CommandFailure(
+                .failure,
+                (["the address did not start, so \(id) is still running unmanaged"] + reasons).joined(separator: "\n"),
+                advice: "To protect it without the address, run: \(session.programName) resource manage \(id)")
+        }
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            _ = try draft.delete(pin)
+            draft.configuration.withChild("resources") {
+                _ = $0.editResource(id) { $0.children.removeAll { $0.id == pin + "-meta" } }
+            }
+        }
+        try awaitResult()
+    }
+
+    private func awaitResult() throws(CommandFailure) {
+        let limit = session.options.waitLimit
+        session.options.waitLimit = max(limit, 600)
+        defer { session.options.waitLimit = limit }
+        try session.waitUntilIdle(
+            advice: "The resources were added. To check progress, run: \(session.programName) status")
+    }
+
+    private func reportResult() throws {
+        // A service without a health check may die just after a start that looked successful.
+        session.facilities.pause(.seconds(1))
+        try awaitResult()
+        let (status, program) = (try session.status(), session.programName)
+        let ids = protection.addresses.map(\.id) + [id]
+        var own = status
+        own.failures.removeAll { !ids.contains(baseName($0.name.resource)) }
+        func nodes(_ id: String) -> String? {
+            let names = status.resources(named: id).flatMap(\.instances).filter { !$0.hasFailed }.flatMap(\.places).map(
+                \.node)
+            return names.isEmpty ? nil : list(names.uniqued.sorted(), last: "and")
+        }
+        guard own.failures.isEmpty, ids.allSatisfy({ nodes($0) != nil }), let place = nodes(id) else {
+            let reasons = StatusWarnings(session).failureLines(own, try session.connection().activity())
+            let state = nodes(id).map { "is running on \($0), but has had failures" } ?? "did not start"
+            throw CommandFailure(
+                .failure, (["\(id) \(state)"] + reasons).joined(separator: "\n"),
+                advice: (reasons.isEmpty
+                    ? "To find out why, run: \(program) explain \(id)"
+                    : "To see its output, run: \(program) resource log \(id)")
+                    + ". To remove it from the cluster, run: \(program) unprotect \(id)")
+        }
+        let addresses = protection.addresses.compactMap { $0.parameters["ip"] }
+        let holder = protection.addresses.first.flatMap { nodes($0.id) }
+        let whereabouts =
+            holder.map { ", with \(list(addresses, last: "and"))" + ($0 == place ? "" : " on \($0)") } ?? ""
+        session.console.printLines("\(id) is protected. It is running on \(place)\(whereabouts).")
+        session.console.printLines("To see what a failure would do, run: \(program) check survive")
+    }
+}
+
+/// Returns the daemon's status, provided that the cluster could start and stop resources on all its nodes now.
+func requireWorkingCluster(for purpose: String, _ session: Session) throws -> NodeStatus {
+    try session.requireCluster(for: purpose)
+    guard !session.isBatch, session.options.confirmTimeout == nil, let activity = try session.connection().activity()
+    else {
+        throw CommandFailure.usage(
+            "\(purpose) takes several steps, so it cannot be part of a batch or use --confirm-within")
+    }
+    let status = try session.status()
+    var obstacles = StatusWarnings(session).obstacles(status, activity)
+    if status.summary.options.isInMaintenance {
+        obstacles.append("The cluster is in maintenance mode. To end it, run: \(session.programName) maintenance off")
+    }
+    for node in status.nodes where node.kind == .member {
+        if node.isInMaintenance {
+            obstacles.append(
+                "\(node.name) is in maintenance mode. To end it, run: \(session.programName) node ready \(node.name)")
+        }
+        if !node.isOnline, !session.options.forces {
+            obstacles.append("\(node.name) is offline. Start it, or add --force to continue without it")
+        }
+    }
+    guard obstacles.isEmpty else {
+        throw CommandFailure(.unavailable, obstacles.joined(separator: "\n"), advice: "Nothing was changed.")
+    }
+    return activity
+}
