@@ -46,6 +46,7 @@ nav:
   - How-to guides:
       - how-to/index.md
       - Services:
+          - Your own application: how-to/applications.md
           - Resources and constraints: how-to/resources.md
           - PostgreSQL: how-to/postgresql.md
           - DRBD and NFS: how-to/drbd-nfs.md

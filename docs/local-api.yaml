@@ -187,6 +187,22 @@ paths:
         - { name: device, in: query, required: true, schema: { type: string } }
         - { name: from, in: query, required: true, description: The member that queries the device, schema: { type: string } }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
+  /v1/nodes/{name}/tasks:
+    post:
+      summary: Run a task on a member, and return what it printed as `output`. The tasks serve Lockstep's own commands, and may change between releases.
+      parameters: [{ $ref: "#/components/parameters/Node" }]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [kind]
+              properties:
+                kind: { type: string, description: "`log` needs read access to the primitives in `arguments`. Users who are restricted by ACLs can run no other task." }
+                arguments: { type: array, items: { type: string } }
+                input: { type: string }
+      responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/confirm-fenced:
     post:
       summary: Confirm manually that a node is down
@@ -593,17 +609,18 @@ components:
               invariant_violations: { type: integer, description: The number of violations since the daemon started }
               daemon_crash_time: { type: integer, description: "When the daemon last crashed, in seconds since 1970" }
               scheduler_crash_time: { type: integer, description: "When the scheduler last crashed, in seconds since 1970" }
-        unit_problems:
+        findings:
           type: object
-          description: The systemd units of resources that are missing or start at boot, by node name
+          description: What each member has found out about its resources and alerts, by node name
           additionalProperties:
             type: array
             items:
               type: object
               properties:
-                resource: { type: string }
-                unit: { type: string }
-                kind: { enum: [missing, enabled, generated_for_boot] }
+                subject: { type: string, description: The ID of a primitive or alert }
+                kind:
+                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, file, link_down, output, health_check_ignored, alert_failed]
+                detail: { type: string }
         pacemaker_nodes:
           type: array
           items: { type: string }

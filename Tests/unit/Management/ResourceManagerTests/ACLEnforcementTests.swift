@@ -58,6 +58,33 @@ import XMLTree
             })
     }
 
+    private func isForbidden(_ request: ClientRequest, for subject: ACLSubject, _ cluster: TestCluster) -> Bool {
+        let id = cluster.request(1, request, by: subject)
+        cluster.run(.seconds(1))
+        return if case .refused(let failure) = cluster.response(1, id) { failure.code == .forbidden } else { false }
+    }
+
+    @Test func restrictedUserCanRunNoTaskButReadingAVisibleLog() throws {
+        let cluster = try cluster()
+        #expect(!isForbidden(.runTask(NodeTask(.log, ["web"]), node: "n2"), for: reader, cluster))
+        #expect(isForbidden(.runTask(NodeTask(.log, ["web", "other"]), node: "n2"), for: reader, cluster))
+        for kind: NodeTask.Kind in [.lastLines, .readiness, .inspect, .unit, .listFiles, .readFile, .writeFile, .init(rawValue: "new")] {
+            #expect(isForbidden(.runTask(NodeTask(kind, ["web"]), node: "n2"), for: `operator`, cluster), "\(kind)")
+        }
+    }
+
+    @Test(arguments: [("health-check", true), ("required-files", true), ("description", false)])
+    func restrictedUserCannotMakeRootRunACommandOrReadAFile(name: String, isRefused: Bool) throws {
+        let cluster = try cluster()
+        try cluster.configure(1, "<acl_role id='edits'><acl_permission id='e1' kind='write' xpath='/cib'/></acl_role>", in: .acls)
+        try cluster.configure(1, "<acl_target id='editor'><role id='edits'/></acl_target>", in: .acls)
+        cluster.run()
+        let change = try XMLElement(
+            parsing: "<primitive id='web'><meta_attributes id='m'><nvpair id='m1' name='\(name)' value='/bin/true'/></meta_attributes></primitive>")
+        let request = ClientRequest.changeCIB([.modify(change, in: .section(.resources), allowsCreation: true)], expectedVersion: nil)
+        #expect(isForbidden(request, for: ACLSubject(user: "editor"), cluster) == isRefused)
+    }
+
     @Test func userWithoutACLRoleIsDeniedEveryRequest() throws {
         let cluster = try cluster()
         let before = cluster[1].document

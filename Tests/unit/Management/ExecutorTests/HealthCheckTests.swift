@@ -1,0 +1,119 @@
+import Agents
+import ClusterTypes
+import Executor
+import Testing
+
+private let url = "http://localhost/health"
+private let unhealthy = AgentOutcome(.exited(1), errorOutput: "ocf-exit-reason:HTTP status 503")
+private let healthy = AgentOutcome(.exited(0))
+
+extension ExecutorHarness {
+    fileprivate init(checking meta: [String: String]?) {
+        var settings = ExecutorSettings(nodeName: "a")
+        settings.commandProgram = "/usr/bin/lockstep"
+        self.init(executor: OperationExecutor(settings: settings))
+        if let meta { configure(meta) }
+    }
+
+    fileprivate mutating func configure(_ meta: [String: String]) {
+        executor.setHealthChecks(["d": HealthCheck(meta: meta.merging(["health-check": url]) { own, _ in own })].compactMapValues(\.self))
+    }
+
+    /// Starts the resource and its monitor, whose checks pass.
+    fileprivate mutating func startMonitoring() throws {
+        for request in [request("start"), request("monitor", interval: 10_000)] {
+            let run = try begin(request)
+            end(run, 0)
+            if !runs.isEmpty { send(.agentFinished(run, healthy)) }
+        }
+    }
+
+    /// Runs the monitor and its check. Returns the code that is reported, if the result has changed.
+    fileprivate mutating func monitor(_ check: AgentOutcome, after pause: Duration = .seconds(10)) throws -> ResultCode? {
+        pass(pause)
+        send(.timerFired(.init(request("monitor", interval: 10_000).key)))
+        let run = try #require(runs.first).id
+        end(run, 0)
+        #expect(runs.map(\.argument) == ["__health"])
+        send(.agentFinished(run, check))
+        return results.first?.code
+    }
+}
+
+@Suite struct HealthCheckTests {
+    @Test(arguments: ["localhost:8080/health", "htp://localhost", "http://", "tcp://localhost", "tcp://:80", "tcp://a:0", "curl x"])
+    func misspelledCheckIsInvalid(text: String) { #expect(HealthCheck.Target(text) == nil) }
+
+    @Test func ipv6HostLosesItsBrackets() { #expect(HealthCheck.Target("tcp://[::1]:80") == .tcp(host: "::1", port: 80)) }
+
+    @Test func startWaitsForTheCheckUntilTheStartupPeriodEnds() throws {
+        var bench = ExecutorHarness(checking: ["health-startup": "5s", "health-timeout": "2s", "health-rise": "4"])
+        let run = try bench.begin(request("start"))
+        bench.end(run, 0)
+        guard case .run(_, let check) = try #require(bench.effects.first) else {
+            Issue.record("no check ran")
+            return
+        }
+        #expect(check.arguments == ["__health", "2000", "4"] && check.standardInput == Array(url.utf8))
+        bench.send(.agentFinished(run, unhealthy))
+        #expect(bench.runs.map(\.argument) == ["monitor"] && bench.results.isEmpty)
+        bench.pass(.seconds(5))
+        bench.end(run, 0)
+        bench.send(.agentFinished(run, unhealthy))
+        #expect(bench.results.map(\.exitReason) == ["the health check did not pass within 5s: HTTP status 503"])
+    }
+
+    @Test func startFailsAtOnceIfTheServiceDies() throws {
+        var bench = ExecutorHarness(checking: [:])
+        let run = try bench.begin(request("start"))
+        bench.end(run, 0)
+        bench.send(.agentFinished(run, unhealthy))
+        bench.end(run, 7)
+        #expect(bench.results.map(\.code) == [.genericError])
+    }
+
+    @Test func probeRunsNoCheck() throws {
+        var bench = ExecutorHarness(checking: [:])
+        bench.end(try bench.begin(request("monitor", expected: 7)), 0)
+        #expect(bench.runs.isEmpty && bench.results.map(\.code) == [.ok])
+    }
+
+    @Test func monitorFollowsTheRiseAndFallCounts() throws {
+        var bench = ExecutorHarness(checking: ["health-fall": "2", "health-rise": "2"])
+        try bench.startMonitoring()
+        let codes = try [unhealthy, healthy, unhealthy, unhealthy, healthy, healthy].map { try bench.monitor($0) }
+        #expect(codes == [nil, nil, nil, .genericError, nil, .ok])
+    }
+
+    @Test func burstOfMonitorsCountsOnce() throws {
+        var bench = ExecutorHarness(checking: [:])
+        try bench.startMonitoring()
+        for _ in 0..<10 { #expect(try bench.monitor(unhealthy, after: .milliseconds(100)) == nil) }
+    }
+
+    @Test func restartByHandGetsAStartupPeriod() throws {
+        var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "25s"])
+        try bench.startMonitoring()
+        bench.send(.monitorTriggered(ResourceEvent("d", reason: "restarted", activity: .systemdJob)))
+        let run = try #require(bench.runs.first).id
+        bench.end(run, 0)
+        bench.send(.agentFinished(run, unhealthy))
+        #expect(try (0..<3).map { _ in try bench.monitor(unhealthy) } == [nil, nil, .genericError])
+    }
+
+    @Test func checkAddedToARunningServiceCountsOnlyAfterItHasPassed() throws {
+        var bench = ExecutorHarness(checking: nil)
+        try bench.startMonitoring()
+        bench.configure(["health-fall": "1"])
+        #expect(try bench.monitor(unhealthy) == nil && bench.executor.ignoredHealthChecks["d"] != nil)
+        #expect(try bench.monitor(healthy) == nil && bench.executor.ignoredHealthChecks.isEmpty)
+        #expect(try bench.monitor(unhealthy) == .genericError)
+    }
+
+    @Test func checkThatCannotBeRunIsNotAFailure() throws {
+        var bench = ExecutorHarness(checking: ["health-fall": "1"])
+        try bench.startMonitoring()
+        #expect(try bench.monitor(AgentOutcome(.exited(69), errorOutput: "libcurl is not installed")) == nil)
+        #expect(bench.executor.ignoredHealthChecks == ["d": "it cannot be run (libcurl is not installed)"])
+    }
+}

@@ -1,0 +1,64 @@
+import APIMessages
+import CIB
+import ClusterTypes
+import ResourceManager
+import Testing
+import XMLTree
+
+@Suite struct ServiceLinkTests {
+    /// A group of two addresses, which is tied to n1 as by `crm resource move`.
+    private func pair(agent: String = #"provider="lockstep" type="VirtualIP""#) throws -> TestCluster {
+        let cluster = try pairWithWeb()
+        let members = ["a", "b"].map {
+            """
+            <primitive id="\($0)" class="ocf" \(agent)><instance_attributes id="\($0)-p">\
+            <nvpair id="\($0)-ip" name="ip" value="fd00::\($0)"/></instance_attributes></primitive>
+            """
+        }
+        try cluster.configure(1, "<group id='g'>\(members.joined())</group>", in: .resources)
+        try cluster.configure(1, "<rsc_location id='home' rsc='g' node='n1' score='INFINITY'/>", in: .constraints)
+        cluster.run()
+        return cluster
+    }
+
+    private func holders(_ cluster: TestCluster, after dead: [Int: [String]]) -> [Int] {
+        for (node, resources) in dead.sorted(by: { $0.key > $1.key }) {
+            cluster.give(node, .linksRead(dead: Dictionary(uniqueKeysWithValues: resources.map { ($0, "eth1") })))
+        }
+        cluster.run()
+        return (1...2).filter { cluster.nodes[$0 - 1].active.isSuperset(of: ["a", "b"]) }
+    }
+
+    @Test func groupLeavesADeadLinkAndReturnsWithoutAFailure() throws {
+        let cluster = try pair()
+        #expect(holders(cluster, after: [1: ["b"]]) == [2])
+        #expect(cluster[2].status.findings["n1"] == [NodeFinding(subject: "b", kind: .linkDown, detail: "eth1")])
+        #expect(holders(cluster, after: [1: []]) == [1])
+        #expect(!cluster[1].document.root.compact().contains("fail-count") && cluster.violations.isEmpty)
+    }
+
+    @Test(arguments: ["a", "b"]) func groupStaysIfEveryNodeHasADeadLink(other: String) throws {
+        let cluster = try pair()
+        #expect(holders(cluster, after: [1: ["a"], 2: [other]]) == [1] && !cluster.operations.contains("n1 b stop"))
+    }
+
+    @Test func groupStaysIfTheOtherNodeIsInStandby() throws {
+        let cluster = try pair()
+        cluster.request(1, .setAttribute(NodeAttributeChange(node: "n2", name: "standby", value: "on", lifetime: .forever)))
+        #expect(holders(cluster, after: [1: ["a"]]) == [1])
+    }
+
+    @Test func ipaddr2IsOnlyReported() throws {
+        let cluster = try pair(agent: #"provider="heartbeat" type="IPaddr2""#)
+        #expect(holders(cluster, after: [1: ["a"]]) == [1] && cluster[2].status.findings(.linkDown).count == 1)
+    }
+
+    @Test func nodeThatJoinsLearnsTheFindings() throws {
+        let cluster = try pair()
+        cluster.shutDown(2)
+        cluster.run()
+        #expect(holders(cluster, after: [1: ["a"]]) == [1])
+        cluster.start(2)
+        #expect(holders(cluster, after: [:]) == [2] && cluster[2].status.findings(.linkDown).count == 1)
+    }
+}
