@@ -265,7 +265,7 @@ let package = Package(
                 library(
                     "AddressOwnership",
                     ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Invariants", "NetworkAddresses", "SystemAccess"]),
-                tests("AddressOwnership", ["Agents"]),
+                tests("AddressOwnership", ["Agents", "ClusterTypes", "NetworkAddresses"]),
                 library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 library("ClientRights", ["Accounts", "APIMessages", "CIB", "ResourceManager"]),
@@ -449,10 +449,11 @@ let package = Package(
                 tests(
                     "ClusterCommands",
                     [
-                        "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterSession",
+                        "Agents", "APIMessages", "Applications", "CIB", "ClusterClient", "ClusterConfiguration",
+                        "ClusterSession",
                         "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Fencing", "JSONText", "NetworkAddresses", "PacemakerTools",
-                        "Scheduler", "Supervision", "ToolReports", "WebConsole", "XMLTree",
+                        "Scheduler", "Supervision", "SystemAccess", "ToolReports", "WebConsole", "XMLTree",
                     ],
                     resources: ["Golden"]),
                 library(

@@ -107,6 +107,7 @@ struct Inspection {
             return [:]
         }
         // The attempt makes the kernel ask for the address, which a host answers even behind its own firewall.
+        _ = systemCommand("ip", ["neighbor", "flush", "to", text])
         _ = other.connectionProblem(timeout: .milliseconds(500))
         let neighbor = systemCommand("ip", ["neighbor", "show", "to", text, "nud", "reachable"])
         return neighbor?.status == 0 && neighbor?.lines.isEmpty == false ? [.addressAnswers: text] : [:]

@@ -53,6 +53,8 @@ private struct ProtectProcedure {
     private let session: Session
     private let activity: NodeStatus
     private let statements: [ConfigurationStatement]
+    /// The statements as `configure show` will print them.
+    private let planned: [String]
     private var id: String { protection.id }
 
     /// Checks the cluster and the configuration.
@@ -69,6 +71,8 @@ private struct ProtectProcedure {
         let defaults = reader.values(of: draft.configuration.child("rsc_defaults"), in: "meta_attributes")
         statements = try protection.statements(needsStickiness: defaults["resource-stickiness"] == nil)
         for statement in statements { try draft.add(statement) }
+        let renderer = ConfigurationText(of: draft.configuration, breaksLines: false)
+        planned = statements.compactMap { $0.element.id.flatMap(draft.object) }.map(renderer.render)
         // The survey gives better advice about a missing unit or agent than the check before a commit.
         let known = Set(draft.base.verify().map(\.message))
         if let problem = try CIBDocument(draft.edited).verify().first(where: {
@@ -138,8 +142,7 @@ private struct ProtectProcedure {
             steps.append("Disable \(protection.agent.unitName) at boot on \(list(enabled, last: "and")).")
         }
         for step in steps + ["Add to the configuration:"] { console.printLines("  - " + step, hanging: 4) }
-        let renderer = ConfigurationText(of: XMLElement("configuration"), breaksLines: false)
-        let text = statements.map { "      " + renderer.render($0.element) }.joined(separator: "\n")
+        let text = planned.map { "      " + $0 }.joined(separator: "\n")
         console.print(console.isTerminal ? continued(text, to: console.width) : text)
     }
 

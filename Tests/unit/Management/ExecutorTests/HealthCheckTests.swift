@@ -16,7 +16,8 @@ extension ExecutorHarness {
     }
 
     fileprivate mutating func configure(_ meta: [String: String]) {
-        executor.setHealthChecks(["d": HealthCheck(meta: meta.merging(["health-check": url]) { own, _ in own })].compactMapValues(\.self))
+        executor.setHealthChecks(
+            ["d": HealthCheck(meta: meta.merging(["health-check": url]) { own, _ in own })].compactMapValues(\.self))
     }
 
     /// Starts the resource and its monitor, whose checks pass.
@@ -29,7 +30,8 @@ extension ExecutorHarness {
     }
 
     /// Runs the monitor and its check. Returns the code that is reported, if the result has changed.
-    fileprivate mutating func monitor(_ check: AgentOutcome, after pause: Duration = .seconds(10)) throws -> ResultCode? {
+    fileprivate mutating func monitor(_ check: AgentOutcome, after pause: Duration = .seconds(10)) throws -> ResultCode?
+    {
         pass(pause)
         send(.timerFired(.init(request("monitor", interval: 10_000).key)))
         let run = try #require(runs.first).id
@@ -41,10 +43,14 @@ extension ExecutorHarness {
 }
 
 @Suite struct HealthCheckTests {
-    @Test(arguments: ["localhost:8080/health", "htp://localhost", "http://", "tcp://localhost", "tcp://:80", "tcp://a:0", "curl x"])
+    @Test(arguments: [
+        "localhost:8080/health", "htp://localhost", "http://", "tcp://localhost", "tcp://:80", "tcp://a:0", "curl x",
+    ])
     func misspelledCheckIsInvalid(text: String) { #expect(HealthCheck.Target(text) == nil) }
 
-    @Test func ipv6HostLosesItsBrackets() { #expect(HealthCheck.Target("tcp://[::1]:80") == .tcp(host: "::1", port: 80)) }
+    @Test func ipv6HostLosesItsBrackets() {
+        #expect(HealthCheck.Target("tcp://[::1]:80") == .tcp(host: "::1", port: 80))
+    }
 
     @Test func startWaitsForTheCheckUntilTheStartupPeriodEnds() throws {
         var bench = ExecutorHarness(checking: ["health-startup": "5s", "health-timeout": "2s", "health-rise": "4"])

@@ -68,7 +68,9 @@ import XMLTree
         let cluster = try cluster()
         #expect(!isForbidden(.runTask(NodeTask(.log, ["web"]), node: "n2"), for: reader, cluster))
         #expect(isForbidden(.runTask(NodeTask(.log, ["web", "other"]), node: "n2"), for: reader, cluster))
-        for kind: NodeTask.Kind in [.lastLines, .readiness, .inspect, .unit, .listFiles, .readFile, .writeFile, .init(rawValue: "new")] {
+        for kind: NodeTask.Kind in [
+            .lastLines, .readiness, .inspect, .unit, .listFiles, .readFile, .writeFile, .init(rawValue: "new"),
+        ] {
             #expect(isForbidden(.runTask(NodeTask(kind, ["web"]), node: "n2"), for: `operator`, cluster), "\(kind)")
         }
     }
@@ -76,12 +78,16 @@ import XMLTree
     @Test(arguments: [("health-check", true), ("required-files", true), ("description", false)])
     func restrictedUserCannotMakeRootRunACommandOrReadAFile(name: String, isRefused: Bool) throws {
         let cluster = try cluster()
-        try cluster.configure(1, "<acl_role id='edits'><acl_permission id='e1' kind='write' xpath='/cib'/></acl_role>", in: .acls)
+        try cluster.configure(
+            1, "<acl_role id='edits'><acl_permission id='e1' kind='write' xpath='/cib'/></acl_role>", in: .acls)
         try cluster.configure(1, "<acl_target id='editor'><role id='edits'/></acl_target>", in: .acls)
         cluster.run()
         let change = try XMLElement(
-            parsing: "<primitive id='web'><meta_attributes id='m'><nvpair id='m1' name='\(name)' value='/bin/true'/></meta_attributes></primitive>")
-        let request = ClientRequest.changeCIB([.modify(change, in: .section(.resources), allowsCreation: true)], expectedVersion: nil)
+            parsing:
+                "<primitive id='web'><meta_attributes id='m'><nvpair id='m1' name='\(name)' value='/bin/true'/></meta_attributes></primitive>"
+        )
+        let request = ClientRequest.changeCIB(
+            [.modify(change, in: .section(.resources), allowsCreation: true)], expectedVersion: nil)
         #expect(isForbidden(request, for: ACLSubject(user: "editor"), cluster) == isRefused)
     }
 

@@ -44,7 +44,8 @@ import XMLTree
 
     @Test func groupStaysIfTheOtherNodeIsInStandby() throws {
         let cluster = try pair()
-        cluster.request(1, .setAttribute(NodeAttributeChange(node: "n2", name: "standby", value: "on", lifetime: .forever)))
+        cluster.request(
+            1, .setAttribute(NodeAttributeChange(node: "n2", name: "standby", value: "on", lifetime: .forever)))
         #expect(holders(cluster, after: [1: ["a"]]) == [1])
     }
 

@@ -43,7 +43,10 @@ import ToolReports
 
     @Test func statelessServerRunsOnAllNodesUnlessToldOtherwise() throws {
         let (script, answers) = (try ServiceScript.named("nginx"), ["id=web", "virtual-ip:ip=10.0.0.1"])
-        #expect(try script.lines(answers).map { $0[0] } == ["primitive", "primitive", "clone", "group", "colocation", "order"])
+        #expect(
+            try script.lines(answers).map { $0[0] } == [
+                "primitive", "primitive", "clone", "group", "colocation", "order",
+            ])
         #expect(try script.lines(answers + ["all-nodes=false"]).last == ["group", "g-web", "web-vip", "web"])
     }
 
@@ -53,8 +56,10 @@ import ToolReports
     }
 
     @Test(arguments: [
-        ("protect", "exactly one unit"), ("protect a --command b", "exactly one unit"), ("protect a --user b", "--user requires --command"),
-        ("protect a --address 10.0.0.300", "is not an IP address"), ("protect a --check localhost:80/health", "invalid value"),
+        ("protect", "exactly one unit"), ("protect a --command b", "exactly one unit"),
+        ("protect a --user b", "--user requires --command"),
+        ("protect a --address 10.0.0.300", "is not an IP address"),
+        ("protect a --check localhost:80/health", "invalid value"),
         ("protect a --file etc/a", "absolute path"), ("protect a --name 1", "not a valid resource name"),
     ])
     func protectRejectsMistakesBeforeAskingAnyNode(line: String, words: String) throws {

@@ -7,8 +7,12 @@ import Testing
 
 @Suite struct RequiredFileTests {
     @Test func filesThatDifferOrAreMissingAreNamed() {
-        func files(_ details: String...) -> [NodeFinding] { details.map { NodeFinding(subject: "app", kind: .file, detail: $0) } }
-        let differences = FileDifference.all(in: ["n1": files("/a\t1", "/b\t1", "/c\t1"), "n2": files("/a\t1", "/b\t2"), "n3": []])
+        func files(_ details: String...) -> [NodeFinding] {
+            details.map { NodeFinding(subject: "app", kind: .file, detail: $0) }
+        }
+        let differences = FileDifference.all(in: [
+            "n1": files("/a\t1", "/b\t1", "/c\t1"), "n2": files("/a\t1", "/b\t2"), "n3": [],
+        ])
         #expect(differences.map(\.problem) == ["/b and /c differ between n1 and n2"])
     }
 
@@ -26,5 +30,7 @@ import Testing
         }
     }
 
-    @Test func outputCannotControlTheTerminal() { #expect(printable("\u{1b}[31merror\u{1b}[0m\u{7}\u{9b}") == "error  ") }
+    @Test func outputCannotControlTheTerminal() {
+        #expect(printable("\u{1b}[31merror\u{1b}[0m\u{7}\u{9b}") == "error  ")
+    }
 }

@@ -141,6 +141,7 @@ final class TestAgents: AgentSource {
     let catalog = AgentCatalog(
         providers: [
             .init(directory: "/r/heartbeat", names: ["IPaddr2", "Dummy", "apache"]),
+            .init(directory: "/r/lockstep", names: ["VirtualIP"]),
             .init(directory: "/r/pacemaker", names: ["Dummy", "Stateful"]),
         ], fenceDirectories: [.init(directory: "/sbin", names: ["fence_test"])])
 
@@ -190,7 +191,7 @@ final class TestAgents: AgentSource {
                 </parameters><actions><action name="status"/></actions></resource-agent>
                 """
         }
-        let isAddress = agent.type == "IPaddr2"
+        let isAddress = ["IPaddr2", "VirtualIP"].contains(agent.type)
         let parameters =
             isAddress
             ? """
