@@ -148,8 +148,8 @@ class Lab:
         return f"fencing setup fence_ipmilan {bmc.PARAMETERS} {addresses} --yes"
 
     def configure(self, statements):
-        """Adds statements in crm syntax despite any warnings, and waits until the cluster has acted on them."""
-        self._any_host().sh("crm --force --wait configure load update -", text=statements)
+        """Adds statements in crm syntax despite any warnings, and waits until the cluster has acted on them, even if a start fails."""
+        self._any_host().sh("crm --force configure load update - && crm_resource --wait", text=statements)
 
     def wait_until_online(self):
         eventually(lambda: len(self._any_host().status().findall("nodes/node[@online='true']")) == len(self.hosts), "all nodes to be online")

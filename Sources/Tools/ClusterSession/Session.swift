@@ -233,6 +233,7 @@ extension Session {
             warn(of: vain(draft.configuration).filter { !known.contains($0.message) })
         }
         try waitIfAsked()
+        try requireNoFailedStart(after: draft, self)
     }
 
     /// Sends a raw CIB operation to the cluster.

@@ -3,7 +3,6 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
-internal import Explanation
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -154,24 +153,8 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
         session.console.warning(obstacle.message)
         if let advice = obstacle.advice { session.console.hint(advice) }
     }
-    if role == "Started", session.options.waits { try requireRunning(arguments.words, session) }
-}
-
-/// Throws, with the reason, if a resource that should have started is not running after the cluster has settled.
-func requireRunning(_ ids: [String], _ session: Session) throws(CommandFailure) {
-    let document = try session.connection().document()
-    let status = try session.status(of: document)
-    for id in ids.flatMap(ConfigurationDraft(document).expandTag)
-    where !status.resources(named: id).contains(where: \.isPartlyActive) {
-        let explanation = try? explain(ExplanationRequest(id, searchLimit: 0), session.schedulerInput(document))
-        let reasons =
-            try StatusWarnings(session).obstacles(status, session.connection().activity())
-            + (explanation?.remarks ?? [])
-            + (explanation?.subjects.first?.brief ?? [])
-        throw CommandFailure(
-            .failure, "\(id) was not started" + (reasons.first.map { ": \($0)" } ?? ""),
-            advice: "For details, run: \(session.programName) explain \(id)")
-    }
+    if role == "Started" { try ExpectedOutcomes.afterWaiting(session)?.requireStarted(arguments.words) }
+    if role == "Promoted" { try ExpectedOutcomes.afterWaiting(session)?.requirePromoted(arguments.words) }
 }
 
 /// Sets a meta attribute on the target resources, and removes it from their children.
@@ -244,14 +227,14 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
         throw restoreAfterFailedRestart(after: error, ids, roles, session)
     }
     // Another resource may have displaced a member in the meantime.
-    try requireRunning(Set(running).subtracting(runningMembers()).sorted(), session)
+    try ExpectedOutcomes(session).requireRunning(ids + Set(running).subtracting(runningMembers()).sorted())
 }
 
 /// Sets `target-role` to `Started`, or restores its previous values.
 ///
 /// - Parameter roles: The previous `target-role` of each resource and its children, or `nil` to use `Started` for all.
 private func start(_ ids: [String], _ roles: [String: String]?, _ session: Session) throws {
-    guard let roles else { return try setTargetRole("Started", session, Arguments(words: ids)) }
+    guard let roles else { return try setMeta("target-role", "Started", session, ids) }
     session.invalidateCachedCIB()
     try session.edit(checks: false) { draft throws(CommandFailure) in
         for id in draft.resolveTargets(ids) where roles[id] == nil {
@@ -261,7 +244,6 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
             try draft.setValue("target-role", role, in: "meta_attributes", ofResource: id)
         }
     }
-    if session.options.waits { try requireRunning(ids, session) }
 }
 
 extension ConfigurationDraft {

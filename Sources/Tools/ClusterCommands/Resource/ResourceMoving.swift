@@ -43,11 +43,12 @@ private struct MoveRequest {
 
 package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
+    let status = try session.status(of: session.currentDraft().base)
     guard let node = request.node else {
         try ban(request, session)
+        try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: nil, from: status)
         return session.confirmToScript("Move constraint created for \(request.resource)")
     }
-    let status = try session.status(of: session.currentDraft().base)
     let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
     if moveSources == [node], !request.forces {
         session.console.note("resource \(request.resource) is already running on \(node)")
@@ -61,6 +62,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
         }
         try draft.addMove(request, node: node, isBan: false, session)
     }
+    try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: node, from: status)
     session.confirmToScript("Move constraint created for \(request.resource) to \(node)")
     let clear = "\(session.programName) resource clear \(request.resource)"
     if let obstacle = status.nodes.first(where: { $0.name == node })?.obstacle {
@@ -72,7 +74,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
 
 extension NodeCondition {
     /// The reason why the node cannot accept resources now, if any.
-    fileprivate var obstacle: String? {
+    var obstacle: String? {
         if !isOnline { return "is not online" }
         return isStandby || isStandbyAfterFailure ? "is in standby" : nil
     }

@@ -188,6 +188,6 @@ private struct TemporaryMaintenance {
             guard isBusyElsewhere(activity), let status = try? session.status() else { return false }
             return wereRunning.allSatisfy { status.resources(named: $0).contains(where: \.isPartlyActive) }
         }
-        try requireRunning(wereRunning, session)
+        try ExpectedOutcomes(session).requireRunning(wereRunning)
     }
 }

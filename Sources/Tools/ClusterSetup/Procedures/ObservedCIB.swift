@@ -118,5 +118,4 @@ struct ObservedCIB {
 
 extension ResourceCondition {
     var agent: AgentName? { if case .primitive(let agent) = kind { agent } else { nil } }
-    var isFenceDevice: Bool { agent?.standard == "stonith" }
 }

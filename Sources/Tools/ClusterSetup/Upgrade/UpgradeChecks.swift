@@ -1,6 +1,7 @@
 internal import Agents
 internal import CommandLineSupport
 internal import Scheduler
+internal import ToolReports
 internal import XMLTree
 
 /// Collects the reasons why restarting the daemon on one node would interrupt a service.

@@ -5,6 +5,7 @@ internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Scheduler
+internal import ToolReports
 internal import XMLTree
 
 /// Decides from one observation of the cluster whether a rolling upgrade may continue.

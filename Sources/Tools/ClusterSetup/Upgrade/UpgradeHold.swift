@@ -3,6 +3,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import Scheduler
+internal import ToolReports
 internal import XMLTree
 
 /// The temporary settings that make it safe to stop a node's daemon: standby for the node, or maintenance mode.
