@@ -44,12 +44,11 @@ func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> S
 func overview(_ session: Session) -> String {
     let style = { session.console.styled($0, .bold) }
     var text = "\(style("\(session.programName) [OPTIONS] COMMAND …")): \(programSummary)\n"
-    text += "\n\(style("Commands:"))\n"
-    let entries =
-        commandLevels.map { ($0.name + " …", $0.summary) }
-        + plainCommands.filter { !$0.isHidden }.map { ($0.name, $0.summary) }
-        + session.hosted.map { ($0.name, $0.summary) }
-    for (name, summary) in entries { text += session.console.entry(name, 14, summary) }
+    for section in HelpSection.all(hosted: session.hosted) {
+        text += "\n\(style(section.title + ":"))\n"
+        let column = max(14, section.entries.map(\.label.count).max() ?? 0)
+        for entry in section.entries { text += session.console.entry(entry.label, column, entry.summary) }
+    }
     text += "\n\(style("Options:"))\n" + optionLines(globalOptions, session.console)
     text += session.console.entry(
         "-f FILE", 26, "Run the commands in FILE (or use FILE as the CIB, if it contains XML)")

@@ -9,7 +9,8 @@ extension Console {
     }
 }
 
-/// Rewraps paragraphs to a terminal width. Indented lines, such as examples and lists, are not joined.
+/// Rewraps paragraphs to a terminal width. Indented lines, such as examples and lists, are not joined, and an
+/// example of a command stays on one line.
 package func reflowed(_ text: String, to width: Int) -> String {
     var lines: [String] = []
     var isParagraph = false
@@ -22,7 +23,10 @@ package func reflowed(_ text: String, to width: Int) -> String {
         }
         isParagraph = isSentence
     }
-    return lines.map { wrapped($0, to: width, hanging: $0.hasPrefix(" ") ? nil : 0) }.joined(separator: "\n")
+    return lines.map { line in
+        guard line.hasPrefix(" ") else { return wrapped(line, to: width, hanging: 0) }
+        return line.split(separator: " ").first.map(isProgramName) == true ? line : wrapped(line, to: width)
+    }.joined(separator: "\n")
 }
 
 /// Wraps long crmsh statements with backslash continuations, so that they still parse the same way.

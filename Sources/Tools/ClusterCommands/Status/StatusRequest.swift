@@ -94,8 +94,10 @@ package struct StatusRequest {
     private func finished(_ output: ToolOutput, _ session: Session) -> String {
         var output = output
         output.finish(.ok)
-        let text = output.chunks.map(\.text).joined()
-        return format == .text && session.console.isTerminal ? wrapped(text, to: session.console.width) : text
+        let (text, width) = (output.chunks.map(\.text).joined(), session.console.width)
+        guard format == .text, session.console.isTerminal else { return text }
+        // Scripts and crm_mon get the tabs that Pacemaker prints.
+        return wrapped(view.wording == .exact ? aligningResourceColumns(text, to: width) : text, to: width)
     }
 
     /// Passes the status to `receive` now and whenever it changes, until the connection fails.
@@ -131,6 +133,7 @@ package struct StatusRequest {
         if let activity {
             members.append(.init("settled", .bool(activity.isSettled)))
             members.append(.init("activity", .string(activity.progressText)))
+            members.append(.init("down", .array(status.downServices.map(JSON.string))))
             members.append(.init("obstacles", .array(obstacles.map(JSON.string))))
         }
         return JSON.object(members).text + "\n"

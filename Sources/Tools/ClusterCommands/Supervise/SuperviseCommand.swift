@@ -22,9 +22,9 @@ package let superviseCommand = Command(
         Health checks: --check runs a shell command, with the PID of COMMAND in LOCKSTEP_PID. With --heartbeat, COMMAND
         must write to the file descriptor in LOCKSTEP_HEARTBEAT_FD at least every LOCKSTEP_HEARTBEAT_MS milliseconds.
 
-        lockstep supervise -- ./server --port 80
-        lockstep supervise --check 'curl -fs localhost:80 >/dev/null' --interval 5s -- ./server --port 80
-        lockstep supervise --quorum --recovery quit -- ./only-in-the-majority
+          supervise -- ./server --port 80
+          supervise --check 'curl -fs localhost:80 >/dev/null' --interval 5s -- ./server --port 80
+          supervise --quorum --recovery quit -- ./only-in-the-majority
         """,
     options: [
         CommandOption("check", "c", value: "COMMAND", "Health check to run at every interval"),

@@ -19,12 +19,29 @@ import Testing
         let others = plainCommands.filter { !$0.isHidden }.map(\.name)
         for topic in topics + others {
             let lines = try run("help \(topic)", on: cluster, isTerminal: true).output.split(separator: "\n")
-            #expect(lines.allSatisfy { $0.count <= 80 }, "\(topic)")
+            let isExample = { (line: Substring) in line.hasPrefix("  crm ") || line.hasPrefix("  lockstep ") }
+            #expect(lines.allSatisfy { $0.count <= 80 || isExample($0) }, "\(topic)")
             #expect(!lines.contains { $0.contains(" crm ") && $0.hasPrefix("crm ") }, "\(topic): examples on one line")
         }
         #expect(
             try run("help cluster init", on: cluster, isTerminal: true).output.contains(
                 "\n  crm cluster init -N beta\n"))
+    }
+
+    @Test func everyCommandIsListedOnceUnderATask() {
+        let stray = HostedProgram("stray", "Belongs to no task") { _ in 0 }
+        let sections = HelpSection.all(hosted: [stray])
+        let names = commandLevels.map(\.name) + plainCommands.filter { !$0.isHidden }.map(\.name) + ["stray"]
+        #expect(sections.flatMap(\.entries).map(\.name).sorted() == names.sorted())
+        #expect(sections.first?.entries.first?.name == "status")
+        let ungrouped = sections.filter { $0.title == HelpSection.remainder }.flatMap(\.entries).map(\.name)
+        #expect(ungrouped == ["stray"], "add the new command to HelpSection.tasks")
+    }
+
+    @Test func longExampleStaysOnOneLine() throws {
+        let text = try run("help configure primitive", on: TestCluster(), isTerminal: true).output
+        let example = "crm configure primitive vip IPaddr2 params ip=10.0.0.10 cidr_netmask=24 op monitor interval=10s"
+        #expect(text.contains(example))
     }
 
     @Test func spellingSuggestionsAreChosenByEditDistance() {
