@@ -31,9 +31,9 @@ let lateLibXML2: [LinkerSetting] = [
 
 /// The files of the web UI. `PageFiles` serves them.
 let webFiles = [
-    "page.html", "page.css", "api.js", "cluster.js", "constraints.js", "create.js", "details.js", "dialog.js", "dom.js",
-    "fencing.js", "form.js", "graph.js", "health.js", "history.js", "main.js", "overview.js", "preview.js",
-    "resources.js", "transition.js",
+    "page.html", "page.css", "alarms.js", "api.js", "cluster.js", "constraints.js", "create.js", "details.js",
+    "dialog.js", "dom.js", "fencing.js", "form.js", "graph.js", "health.js", "history.js", "log.js", "main.js",
+    "overview.js", "preview.js", "resources.js", "transition.js",
 ]
 
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")

@@ -21,7 +21,7 @@ class Browser:
             settings.add_argument(option)
         settings.set_capability("goog:loggingPrefs", {"browser": "ALL"})
         self.driver = webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=settings)
-        self.password = password
+        self.password, self.expected_errors = password, []
         self.resize()
         self.driver.get(address)
 
@@ -30,7 +30,7 @@ class Browser:
 
     def __exit__(self, *_):
         try:
-            refusals = [f"status of {status}" for status in (401, 403, 409, 422)]
+            refusals = [f"status of {status}" for status in (401, 403, 409, 422)] + self.expected_errors
             errors = [line["message"] for line in self.driver.get_log("browser")
                       if line["level"] == "SEVERE" and not any(refusal in line["message"] for refusal in refusals)]
             assert not errors, errors

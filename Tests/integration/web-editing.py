@@ -136,7 +136,7 @@ def check_reader():
     page.press("Resources", "nav")
     page.press("^shop-vip$", "main")
     page.shows("#dialog", "ip=10.97.0.50")
-    assert not page.count("#choices button") and "Create" not in page.text("main")
+    assert page.text("#choices").strip() == "Show log" and "Create" not in page.text("main")
     last = json.loads(history)["changes"][0]
     for request in (
         {"action": "save", "template": "virtual-ip", "values": {"id": "other", "virtual-ip:params.ip": "10.97.0.60"}},

@@ -1,6 +1,7 @@
-"""The scenario of web.sh in Chromium. What shall happen to the cluster meanwhile is printed: `kill n1`, `start n1`."""
+"""The scenario of web.sh in Chromium. What shall happen to the cluster meanwhile is printed: `kill n1`, `start n1`, `serve n1`."""
 
 import re
+import subprocess
 import sys
 
 from harness.browser import Browser, Keys
@@ -16,6 +17,78 @@ def node(name):
 
 def events():
     return page.driver.execute_script("return [...document.querySelectorAll('#event-list li')].map((line) => line.textContent)")
+
+
+def crm(*words):
+    return subprocess.check_output(["lockstep", *words], text=True)
+
+
+def act(name, place, action, effect):
+    """Selects an action in the dialog of a node or resource, checks the preview, and confirms it."""
+    page.wait_until_idle()
+    page.press(f"^{name}", place)
+    page.press(f"^{action}$", "#choices")
+    page.shows("#preview", effect)
+    page.picture(f"preview-{action.replace(' ', '-')}")
+    page.press(f"^{action}$", "#preview")
+    page.until("the dialog to close", lambda: not page.text("#dialog"))
+
+
+def check_actions():
+    for name, action in (("shop", "Restart"), ("n1$", "Restart its resources")):
+        stops = crm("history", "events", "shop").count("shop_stop_0")
+        act(name, "[data-node=n1]", action, "stops shop on n1")
+        page.shows("#toast", "Restarted shop")
+        assert crm("history", "events", "shop").count("shop_stop_0") > stops and "n1" in crm("resource", "locate", "shop")
+    for name, state in (("shop", "unmanaged"), ("n1$", "maintenance")):
+        act(name, "[data-node=n1]", "Begin maintenance", "maintenance=")
+        page.shows("[data-node=n1]", state)
+        act(name, "[data-node=n1]", "End maintenance", "maintenance=")
+        page.until("the end of the maintenance", lambda: state not in node("n1"))
+    page.press("^n1$", "[data-node=n1]")
+    page.press("Show log", "#choices")
+    page.shows("#dialog pre", "node-lost", "shop_start_0")
+    page.check_layout("node-log")
+    page.type(Keys.ESCAPE)
+    # The operator may not change mail.
+    page.press("^mail", "[data-node=n2]")
+    page.shows("#dialog", "Definition")
+    assert not re.search("Restart|maintenance", page.text("#choices")), page.text("#choices")
+    page.type(Keys.ESCAPE)
+    assert page.request("do", {"action": "restart", "objects": ["shop", "mail"]})[0] == 403
+
+
+def check_outage():
+    assert not page.text("#down")
+    crm("resource", "param", "mail", "set", "state", "/missing/state")
+    page.shows("#down", "mail is down", "start failed on n")
+    page.shows("#health", "service down")
+    assert "mail: start failed" not in page.text("#verdict")
+    page.shows("#past", "mail is down")
+    page.check_layout("down")
+    page.press("Show the log of mail", "#down")
+    page.shows("#dialog pre", "/missing/state")
+    page.picture("resource-log")
+    page.type(Keys.ESCAPE)
+    crm("resource", "stop", "mail")
+    page.until("the alarm to end", lambda: not page.text("#down"))
+    crm("configure", "delete", "mail")
+    page.until("the outage to disappear", lambda: "mail is down" not in page.text("#past"))
+
+
+def check_lost_node():
+    """With a wrong hardware address, packets vanish as if the node had lost power."""
+    say("serve n1")
+    device = subprocess.check_output(["ip", "route", "get", "10.97.0.2"], text=True).split()[2]
+    subprocess.check_call(["ip", "neighbour", "replace", "10.97.0.2", "lladdr", "02:00:00:00:00:99", "dev", device])
+    page.expected_errors.append("net::ERR_")
+    page.shows("#lost", "The connection to n2 is lost")
+    page.check_layout("lost")
+    page.press("Continue on n1", "#lost")
+    page.log_in("reader")
+    page.shows("[data-node=n1]", "shop")
+    assert page.driver.current_url.startswith("https://10.97.0.1:7630/")
+    subprocess.check_call(["ip", "neighbour", "delete", "10.97.0.2", "dev", device])
 
 
 with Browser(*sys.argv[1:3]) as page:
@@ -46,7 +119,7 @@ with Browser(*sys.argv[1:3]) as page:
     page.until("the reason", lambda: "n1" in page.text("#dialog-body table"))
     page.shows("#dialog-body", "Definition")
     page.picture("explained")
-    assert not page.count("#choices button"), "a reader sees: " + page.text("#choices")
+    assert page.text("#choices").strip() == "Show log", "a reader sees: " + page.text("#choices")
     page.type(Keys.ESCAPE)
     page.until("the dialog to close", lambda: not page.find("#dialog").is_displayed())
 
@@ -75,6 +148,8 @@ with Browser(*sys.argv[1:3]) as page:
         page.find("#preview .main").click()
         target = expected.split()[-1]
         page.until("the move", lambda: "shop" in node(target))
+    check_actions()
+    check_outage()
     say("told a reader watched, an operator moved the service there and back")
 
     # Dark, then a phone.
@@ -83,3 +158,5 @@ with Browser(*sys.argv[1:3]) as page:
     page.press("^shop", "[data-node=n1]")
     page.shows("#choices", "Move")
     page.check_layout("dark-dialog")
+    page.type(Keys.ESCAPE)
+    check_lost_node()

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The web UI of a node, in Chromium: a reader watches a node die and a service move, and reads why; an operator moves it back after a
-# look at what would happen. Besides: who may log in, what the rules leave to him, and the metrics as Prometheus reads them.
+# look at what would happen, sees it go down, and continues on the other node. Besides: who may log in, what the rules leave to him, and the metrics as Prometheus reads them.
 # shellcheck source-path=SCRIPTDIR source=web-library.bash
 . "$(dirname "$0")/web-library.bash"
 need promtool
@@ -14,7 +14,7 @@ primitive mail ocf:pacemaker:Dummy op monitor interval=10s
 location shop-home shop 100: n1
 location mail-home mail 100: n2
 role look read cib
-role work read cib write meta:shop:target-role write location:shop write xpath:"//nodes/node"
+role work read cib write meta:shop:target-role write meta:shop:maintenance write location:shop write xpath:"//nodes/node"
 acl_target reader look
 acl_target operator work
 property enable-acl=true
@@ -109,6 +109,7 @@ while read -r order words <&"${browser[0]}"; do
         start_node "$words"
         wait_for 30 "both nodes online" both_online n2
         ;;
+    serve) web_node=$words on_page enable >/dev/null ;;
     told) told+="$words; " ;;
     *) scenario+="$order $words"$'\n' ;;
     esac

@@ -3,9 +3,11 @@ internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterSetup
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import JSONText
+internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
@@ -15,6 +17,8 @@ enum WebEndpoint: String {
     case explain
     /// The actions that the user may perform on a resource or node.
     case resource, node
+    /// The recent log of a resource or node.
+    case log
     /// The definition of a resource, and whether the user may edit or delete it.
     case definition
     /// The constraints, and what the user may create.
@@ -36,15 +40,23 @@ enum WebEndpoint: String {
         case .resource:
             let (id, draft) = try (WebAction.name(request["resource"]), session.currentDraft())
             let constraints = draft.configuration.child("constraints")?.children ?? []
+            let subject = JSON.object(["object": .string(id), "node": draft.nodeNames.first.map(JSON.string)])
+            let maintenance = draft.resource(id)?.values(in: "meta_attributes").first { $0.name == "maintenance" }
             return .object([
-                "may": Self.permitted(
-                    ["start", "stop", "move", "clear", "cleanup"], id, node: draft.nodeNames.first, cluster),
+                "may": .strings(Self.permitted(WebAction.ofResources, subject, cluster) + Self.log(request, cluster)),
+                "maintenance": .bool(maintenance.flatMap { Bool(flagText: $0.value) } == true),
                 "moved": .bool(constraints.contains { $0["rsc"] == id && $0.id?.hasPrefix("cli-") == true }),
             ])
         case .node:
+            let name = try WebAction.name(request["node"])
+            let services = try session.status().restartableServices(on: name)
+            let subject = JSON.object(["object": .string(name), "objects": .strings(services)])
+            let actions = WebAction.ofNodes + (services.isEmpty ? [] : ["restart"])
             return .object([
-                "may": Self.permitted(["standby", "online"], try WebAction.name(request["node"]), node: nil, cluster)
+                "may": .strings(Self.permitted(actions, subject, cluster) + Self.log(request, cluster)),
+                "services": .strings(services),
             ])
+        case .log: return try RecentLog(request, cluster).json(cluster, output)
         case .definition:
             let (id, writable) = try (WebAction.name(request["object"]), cluster.writableObjects())
             return .object([
@@ -73,20 +85,21 @@ enum WebEndpoint: String {
         }
     }
 
-    /// Returns those of the given actions that the ACLs permit for the user.
-    private static func permitted(_ actions: [String], _ object: String, node: String?, _ cluster: UserCluster) -> JSON
-    {
-        guard cluster.isRestricted else { return .strings(actions) }
-        return .strings(
-            actions.filter { action in
-                let request = JSON.object([
-                    "action": .string(action), "object": .string(object), "node": node.map(JSON.string),
-                ])
-                do { try WebChange(request, cluster).check() } catch {
-                    return (error as? CommandFailure)?.code != .insufficientPrivileges
-                }
-                return true
-            })
+    /// Returns those of the given actions that the ACLs permit for the user. `subject` has the rest of their requests.
+    private static func permitted(_ actions: [String], _ subject: JSON, _ cluster: UserCluster) -> [String] {
+        guard cluster.isRestricted, case .object(let members) = subject else { return actions }
+        return actions.filter { action in
+            let request = JSON.object(members + [JSON.Member("action", .string(action))])
+            do { try WebChange(request, cluster).check() } catch {
+                return (error as? CommandFailure)?.code != .insufficientPrivileges
+            }
+            return true
+        }
+    }
+
+    /// Returns the action `log`, if the user may read the log of the request's resource or node.
+    private static func log(_ request: JSON, _ cluster: UserCluster) -> [String] {
+        (try? RecentLog(request, cluster)) == nil ? [] : ["log"]
     }
 
     private static func configuration(_ draft: ConfigurationDraft, _ cluster: UserCluster) throws -> JSON {
@@ -128,5 +141,19 @@ enum WebEndpoint: String {
             "enabled": .bool(fencing.isEnabled), "witness": .strings(fencing.witness), "nodes": .array(nodes),
             "advice": fencing.advice.map(JSON.string),
         ])
+    }
+}
+
+extension ClusterStatus {
+    /// Returns the groups and primitives that run on a node. Restarting a clone would interrupt it on all nodes.
+    fileprivate func restartableServices(on node: String) -> [String] {
+        resources.filter { resource in
+            switch resource.kind {
+            case .clone, .bundle: false
+            case .group, .primitive:
+                !resource.any { !$0.isManaged || $0.isOrphaned || $0.isImplied || $0.isFenceDevice }
+                    && resource.instances.flatMap(\.places).contains { $0.node == node && $0.isOnline }
+            }
+        }.map(\.configuredID)
     }
 }

@@ -1,6 +1,7 @@
 /// The files in `Page`, which Package.swift embeds in the executable.
 enum PageFiles {
     private static let scripts: [String: [UInt8]] = [
+        "/alarms.js": PackageResources.alarms_js,
         "/api.js": PackageResources.api_js,
         "/cluster.js": PackageResources.cluster_js,
         "/constraints.js": PackageResources.constraints_js,
@@ -13,6 +14,7 @@ enum PageFiles {
         "/graph.js": PackageResources.graph_js,
         "/health.js": PackageResources.health_js,
         "/history.js": PackageResources.history_js,
+        "/log.js": PackageResources.log_js,
         "/main.js": PackageResources.main_js,
         "/overview.js": PackageResources.overview_js,
         "/preview.js": PackageResources.preview_js,

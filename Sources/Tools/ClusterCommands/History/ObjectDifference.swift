@@ -1,6 +1,7 @@
 package import CIB
 internal import CommandLineSupport
 internal import ConfigurationLanguage
+internal import XMLTree
 
 /// The differences between two configurations as readable lines. For a modified object, only the changed parts are
 /// listed.
@@ -31,7 +32,7 @@ package struct ObjectDifference: Equatable {
         let text = ConfigurationText(of: document.configuration)
         return orderedObjects(of: document.configuration).map { object in
             let parts = text.render(object).split(separator: text.separator).map(String.init)
-            return (object.keyword + " " + object.id, parts)
+            return (object.keyword + " " + (object.element["uname"] ?? object.id), parts)
         }
     }
 

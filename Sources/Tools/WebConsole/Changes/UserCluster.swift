@@ -2,6 +2,7 @@ internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
@@ -42,6 +43,18 @@ struct UserCluster {
     /// Throws `.insufficientPrivileges` unless the user has this access to at least part of the CIB.
     func require(_ level: AccessLevel) throws(CommandFailure) {
         do { try permissions?.require(level) } catch { throw CommandFailure(error) }
+    }
+
+    /// Whether the user may read events, which can mention any node and resource.
+    var mayReadEvents: Bool {
+        guard let permissions else { return true }
+        return (try? permissions.accessToStates(in: whole))?.hidesNothing == true
+    }
+
+    /// Returns whether no part of a resource's definition is hidden from the user.
+    func mayReadAll(ofResource id: String) throws(CommandFailure) -> Bool {
+        guard isRestricted else { return true }
+        return try dryRun().session.currentDraft().resource(id) == ConfigurationDraft(whole).resource(id)
     }
 
     /// Returns the objects (by ID) and sections (as `/resources`) that the user may write, and those that the user may

@@ -5,11 +5,14 @@ internal import JSONText
 
 /// The action behind a button in the web UI, which maps to one `crm` command.
 struct WebAction {
-    private static let ofResources: Set = ["start", "stop", "move", "clear", "cleanup"]
-    private static let ofNodes: Set = ["standby", "online"]
+    static let ofResources = [
+        "start", "stop", "restart", "move", "clear", "cleanup", "maintenance-on", "maintenance-off",
+    ]
+    static let ofNodes = ["standby", "online", "maintenance", "ready"]
 
     private let verb: String
-    private let object: String
+    /// The node or resources. Only a restart can have several.
+    private let objects: [String]
     /// The destination node of a move.
     private let target: String?
 
@@ -18,7 +21,11 @@ struct WebAction {
         guard Self.ofResources.contains(verb) || Self.ofNodes.contains(verb) else {
             throw .usage("unknown action \"\(verb)\"")
         }
-        object = try Self.name(order["object"])
+        if verb == "restart", let several = order["objects"]?.array {
+            objects = try several.map(Self.name)
+        } else {
+            objects = [try Self.name(order["object"])]
+        }
         target = verb == "move" ? try Self.name(order["node"]) : nil
     }
 
@@ -32,14 +39,23 @@ struct WebAction {
     }
 
     /// Returns the command line for the action. Throws if the resource or node does not exist.
-    func words(_ session: Session) throws(CommandFailure) -> [String] {
+    ///
+    /// - Parameter isDryRun: Nothing stops in a dry run, so it covers only the first half of a restart.
+    func words(_ session: Session, isDryRun: Bool = false) throws(CommandFailure) -> [String] {
         let draft = try session.currentDraft()
         if Self.ofNodes.contains(verb) {
-            _ = try draft.requireNode(object)
-            return ["node", verb, object]
+            _ = try draft.requireNode(objects[0])
+            return ["node", verb] + objects
         }
-        _ = try draft.requireResource(object)
+        for id in objects { _ = try draft.requireResource(id) }
         if let target { _ = try draft.requireNode(target) }
-        return ["resource", verb, object] + (target.map { [$0] } ?? [])
+        return switch verb {
+        case "restart" where isDryRun: ["resource", "stop"] + objects
+        // A service may take minutes to stop.
+        case "restart": ["resource", "restart", "--timeout=10m"] + objects
+        case "maintenance-on": ["resource", "maintenance"] + objects + ["on"]
+        case "maintenance-off": ["resource", "maintenance"] + objects + ["off"]
+        default: ["resource", verb] + objects + (target.map { [$0] } ?? [])
+        }
     }
 }

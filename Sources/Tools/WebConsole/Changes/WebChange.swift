@@ -29,9 +29,16 @@ struct WebChange {
         // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.
         session.reportsImpact = action == "cleanup"
         try run(in: session)
-        let after = try copy.document()
+        var after = try copy.document()
         var effects = output.remarks.filter { $0.hasPrefix("this ") }.map { String($0.dropFirst(5)) }
         var graph: JSON?
+        if action == "restart" {
+            effects +=
+                try session.consequences(of: after, insteadOf: before).phrases + [
+                    "then starts again what it has stopped"
+                ]
+            after = before
+        }
         if after.configuration != before.configuration || after.status != before.status {
             effects += try session.consequences(of: after, insteadOf: before, includesStarts: true).phrases
             graph = TransitionDiagram(schedule(try session.schedulerInput(after)).graph, title: "").json
@@ -48,7 +55,8 @@ struct WebChange {
     /// - Returns: The version that a configuration edit produced, which identifies it in the history.
     func apply(_ output: UserCluster.Output) throws -> CIBVersion? {
         guard ["save", "delete", "undo"].contains(action) else {
-            try run(in: cluster.liveSession(output))
+            let session = cluster.liveSession(output)
+            try session.run(try WebAction(request).words(session))
             return nil
         }
         let (session, copy) = cluster.dryRun()
@@ -59,6 +67,7 @@ struct WebChange {
         return copy.operations.isEmpty ? nil : try cluster.commit(copy.operations, previewed: previewed)
     }
 
+    /// Makes the change in a dry run.
     private func run(in session: Session) throws {
         switch action {
         case "save": try RequestedForm(request, session).submit(request)
@@ -71,7 +80,7 @@ struct WebChange {
                 throw CommandFailure.usage("the request does not contain a change number")
             }
             try cluster.history(number, 1).revert(number, for: cluster, session)
-        default: try session.run(try WebAction(request).words(session))
+        default: try session.run(try WebAction(request).words(session, isDryRun: true))
         }
     }
 }

@@ -42,9 +42,22 @@ export const refresher = (name) => coalesced(async () => publish(name, await ask
 
 let silence;
 
+/** Returns the response to a trivial request, or undefined if the node does not answer. */
+const probe = () => fetch("/api/who", { signal: AbortSignal.timeout(5000) }).catch(() => undefined);
+
 /** Opens the event stream, and reopens it after an error. */
 export function follow() {
   const stream = new EventSource("/api/live");
+  // A node that loses power does not close the stream.
+  (async () => {
+    while (stream.readyState !== EventSource.CLOSED) {
+      await new Promise((resolve) => setTimeout(resolve, 3000));
+      if (await probe() || stream.readyState === EventSource.CLOSED) continue;
+      stream.close();
+      publish("silent", true);
+      follow();
+    }
+  })();
   for (const topic of ["user", "status", "messaging", "outages", "plan", "trouble", "happened"]) {
     stream.addEventListener(topic, (event) => {
       if (topic === "status") delete known.trouble;
@@ -58,7 +71,7 @@ export function follow() {
   stream.addEventListener("error", async () => {
     if (stream.readyState === EventSource.CLOSED) {
       // The server refused the stream, most likely because the session has expired.
-      const response = await fetch("/api/who").catch(() => undefined);
+      const response = await probe();
       if (response?.status === 401) return publish("logout");
       setTimeout(follow, 1000);
     }

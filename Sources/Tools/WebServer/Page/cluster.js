@@ -1,6 +1,7 @@
 // Interprets the cluster status.
 
-import { known } from "./api.js";
+import { known, on } from "./api.js";
+import { enumerate } from "./dom.js";
 
 /** Returns resources and all their members, each with the groups, clones and bundles that contain it (`owners`). */
 export const flattened = (resources, owners = []) =>
@@ -24,6 +25,41 @@ export function resourceTree(resources = known.status.resources) {
     ({ ...all[0], id, instances: primitives(all), members: resourceTree(all.flatMap((copy) => copy.members ?? [])) }));
 }
 
+/** Returns one line per failed action, combining the nodes on which it failed in the same way. */
+export function describeFailures(failures) {
+  const nodes = new Map();
+  for (const failure of failures) {
+    const task = failure.operation.replace(/_\d+$/, "").split("_").pop();
+    const key = JSON.stringify([`${failure.resource}: ${task} failed on `, `: ${failure.exit_reason || failure.exit_status}`]);
+    nodes.set(key, [...nodes.get(key) ?? [], failure.node]);
+  }
+  return [...nodes].map(([key, names]) => JSON.parse(key).join(enumerate(names)));
+}
+
+export const failedID = (failure) => configuredID({ id: failure.resource });
+export const failuresOf = (ids) => describeFailures(known.status.failures.filter((failure) => ids.includes(failedID(failure))));
+
+/** The IDs of the resources that are shown as down. */
+let down = new Set();
+
+// This module is loaded before those that use it, so this is the first listener.
+on("status", (status) => {
+  // A resource also stops briefly when it is moved or restarted on request. That is no reason for an alarm.
+  const isEmergency = status.settled || !status.quorate || status.nodes.some((node) => node.state === "unclean");
+  const failed = new Set(status.failures.map(failedID));
+  down = new Set((status.down ?? []).filter((id) => isEmergency || down.has(id) || failed.has(id)));
+});
+
+export const isDown = (id) => down.has(id);
+
+/** Returns the resource that a warning of the status is about, if it is about one. Such a warning begins with the name. */
+export const subjectOf = (warning) => configuredID({ id: warning.split(" ")[0] });
+
+/** Returns the top-level resources that are down, each with the `ids` of its parts that are. Those that have failed come first. */
+export const downServices = () => !down.size ? [] : resourceTree()
+  .map((resource) => ({ resource, ids: flattened([resource]).map((part) => part.id).filter(isDown) })).filter(({ ids }) => ids.length)
+  .sort((a, b) => hasFailures(b.resource.instances) - hasFailures(a.resource.instances));
+
 /** Returns the style and the name of the combined state of some primitive instances. */
 export function resourceState(instances) {
   const running = new Set(instances.filter((instance) => instance.nodes.length).map(configuredID));
@@ -31,6 +67,7 @@ export function resourceState(instances) {
   if (instances.some((instance) => instance.blocked)) return ["bad", "blocked"];
   if (instances.some((instance) => instance.failed)) return ["bad", "failed"];
   if (pending) return ["busy", pending.toLowerCase()];
+  if (instances.some((instance) => isDown(configuredID(instance)))) return ["bad", "down"];
   if (instances.some((instance) => !instance.managed)) return ["warn", "unmanaged"];
   if (!running.size) return ["off", instances.some((instance) => instance.target_role === "Stopped") ? "disabled" : "stopped"];
   return instances.every((instance) => running.has(configuredID(instance))) ? ["good", "running"] : ["warn", "partly running"];

@@ -1,12 +1,13 @@
 // The dialogs of a resource and of a node: their state, and the actions that the user may perform.
 
 import { ask, coalesced, known, on } from "./api.js";
-import { flattened, hasFailures, nodeState, nodesOf, primitives, resourceTree } from "./cluster.js";
+import { failuresOf, flattened, hasFailures, nodeState, nodesOf, primitives, resourceTree } from "./cluster.js";
 import { describe, openConstraint } from "./constraints.js";
 import { chooseConstraint, mayCreate } from "./create.js";
 import { openDialog } from "./dialog.js";
 import { $, button, fill, list, make, plural, problem, quiet, table } from "./dom.js";
 import { openForm } from "./form.js";
+import { lastOutput, logButton } from "./log.js";
 import { previewButton } from "./preview.js";
 
 let reload;
@@ -19,7 +20,7 @@ function openDetails(title, find, load) {
   reload = coalesced(async () => {
     if (!isOpen()) return;
     const subject = find();
-    const state = JSON.stringify([subject, known.status.settled, known.status.last_change]);
+    const state = JSON.stringify([subject, known.status.settled, known.status.last_change, known.status.failures, known.status.output]);
     if (state === shown) return;
     shown = state;
     const [choices, body] = subject ? await load(subject).catch((error) => [[], problem(error)]) : [[], quiet(`${title} no longer exists.`)];
@@ -47,10 +48,15 @@ export function openResource(id) {
 const titledList = (title, items = []) => items.length > 0 && [make("h3", {}, title), list(items)];
 
 async function loadNode(node) {
-  const { may } = await ask("node", { node: node.name });
-  const action = node.standby ? "online" : "standby";
+  const { may, services } = await ask("node", { node: node.name });
+  const offer = (label, action) => may.includes(action) && previewButton(label, { action, object: node.name });
   const links = known.messaging?.nodes?.find((other) => other.name === node.name)?.links;
-  return [may.includes(action) && previewButton(node.standby ? "Take out of standby" : "Put in standby", { action, object: node.name }), [
+  return [[
+    may.includes("log") && logButton({ node: node.name }),
+    node.standby ? offer("Take out of standby", "online") : offer("Put in standby", "standby"),
+    node.maintenance ? offer("End maintenance", "ready") : offer("Begin maintenance", "maintenance"),
+    may.includes("restart") && previewButton("Restart its resources", { action: "restart", objects: services }),
+  ], [
     make("p", {}, `Status: ${nodeState(node)[1]}, running ${plural(node.resources, "resource")}.`),
     titledList("Fail counts", node.fail_counts?.map((entry) => `${entry.resource}: ${entry.count}`)),
     titledList("Links", links?.map((link) => `${link.number}: ${link.source} to ${link.destination}, ${link.connected ? "up" : "down"}`
@@ -68,12 +74,16 @@ async function loadResource(item, explanation) {
   ]);
   const related = [...item.owners, ...flattened([item])].map((part) => part.id);
   const constraints = known.configuration?.constraints?.filter((constraint) => constraint.resources.some((id) => related.includes(id)));
+  const parts = flattened([item]).map((part) => part.id);
+  const failures = failuresOf(parts);
   return [[
+    permissions.may.includes("log") && logButton({ resource: item.id }),
     definition.may_edit && button("Edit", () => openForm({ object: item.id })),
     actions(item, outermost, permissions),
     mayCreate("constraints") && button("Add constraint", () => chooseConstraint(outermost.id)),
     definition.may_delete && deletions(item),
   ], [
+    failures.length > 0 && make("div", { class: "problem" }, failures.map((line) => make("p", {}, line)), lastOutput(parts)),
     explanation,
     titledList("Constraints", constraints?.map((constraint) =>
       [button(constraint.id, () => openConstraint(constraint.id), { class: "link" }), ": ", describe(constraint)])),
@@ -83,8 +93,8 @@ async function loadResource(item, explanation) {
 
 const isDisabled = (item) => item.instances.some((instance) => instance.target_role === "Stopped");
 
-/** Returns the buttons that start, stop, move and clean up. For a member, they apply to its whole group or clone. */
-function actions(item, outermost, { may, moved }) {
+/** Returns the buttons that control a resource. For a member, they apply to its whole group or clone. */
+function actions(item, outermost, { may, moved, maintenance }) {
   const named = outermost === item ? "" : ` ${outermost.id}`;
   const nodes = nodesOf(item.instances);
   const isMovable = outermost.kind !== "clone" && nodes.length > 0;
@@ -93,9 +103,11 @@ function actions(item, outermost, { may, moved }) {
   return [
     isDisabled(item) && offer(`Start${named}`, "start"),
     (nodes.length > 0 || !isDisabled(item)) && offer(`Stop${named}`, "stop"),
+    nodes.length > 0 && item.instances.every((instance) => instance.managed) && offer(`Restart${named}`, "restart"),
     isMovable && targets.map((node) => offer(`Move${named} to ${node.name}`, "move", node.name)),
     moved && offer("Clear move constraints", "clear"),
     hasFailures(item.instances) && offer("Clean up failures", "cleanup"),
+    maintenance ? offer(`End maintenance${named && ` of${named}`}`, "maintenance-off") : offer(`Begin maintenance${named && ` of${named}`}`, "maintenance-on"),
   ];
 }
 

@@ -40,6 +40,10 @@ export function duration(seconds) {
   return `${Math.floor(seconds / 3600)} h ${Math.round((seconds % 3600) / 60)} min`;
 }
 
+/** Marks the commands in a message, so that they stand out and a click selects them. */
+export const withCommands = (text) => text.split(/(?<=: )((?:crm|lockstep|systemctl|journalctl) .*?)(?=\. |$)/)
+  .map((part, index) => index % 2 ? make("code", { class: "command" }, part) : part);
+
 export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 export const pill = (look, text) => make("span", { class: `pill ${look}` }, text);
 export const quiet = (text) => make("p", { class: "quiet" }, text);

@@ -1,7 +1,7 @@
 // The overview: totals, the nodes with their resources, links, outages and events.
 
 import { known, on } from "./api.js";
-import { configuredID, isDevice, nodeState, primitives, resourceState } from "./cluster.js";
+import { configuredID, downServices, isDevice, nodeState, primitives, resourceState } from "./cluster.js";
 import { openNode, openResource } from "./details.js";
 import { $, button, duration, entry, fill, make, moment, pill, quiet, table } from "./dom.js";
 import { fencingSummary } from "./fencing.js";
@@ -70,7 +70,7 @@ on("status messaging fencing", () => {
   const votes = messaging?.quorum ? `${messaging.quorum.total_votes} of ${messaging.quorum.expected_votes} votes` : "Quorate";
   fill($("tiles"),
     tile("Nodes", online < status.nodes.length ? "warn" : "", `${online} of ${status.nodes.length} online`),
-    tile("Resources", services.some((resource) => resource.failed) ? "bad" : "",
+    tile("Resources", downServices().length || services.some((resource) => resource.failed) ? "bad" : "",
       `${count(services.filter((resource) => resource.nodes.length))} of ${count(services)} running`, "#resources"),
     tile("Quorum", status.quorate ? "" : "bad", status.quorate ? votes : "No quorum"),
     tile("Fencing", ...fencingSummary(), "#fencing"));
@@ -89,11 +89,14 @@ on("messaging", (messaging) => {
     rows.length > 0 && table(["Node", "Link", "State"], rows));
 });
 
-on("outages", () => {
+on("outages status", () => {
+  if (!known.outages) return;
   $("past").parentNode.hidden = false;
   const open = new Set([...$("past").querySelectorAll("details[open]")].map((details) => details.dataset.id));
   const devices = new Set(primitives().filter(isDevice).map((resource) => resource.id));
-  const outages = known.outages.filter((outage) => !devices.has(outage.resource));
+  // A resource is stopped before it is deleted, so its last outage never ends.
+  const existing = new Set(primitives().map(configuredID));
+  const outages = known.outages.filter((outage) => !devices.has(outage.resource) && (outage.over || existing.has(configuredID({ id: outage.resource }))));
   fill($("past"), outages.length ? outages.map((outage) => {
     const id = `${outage.resource} ${outage.begin}`;
     const length = outage.over ? `was down for ${duration(outage.seconds)}` : "is down";

@@ -2,7 +2,7 @@
 
 import { ask, known, publish } from "./api.js";
 import { toast, watchDialog } from "./dialog.js";
-import { $, button, capitalized, fill, list, make, problem, quiet } from "./dom.js";
+import { $, button, capitalized, enumerate, fill, list, make, problem, quiet } from "./dom.js";
 import { drawGraph, simplified } from "./graph.js";
 
 /** Returns the lines of a configuration diff, or false if it is empty. */
@@ -52,11 +52,13 @@ export async function showPreview(label, request, plan) {
 async function apply(label, request, plan) {
   const [isOpen, title] = [watchDialog(), $("dialog-title").textContent];
   for (const control of $("preview").querySelectorAll("button")) control.disabled = true;
+  if (request.action === "restart") $("preview").querySelector("footer").prepend(make("div", { role: "status" }, quiet("Waiting for the restart to complete…")));
   publish("expected", plan.graph?.boxes.length ? plan.graph : undefined);
   try {
     const { version, remarks } = await ask("do", { ...request, version: plan.version });
     if (isOpen()) $("dialog").close();
-    const text = { save: `Saved ${request.object ?? request.values?.id ?? "the constraint"}`, delete: `Deleted ${title}`, undo: `Undid change ${request.change}` };
+    const text = { save: `Saved ${request.object ?? request.values?.id ?? "the constraint"}`, delete: `Deleted ${title}`, undo: `Undid change ${request.change}`,
+      restart: `Restarted ${enumerate(request.objects ?? [request.object ?? ""])}` };
     toast(text[request.action] ?? `Requested: ${label}`, remarks.map(capitalized),
       version && button(request.action === "undo" ? "Redo" : "Undo", () => publish("undo", version)));
     publish("changed", known.changed);

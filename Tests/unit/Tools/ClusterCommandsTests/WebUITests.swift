@@ -60,7 +60,12 @@ import XMLTree
                 "resource", "move", "web", "n2",
             ])
         #expect(try words(#"{"action":"standby","object":"n1"}"#, on: cluster) == ["node", "standby", "n1"])
+        #expect(
+            try words(#"{"action":"maintenance-off","object":"web"}"#, on: cluster) == [
+                "resource", "maintenance", "web", "off",
+            ])
         for text in [
+            #"{"action":"restart","objects":["web","--force"]}"#,
             #"{"action":"delete","object":"web"}"#, #"{"action":"stop","object":"--force"}"#, #"{"action":"stop"}"#,
             #"{"action":"stop","object":"a b"}"#, #"{"action":"stop","object":"other"}"#,
             #"{"action":"standby","object":"reboot"}"#, #"{"action":"move","object":"web","node":"force"}"#, "7",
