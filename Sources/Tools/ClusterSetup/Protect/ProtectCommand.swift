@@ -111,6 +111,12 @@ private struct ProtectProcedure {
             survey = try checkNodes(
                 only: nil, outcome: sync.hasCopies ? "Only the files were copied." : "Nothing was changed.")
         }
+        let standby = try session.status().nodes.filter(\.isStandby).map(\.name)
+        if let node = survey.nodes(.running).first(where: standby.contains) {
+            throw CommandFailure(
+                .unavailable, "\(id) is running on \(node), which is in standby, so the cluster would stop it there",
+                advice: "First run: \(session.programName) node online \(node)")
+        }
         showPlan(survey)
         if isDryRun { return }
         try confirm(session, "")
@@ -150,48 +156,51 @@ private struct ProtectProcedure {
         let waits = session.options.waits
         session.options.waits = false
         defer { session.options.waits = waits }
-        // A service restarts when a resource before it in its group starts, unless it is unmanaged until then.
-        let isAdopting = !protection.isOnAllNodes && !survey.nodes(.running).isEmpty && !protection.addresses.isEmpty
-        let pin = "protect-\(id)-adoption"
-        try session.edit(checks: false) { draft throws(CommandFailure) in
-            for statement in statements { try draft.add(statement) }
-            guard let home = survey.home else { return }
-            try draft.add(parseStatement(["location", pin, protection.outermost, "inf:", home]))
-            guard isAdopting else { return }
-            let hold = XMLElement("nvpair", ["id": pin + "-is-managed", "name": "is-managed", "value": "false"])
-            draft.configuration.withChild("resources") {
-                _ = $0.editResource(id) {
-                    $0.children.append(XMLElement("meta_attributes", ["id": pin + "-meta"], children: [hold]))
-                }
-            }
+        let pin = try survey.home.map { (node) throws(CommandFailure) in
+            try parseStatement(["location", "protect-\(id)-adoption", protection.outermost, "inf:", node])
+        }
+        if let pin, !protection.isOnAllNodes, !survey.nodes(.running).isEmpty, !protection.addresses.isEmpty {
+            try adopt(pinnedBy: pin)
+        } else {
+            try add(statements + [pin].compactMap(\.self))
         }
         for node in survey.nodes(.unitEnabled) {
             disable(protection.agent.unitName, on: node, alsoStop: false, session)
         }
         try awaitResult()
-        guard survey.home != nil else { return }
-        // Managing the service without its addresses would stop it.
+        guard let pinID = pin?.element.id else { return }
+        try session.edit(checks: false) { draft throws(CommandFailure) in _ = try draft.delete(pinID) }
+    }
+
+    private func add(_ statements: [ConfigurationStatement]) throws(CommandFailure) {
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            for statement in statements { try draft.add(statement) }
+        }
+    }
+
+    /// Adds a running service to its group only after its addresses have started, because their start would restart it.
+    private func adopt(pinnedBy pin: ConfigurationStatement) throws(CommandFailure) {
+        var others = statements.filter { $0.element.id != id }
+        for index in others.indices { others[index].members.removeAll { $0 == id } }
+        try add(others + [pin])
+        try awaitResult()
         let status = try session.status()
-        guard
-            !isAdopting
-                || protection.addresses.allSatisfy({ status.resources(named: $0.id).contains(where: \.isActive) })
-        else {
-            let reasons = StatusWarnings(session).failureLines(status)
+        let addresses = protection.addresses.map(\.id)
+        guard addresses.allSatisfy({ status.resources(named: $0).contains { $0.isActive && !$0.hasFailed } }) else {
             try session.edit(checks: false) { draft throws(CommandFailure) in
-                try removeProtection(of: id, from: &draft, keeping: true)
+                for address in addresses { _ = try draft.delete(address) }
             }
+            let reasons = status.failures.filter { addresses.contains($0.name.resource) }.compactMap(\.exitReason)
             throw CommandFailure(
                 .failure,
-                (["the address did not start, so \(id) is still running unmanaged"] + reasons).joined(separator: "\n"),
-                advice: "To protect it without the address, run: \(session.programName) resource manage \(id)")
+                "the address cannot start on the node where \(id) is running: "
+                    + (reasons.first ?? "the node cannot take resources"),
+                advice: "Nothing was changed. To see the state of the node, run: \(session.programName) status")
         }
         try session.edit(checks: false) { draft throws(CommandFailure) in
-            _ = try draft.delete(pin)
-            draft.configuration.withChild("resources") {
-                _ = $0.editResource(id) { $0.children.removeAll { $0.id == pin + "-meta" } }
-            }
+            for statement in statements where statement.element.id == id { try draft.add(statement) }
+            try draft.addMember(id, toGroup: protection.outermost, nil)
         }
-        try awaitResult()
     }
 
     private func awaitResult() throws(CommandFailure) {

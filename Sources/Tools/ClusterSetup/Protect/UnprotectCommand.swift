@@ -46,7 +46,9 @@ package let unprotectCommand = Command(
         guard let node = try places(resource).first else { continue }
         throw CommandFailure(.failure, "\(resource) did not stop on \(node)", advice: advice)
     }
-    try session.edit(checks: false) { draft throws(CommandFailure) in try removeProtection(of: id, from: &draft) }
+    try session.edit(checks: false) { draft throws(CommandFailure) in
+        for resource in ids { _ = try draft.delete(resource) }
+    }
     session.console.note("deleted \(list(ids, last: "and"))")
     guard let unit else { return }
     for node in nodes {
@@ -81,12 +83,4 @@ private func protectedAddresses(of id: String, in draft: ConfigurationDraft) thr
             advice: "Remove that group member or constraint first, or stop and delete the resources yourself.")
     }
     return others
-}
-
-/// Deletes an application's addresses, with its group, clone and constraints.
-///
-/// - Parameter keeping: Whether the application's own primitive stays.
-func removeProtection(of id: String, from draft: inout ConfigurationDraft, keeping: Bool = false) throws(CommandFailure)
-{
-    for resource in try protectedAddresses(of: id, in: draft) + (keeping ? [] : [id]) { _ = try draft.delete(resource) }
 }

@@ -19,6 +19,8 @@ import XMLTree
                 <acls><acl_role id="sees"><acl_permission id="s1" kind="read" xpath="/cib"/>\
                 <acl_permission id="s2" kind="deny" xpath="//nvpair[@name='passwd']"/></acl_role>\
                 <acl_role id="runs"><acl_permission id="r1" kind="write" xpath="//status"/></acl_role>\
+                <acl_role id="edits"><acl_permission id="e1" kind="write" xpath="//resources"/></acl_role>\
+                <acl_target id="editor"><role id="sees"/><role id="edits"/></acl_target>\
                 <acl_target id="reader"><role id="sees"/></acl_target>\
                 <acl_group id="operators"><role id="sees"/><role id="runs"/></acl_group></acls>
                 """)
@@ -78,10 +80,6 @@ import XMLTree
     @Test(arguments: [("health-check", true), ("required-files", true), ("description", false)])
     func restrictedUserCannotMakeRootRunACommandOrReadAFile(name: String, isRefused: Bool) throws {
         let cluster = try cluster()
-        try cluster.configure(
-            1, "<acl_role id='edits'><acl_permission id='e1' kind='write' xpath='/cib'/></acl_role>", in: .acls)
-        try cluster.configure(1, "<acl_target id='editor'><role id='edits'/></acl_target>", in: .acls)
-        cluster.run()
         let change = try XMLElement(
             parsing:
                 "<primitive id='web'><meta_attributes id='m'><nvpair id='m1' name='\(name)' value='/bin/true'/></meta_attributes></primitive>"
