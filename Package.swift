@@ -228,18 +228,20 @@ let package = Package(
                 tests("Fencing", ["Agents", "CIBReading", "ClusterTypes", "XMLTree"]),
                 library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "URLText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
+                library("Incidents", ["ClusterTypes", "JSONText"]),
+                tests("Incidents", ["ClusterTypes", "JSONText"]),
                 library(
                     "ResourceManager",
                     [
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
-                        "Invariants",
-                        "RemoteExecution", "Replication", "TransitionGraph", "XMLTree", deque,
+                        "Incidents", "Invariants",
+                        "JSONText", "RemoteExecution", "Replication", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "ResourceManager",
                     [
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
-                        "PacemakerServices",
+                        "Incidents", "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["SchemaCoverage/CIBs", "Samples"]),
@@ -425,7 +427,7 @@ let package = Package(
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration",
                         "ClusterStore",
                         "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC",
-                        "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
+                        "Fencing", "Incidents", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
                         "SystemdUnits", "ToolReports", "XMLTree",
                     ]),
                 library(
@@ -433,7 +435,8 @@ let package = Package(
                     [
                         "Accounts", "AddressOwnership", "Agents", "APIMessages", "CIB", "CIBReading",
                         "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "Scheduler", "SystemAccess",
+                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "Notifying", "Scheduler",
+                        "SystemAccess",
                         "SystemdUnits", "ToolReports", "URLTransfers", "XMLTree",
                     ]),
                 library(
@@ -442,7 +445,8 @@ let package = Package(
                         "Agents", "APIMessages", "Applications", "BZip2", "CIB", "CIBReading", "ClusterClient",
                         "ClusterConfiguration",
                         "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
-                        "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "JSONText", "LocalServices",
+                        "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "Incidents", "JSONText",
+                        "LocalServices",
                         "NetworkAddresses", "ProcessSupervision", "RegularExpressions", "Scheduler", "SimulateCommand",
                         "Supervision", "SystemAccess", "ToolReports", "VoteSimulation", "XMLTree",
                     ]),
@@ -452,7 +456,8 @@ let package = Package(
                         "Agents", "APIMessages", "Applications", "CIB", "ClusterClient", "ClusterConfiguration",
                         "ClusterSession",
                         "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "Fencing", "JSONText", "NetworkAddresses", "PacemakerTools",
+                        "ConfigurationLanguage", "Fencing", "Incidents", "JSONText", "NetworkAddresses",
+                        "PacemakerTools",
                         "Scheduler", "Supervision", "SystemAccess", "ToolReports", "WebConsole", "XMLTree",
                     ],
                     resources: ["Golden"]),
@@ -481,9 +486,17 @@ let package = Package(
                         "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLinux", "ClusterClient",
                         "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "Explanation", "JSONText", "LocalIPC", "NetworkAddresses",
+                        "ConfigurationLanguage", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses",
                         "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",
                         "XMLTree",
+                    ]),
+                library(
+                    "Notifying",
+                    [
+                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration",
+                        "ClusterSession",
+                        "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Incidents",
+                        "JSONText", "ToolReports", "URLTransfers", "XMLTree",
                     ]),
                 library(
                     "ClusterShell",
@@ -491,7 +504,8 @@ let package = Package(
                         "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages", "Applications", "CIB",
                         "ClusterClient",
                         "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
-                        "CommandLineSupport", "ConfigurationLanguage", "JSONText", "LineEditing", "PacemakerTools",
+                        "CommandLineSupport", "ConfigurationLanguage", "JSONText", "LineEditing", "Notifying",
+                        "PacemakerTools",
                         "ToolReports", "WebConsole",
                     ]),
                 library(

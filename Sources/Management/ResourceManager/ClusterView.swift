@@ -57,9 +57,9 @@ struct ClusterView {
     }
 
     /// The resources that are running, such as `web on n1` and `db promoted on n2`.
-    var activeResources: [String] {
+    func activeResources(where isIncluded: (RecordedResource) -> Bool = { _ in true }) -> [String] {
         document.status.children("node_state").filter { $0["expected"] != "down" }.flatMap { state in
-            RecordedResource.active(in: state).map {
+            RecordedResource.active(in: state).filter(isIncluded).map {
                 "\($0.id)\($0.mayBePromoted ? " promoted" : "") on \(state["uname"] ?? state.id ?? "")"
             }
         }.sorted()

@@ -34,7 +34,7 @@ extension ResourceManagerNode {
                 remotes.cibWasReplaced()
                 alerts.cibWasReplaced()
                 loadConfiguration()
-                publish(.configurationAdopted(version: version.description, active: cluster.activeResources))
+                publish(.configurationAdopted(version: version.description, active: cluster.activeResources()))
             case .synchronized:
                 if cluster.groupMembers.count > 1 { quorum.endInitialWait() }
                 settleMembership()
@@ -116,7 +116,7 @@ extension ResourceManagerNode {
     mutating func evaluateRules() {
         let reader = cluster.reader
         perform(configuration.readOptions(reader))
-        alerts.subscribe(AlertSubscription.all(in: reader), document: document)
+        subscribe(AlertSubscription.all(in: reader))
         tellFencer(.configurationChanged(fencing.configuration(in: cluster)))
     }
 

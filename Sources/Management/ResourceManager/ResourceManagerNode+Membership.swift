@@ -14,6 +14,7 @@ extension ResourceManagerNode {
         findings.groupChanged()
         perform(tasks.groupChanged())
         lifecycle.shutdown.groupChanged()
+        tellNotifications(.groupChanged)
         if var hello = membership.viewChanged(view, settings: settings) {
             attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
             fencing.addState(to: &hello, in: cluster)

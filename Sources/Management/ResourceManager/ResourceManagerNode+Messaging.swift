@@ -81,6 +81,7 @@ extension ResourceManagerNode {
             perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):
             guard isFromDC || sender.node == report.node else { return }
+            tellNotifications(.reported(report))
             perform(transitions.actionReported(report, in: cluster))
             if !report.judgement.isFailure, ["start", "monitor"].contains(report.key.operation) {
                 perform(fencing.resourceMayHaveRecovered(report.key.resource))
@@ -120,6 +121,7 @@ extension ResourceManagerNode {
         case .enabledAtBoot(let isEnabled): health.setEnabledAtBoot(isEnabled, on: sender.node)
         case .paused(let pause): detection.record(pause, at: now)
         case .witnessProblem(let problem): detection.setWitnessProblem(problem, of: sender.node)
+        case .notification(let step): tellNotifications(.delivered(step, from: sender))
         case .attribute(let order): updateAttribute(order, from: sender)
         case .attributeNoted(let note, let number):
             attributes.add(note)

@@ -128,7 +128,7 @@ package struct ResourceManagerNode: Sendable {
             tellReplica(.storeFailed(id, reason))
         case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
-        case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
+        case .agentFinished(.alert(let run), let outcome): alertFinished(run, outcome)
         case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
         case .linksRead(let dead): perform(links.linksRead(dead: dead, in: cluster))
         case .resourceChanged(let event):
@@ -150,6 +150,8 @@ package struct ResourceManagerNode: Sendable {
             if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         case .loadMeasured(let average):
             if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
+        case .ringFormed(let description, let interruption):
+            publish(.ringFormed(description: description, interruption: interruption))
         case .carrierRead(let isPresent): tellFencer(.carrierRead(isPresent))
         case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
         case .unitsRead(let conditions):
@@ -187,6 +189,7 @@ package struct ResourceManagerNode: Sendable {
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
         case .readiness: perform(tasks.readinessIsDue(isClusterIdle: activity == .idle, in: cluster))
+        case .notifications: tellNotifications(.timerFired)
         case .heartbeat: perform(channel.heartbeatDue())
         case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
         case .store: tellReplica(.storeTimedOut)
@@ -242,7 +245,11 @@ package struct ResourceManagerNode: Sendable {
 
     mutating func report(_ level: LogLevel, _ text: String) { emit(.report(level, text)) }
 
-    mutating func publish(_ kind: ClusterEvent.Kind) { emit(.publish(ClusterEvent(time: wallTime, kind: kind))) }
+    mutating func publish(_ kind: ClusterEvent.Kind) {
+        let event = ClusterEvent(time: wallTime, kind: kind)
+        emit(.publish(event))
+        tellNotifications(.published(event))
+    }
 
     /// Requests the daemon's exit. After this call, the resource manager ignores all events and produces no more
     /// effects.

@@ -2,6 +2,7 @@ internal import APIMessages
 internal import CIBReading
 internal import ClusterCommands
 internal import ClusterTypes
+internal import Incidents
 internal import JSONText
 internal import Scheduler
 internal import ToolReports

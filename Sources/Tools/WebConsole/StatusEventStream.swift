@@ -3,6 +3,7 @@ internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
 internal import Explanation
+internal import Incidents
 internal import JSONText
 internal import Scheduler
 internal import ToolReports

@@ -1,6 +1,7 @@
 internal import ClusterClient
 internal import ClusterCommands
 internal import Glibc
+internal import Incidents
 internal import Synchronization
 
 /// Reads the node's timeline file incrementally, so that a request does not have to parse weeks of events.

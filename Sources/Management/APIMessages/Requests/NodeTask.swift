@@ -23,6 +23,8 @@ package struct NodeTask: Sendable, Equatable {
         /// Changes whether systemd starts a unit. The arguments are `disable`, `disable-now` or `enable-now`, and the
         /// unit. It prints something if the unit was enabled.
         package static let unit = Kind(rawValue: "unit")
+        /// Delivers the message in the input, which is a `NoticeRecipient.delivery`.
+        package static let notify = Kind(rawValue: "notify")
         package static let listFiles = Kind(rawValue: "list-files")
         package static let readFile = Kind(rawValue: "read-file")
         package static let writeFile = Kind(rawValue: "write-file")

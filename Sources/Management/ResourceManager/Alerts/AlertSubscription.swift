@@ -1,5 +1,6 @@
 import CIBReading
 import ClusterTypes
+import Incidents
 import XMLTree
 
 /// An alert agent with one recipient. An `alert` in the configuration yields one subscription for each `recipient`.
@@ -15,6 +16,9 @@ struct AlertSubscription: Sendable, Equatable {
     var timestampFormat: String
     /// The instance attributes, which the agent receives as environment variables.
     var parameters: [String: String] = [:]
+
+    /// Whether `Notifications` serves it, rather than an agent.
+    var isNotification: Bool { path == NoticeRecipient.path }
 
     /// Returns the alert subscriptions of a configuration, in reverse order of definition, which is the order in which
     /// Pacemaker calls them.

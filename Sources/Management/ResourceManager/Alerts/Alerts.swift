@@ -1,3 +1,4 @@
+internal import APIMessages
 import Agents
 import CIB
 import ClusterTypes
@@ -22,12 +23,18 @@ struct Alerts: Sendable {
     /// `nil` while no alert selects attributes.
     private var attributes: [String: [String: String]]?
 
+    /// The subscriptions whose latest run has failed.
+    private var failures: [(subscription: AlertSubscription, problem: String)] = []
+    private var findings: [NodeFinding] = []
+    var notifications = Notifications()
+
     var isEmpty: Bool { subscriptions.isEmpty }
 
     private var includesAttributes: Bool { subscriptions.contains { $0.selection.attributes != nil } }
 
     mutating func subscribe(_ subscriptions: [AlertSubscription], document: CIBDocument) {
         self.subscriptions = subscriptions
+        failures.removeAll { !subscriptions.contains($0.subscription) }
         if includesAttributes, attributes == nil { attributes = Self.attributes(in: document) }
     }
 
@@ -79,13 +86,25 @@ struct Alerts: Sendable {
         guard let index = open.firstIndex(where: { $0.run == run }) else { return [] }
         let subscription = open.remove(at: index).subscription
         var effects: [ComponentEffect] = []
-        if let problem = outcome.problem(timeout: subscription.timeout) {
+        if outcome.ending != .terminated { failures.removeAll { $0.subscription == subscription } }
+        if let problem = outcome.alertProblem(timeout: subscription.timeout) {
+            if subscriptions.contains(subscription) { failures.append((subscription, problem)) }
             effects.append(.log(.warning, "alert \(subscription.alert): \(subscription.path) \(problem)"))
         }
         guard let index = waiting.firstIndex(where: { $0.subscription == subscription }) else { return effects }
         let next = waiting.remove(at: index)
         open.append((next.run, subscription))
         return effects + [.emit(.runAgent(.alert(next.run), next.invocation))]
+    }
+
+    /// Publishes the first problem of each failing alert, unless nothing has changed since the last call.
+    mutating func changedFindings() -> [ComponentEffect] {
+        let problems = failures.map { ($0.subscription.alert, "\($0.subscription.path) \($0.problem)") }
+        let present = Dictionary(problems + notifications.problems.map { ($0.alert, $0.text) }, uniquingKeysWith: min)
+            .sorted { $0.key < $1.key }.map { NodeFinding(subject: $0.key, kind: .alertFailed, detail: $0.value) }
+        guard present != findings else { return [] }
+        findings = present
+        return [.findings(.alerts, present)]
     }
 
     // MARK: - Node attributes
@@ -137,7 +156,7 @@ struct Alerts: Sendable {
 
 extension AgentOutcome {
     /// Describes how an alert agent failed, or returns `nil` if it succeeded or was terminated on request.
-    fileprivate func problem(timeout: Duration) -> String? {
+    func alertProblem(timeout: Duration) -> String? {
         let said =
             (errorOutput + "\n" + output).split(whereSeparator: \.isNewline).first.map { ": \($0.prefix(500))" } ?? ""
         switch ending {

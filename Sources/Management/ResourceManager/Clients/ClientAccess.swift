@@ -94,6 +94,7 @@ struct ClientAccess {
     /// Throws unless the client may run a task on a node. Reading a log requires read access to the node, and to the
     /// configuration and history of the resources.
     func permit(_ task: NodeTask, on node: String) throws(ClientFailure) {
+        if task.kind == .notify { return try requirePrivilege(to: "test notifications") }
         guard [.log, .readiness, .inspect, .unit].contains(task.kind) else {
             return try requirePrivilege(to: "read or write the files of a node")
         }

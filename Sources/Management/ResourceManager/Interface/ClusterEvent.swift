@@ -1,4 +1,5 @@
 package import ClusterTypes
+package import JSONText
 
 /// An entry in the cluster's event timeline, such as a node joining or an action finishing. Each member publishes the
 /// event to its own clients when it learns of it.
@@ -108,6 +109,18 @@ extension ClusterEvent {
         case .fencingSucceeded: "fencing-succeeded"
         case .fencingFailed: "fencing-failed"
         case .shutdownRequested: "shutdown-requested"
+        }
+    }
+
+    /// The event's values as JSON.
+    package var members: [JSON.Member] {
+        fields.map { field in
+            switch field.value {
+            case .text(let text): JSON.Member(field.name, .string(text))
+            case .number(let number): JSON.Member(field.name, .integer(Int64(number)))
+            case .flag(let flag): JSON.Member(field.name, .bool(flag))
+            case .list(let texts): JSON.Member(field.name, .array(texts.map(JSON.string)))
+            }
         }
     }
 

@@ -18,6 +18,8 @@ extension ResourceManagerNode {
         ///   nanoseconds.
         case started(document: CIBDocument?, lineage: CIBLineage = .none, incarnation: UInt64)
         case messaging(MessagingEvent)
+        /// The messaging layer has formed a ring. See `ClusterEvent.Kind.ringFormed`.
+        case ringFormed(description: String, interruption: Duration)
         case timerFired(Timer)
         /// The CIB write that a `.store` effect requested has completed. The data is on disk and will survive a power
         /// failure.
@@ -135,6 +137,8 @@ extension ResourceManagerNode {
         case recheck
         /// A node did not report an action's result within its timeout plus `cluster-delay`.
         case action(key: String)
+        /// An incident may need a message, or a message another attempt.
+        case notifications
         /// The next heartbeat to the other members is due.
         case heartbeat
         /// The grace period after Pacemaker stopped on another node is over, so that node no longer counts as running

@@ -54,6 +54,7 @@ extension ManagerMessage {
             .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .findings, .fencingEvidence, .runTask,
             .taskFinished:
             .view
+        case .notification: .view  // Its sender repeats it if the next view can read it.
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
             .changedFiles, .deviceCheckRequested, .deviceChecked:

@@ -111,6 +111,7 @@ extension ManagerMessage {
             let id = try FencingStep.ID(from: &reader)
             return .fencingStepFinished(id, try FencingStep.Result(from: &reader))
         case .fencingEvidence: return .fencingEvidence(try FencingEvidence(from: &reader))
+        case .notification: return .notification(try NotificationStep(from: &reader))
         case .fencingForgotten: return .fencingForgotten(target: try reader.readOptionalText())
         case .secret:
             let (resource, parameter) = (try reader.readText(), try reader.readText())

@@ -93,6 +93,9 @@ extension ManagerMessage {
             writer.write(number)
             writer.write(isSuccess)
             writer.write(text)
+        case .notification(let step):
+            writer.write(Kind.notification.rawValue)
+            step.write(to: &writer)
         case .attribute(let order):
             writer.write(Kind.attribute.rawValue)
             order.write(to: &writer)
@@ -159,6 +162,7 @@ extension ManagerMessage {
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
         case paused, witnessProblem, enabledAtBoot, departing, defects, findings
         case retriesPlanned, reloadService, serviceReloaded, fencingEvidence, runTask, taskFinished
+        case notification
     }
 }
 

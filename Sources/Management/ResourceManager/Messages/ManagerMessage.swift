@@ -48,6 +48,8 @@ enum ManagerMessage: Sendable, Equatable {
     case runTask(NodeTask, node: NodeID, number: UInt64)
     /// `origin` and `number` identify the request, and `text` is the task's output or the reason for its failure.
     case taskFinished(origin: NodeID, number: UInt64, isSuccess: Bool, text: String)
+    /// Since protocol version 4.
+    case notification(NotificationStep)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
     /// that belongs to a node that has never joined. `number` identifies the client request on the sending node, or is

@@ -147,9 +147,7 @@ final class ManagerDriver {
         case .client(let id, let request, let client): take(request, id, from: client)
         case .remoteClientReply(let message, let remote): process(.remoteClientReply(message, of: remote))
         case .ringFormed(let description, let interruption):
-            publish(
-                ClusterEvent(
-                    time: .now(), kind: .ringFormed(description: description, interruption: interruption)))
+            process(.ringFormed(description: description, interruption: interruption))
         case .configured(let nodes, let watchdog, let links):
             callbacks.watcher.post(.linksConfigured(links))
             process(.nodesConfigured(nodes))

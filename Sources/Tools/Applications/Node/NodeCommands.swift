@@ -4,6 +4,7 @@ internal import Agents
 package import ClusterSession
 internal import CommandLineSupport
 internal import JSONText
+internal import Notifying
 internal import SystemAccess
 internal import ToolReports
 
@@ -40,6 +41,9 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
     case .readiness: return JSON.array(try ReadinessCheck(session).findings().map(\.json)).text
     case .inspect: return JSON.array(try Inspection(of: task.input, session).findings().map(\.json)).text
     case .unit: return try changeUnit(word(1), word(0), session)
+    case .notify:
+        try deliverNotice(task.input, session)
+        return ""
     case .listFiles: return JSON.array(RequiredFile.all(under: task.arguments).map(\.json)).text
     case .readFile: return HexText.text(try RequiredFile.content(of: word(0)))
     case .writeFile:

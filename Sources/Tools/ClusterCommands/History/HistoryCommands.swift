@@ -6,6 +6,7 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
+internal import Incidents
 internal import JSONText
 internal import ToolReports
 internal import XMLTree

@@ -46,6 +46,7 @@ package struct StatusWarnings {
         if let boot = bootWarning(activity) { lines.append(boot) }
         lines += unitWarnings(present, activity, programName: programName)
         lines += applicationWarnings(activity, programName: programName)
+        lines += alertWarnings(present, activity, programName: programName)
         lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {

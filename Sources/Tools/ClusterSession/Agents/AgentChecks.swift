@@ -2,6 +2,7 @@ package import Agents
 internal import CIB
 package import CommandLineSupport
 package import ConfigurationLanguage
+internal import Incidents
 internal import ToolReports
 package import XMLTree
 
@@ -71,6 +72,10 @@ extension Session {
         var problems: [String] = []
         for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
             let before = draft.base.configuration.child("alerts")?.children("alert").first { $0.id == alert.id }
+            if alert["path"] == NoticeRecipient.path {
+                if alert != before { problems += notificationProblems(of: alert, in: draft) }
+                continue
+            }
             guard let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
                 continue
             }

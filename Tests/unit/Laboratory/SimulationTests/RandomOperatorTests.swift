@@ -22,6 +22,7 @@ import Testing
         "It has no bearing on where resources run.": [
             "configure: save alert role acl_target acl_group user schema upgrade", "cib: upgrade",
             "resource: trace untrace secret reload", "history: confirm", "web: enable disable serve", "cluster: rename",
+            "notify: add remove",
         ],
         "It turns fencing off, or bypasses the cluster.": [
             "configure: erase", "cib: erase", "maintenance: action", "cluster: run copy", "corosync: edit set",

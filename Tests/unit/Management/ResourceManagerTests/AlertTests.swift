@@ -50,6 +50,25 @@ import Testing
         #expect(calls(cluster, "node_sequence") == ["n1 1", "n1 2"])
     }
 
+    @Test func undeliveredNotificationOutlivesTheDCAndIsDeliveredOnce() throws {
+        let cluster = try pair("<alert id='a' path='lockstep:notify'><recipient id='a-1' value='http://h'/></alert>")
+        cluster.alertBehavior = { _ in (.exited(1), .milliseconds(10)) }
+        try cluster.addWeb()
+        cluster.run(.seconds(3))
+        #expect(cluster.alerts.isEmpty)
+        cluster.lose("web", on: 1)
+        cluster.run(.seconds(15))
+        #expect(Set(cluster.alerts.map(\.node)) == [1, 2])
+        #expect(cluster.nodes[0].manager?.status.findings(.alertFailed).map(\.node) == ["n1", "n2"])
+        cluster.crash(1)
+        cluster.alertBehavior = { _ in (.exited(0), .milliseconds(10)) }
+        cluster.alerts = []
+        cluster.run(.seconds(120))
+        // One message for the resource, and one for the node.
+        #expect(cluster.alerts.map(\.node) == [2, 2])
+        #expect(cluster.nodes[1].manager?.status.findings(.alertFailed).isEmpty == true)
+    }
+
     @Test func alertIsSentForEveryStepOfRecoveryFromMonitorFailure() throws {
         let cluster = try pair(plain)
         try cluster.addWeb()

@@ -3,6 +3,7 @@ import Agents
 import ClusterTypes
 import Executor
 import Fencing
+import Incidents
 import XMLTree
 
 @testable import CIB
@@ -37,6 +38,9 @@ enum MessageSamples {
             .fencingStepFinished(.init(request: .init("r"), number: 1), .poweredOff),
             .fencingEvidence(.init(request: .init("r"), evidence: .poweredOff(devices: ["a", "b"]))),
             .fencingEvidence(.init(request: .init("r"), evidence: .kernelPanic(device: "dump"))),
+            .notification(.proposed(IncidentReport(subject: "n", state: .down), id: "i")),
+            .notification(.claimed(id: "i", recipient: "a")),
+            .notification(.finished(id: "i", recipient: "a", isDelivered: true)),
         ]
     }
 

@@ -4,6 +4,7 @@ import ClusterConfiguration
 import ClusterStore
 import ClusterTypes
 import Foundation
+import Incidents
 import JSONText
 import Testing
 import ToolReports

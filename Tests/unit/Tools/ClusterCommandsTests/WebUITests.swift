@@ -1,6 +1,7 @@
 import CIB
 import ClusterTypes
 import Foundation
+import Incidents
 import JSONText
 import Testing
 import ToolReports

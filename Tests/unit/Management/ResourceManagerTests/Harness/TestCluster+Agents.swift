@@ -13,7 +13,7 @@ extension TestCluster {
         }
         if case .alert = run {
             alerts.append((number, invocation))
-            let (ending, duration) = alertBehavior(invocation.executables[0])
+            let (ending, duration) = alertBehavior(invocation.executables.first ?? "")
             schedule(duration, number, .agentFinished(run, AgentOutcome(ending)))
             return
         }

@@ -1,11 +1,10 @@
-package import ClusterClient
-internal import JSONText
+package import JSONText
 
 /// Finds resource outages in a sequence of cluster events.
 ///
 /// A promotable resource is up only while an instance is promoted. Tracking starts when an event first shows the
 /// resource running.
-package struct OutageReader {
+package struct OutageReader: Sendable {
     private struct Service {
         var active: Set<String> = []
         var promoted: Set<String> = []
@@ -27,30 +26,63 @@ package struct OutageReader {
 
     package init() {}
 
-    package mutating func note(_ event: TimelineEvent) {
-        func field(_ name: String) -> String { event.fields[name]?.string ?? "" }
-        switch event.name {
+    /// Takes an event of the cluster's timeline, with its time in seconds.
+    package mutating func note(_ name: String, _ fields: JSON, at time: Double) {
+        func field(_ name: String) -> String { fields[name]?.string ?? "" }
+        switch name {
         case "daemon-started": forget()
-        case "configuration-adopted": learn((event.fields["active"]?.array ?? []).compactMap(\.string))
+        case "configuration-adopted": learn((fields["active"]?.array ?? []).compactMap(\.string))
         case "ring-formed":
-            let interruption = Double(event.fields["interruption_ms"]?.integer ?? 0) / 1000
-            lastRing = (event.seconds, event.seconds - interruption)
-        case "node-lost": lose(field("node"), evidence: event.fields["evidence"]?.string, at: event.seconds)
-        case "quorum-changed" where event.fields["quorate"]?.bool == true:
+            let interruption = Double(fields["interruption_ms"]?.integer ?? 0) / 1000
+            lastRing = (time, time - interruption)
+        case "node-lost": lose(field("node"), evidence: fields["evidence"]?.string, at: time)
+        case "quorum-changed" where fields["quorate"]?.bool == true:
             for index in outages.indices where !outages[index].isOver {
-                outages[index].reach(.quorate, at: event.seconds)
+                outages[index].reach(.quorate, at: time)
             }
-        case "fencing-succeeded" where field("action") != "on": fence(field("target"), at: event.seconds)
-        case "action-started": begin(field("operation"), field("resource"), field("node"), at: event.seconds)
+        case "fencing-succeeded" where field("action") != "on": fence(field("target"), at: time)
+        case "action-started": begin(field("operation"), field("resource"), field("node"), at: time)
         case "action-finished":
-            let code = event.fields["code"]?.integer ?? -1
-            finish(field("operation"), field("resource"), field("node"), code, at: event.seconds)
-        case "resource-failed":
-            change(field("resource"), .failed(on: field("node")), from: event.seconds, at: event.seconds) { service in
-                service.active.remove(field("node"))
-                service.promoted.remove(field("node"))
-            }
+            let code = fields["code"]?.integer ?? -1
+            finish(field("operation"), field("resource"), field("node"), code, at: time)
+        case "resource-failed": fail(field("resource"), on: field("node"), at: time)
         default: break
+        }
+    }
+
+    /// Returns the nodes on which a resource is up.
+    func nodes(of resource: String) -> [String] {
+        services[resource].map { ($0.isPromotable ? $0.promoted : $0.active).sorted() } ?? []
+    }
+
+    func resources(on node: String) -> [String] { services.filter { $0.value.active.contains(node) }.keys.sorted() }
+
+    mutating func fail(_ resource: String, on node: String, at time: Double) {
+        change(resource, .failed(on: node), from: time, at: time) { service in
+            service.active.remove(node)
+            service.promoted.remove(node)
+        }
+    }
+
+    /// Removes and returns the outages that are over, so that a reader that runs for years does not grow.
+    mutating func removeEnded() -> [Outage] {
+        let ended = outages.filter(\.isOver)
+        if ended.isEmpty { return [] }
+        outages.removeAll(where: \.isOver)
+        for (index, outage) in outages.enumerated() { services[outage.resource]?.outage = index }
+        return ended
+    }
+
+    /// Replaces the states of all resources after events were missed. `places` has phrases such as `web on n1`.
+    mutating func replace(_ places: [String], at time: Double) {
+        var present = OutageReader()
+        present.learn(places)
+        for resource in Set(services.keys).union(present.services.keys).sorted() {
+            let new = present.services[resource, default: Service()]
+            change(resource, .stopped(on: nodes(of: resource).first ?? ""), from: time, at: time) { service in
+                (service.active, service.promoted) = (new.active, new.promoted)
+                if new.isPromotable { service.isPromotable = true }
+            }
         }
     }
 
@@ -90,6 +122,8 @@ package struct OutageReader {
     }
 
     private mutating func fence(_ node: String, at time: Double) {
+        // A remote node, or a member that is fenced while it still answers, has not been reported as lost.
+        if !resources(on: node).isEmpty { lose(node, evidence: nil, at: time) }
         for index in outages.indices where !outages[index].isOver && outages[index].cause == .nodeLost(node) {
             outages[index].reach(.fenced(node), at: time)
         }
@@ -115,6 +149,8 @@ package struct OutageReader {
                 service.active.insert(node)
                 service.promoted.insert(node)
             }
+        case ("monitor", 7) where operation.hasSuffix("_0") && services[resource]?.active.contains(node) == true:
+            fail(resource, on: node, at: time)
         case ("demote", 0):
             change(resource, .stopped(on: node), from: begun, at: time) { service in
                 service.isPromotable = true

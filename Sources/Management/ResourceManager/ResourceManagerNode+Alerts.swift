@@ -1,0 +1,29 @@
+internal import APIMessages
+import Agents
+import ClusterTypes
+
+// Routes events to the alerts and notifications.
+extension ResourceManagerNode {
+    mutating func subscribe(_ subscriptions: [AlertSubscription]) {
+        alerts.subscribe(subscriptions.filter { !$0.isNotification }, document: document)
+        let recipients = subscriptions.filter(\.isNotification)
+        tellNotifications(.configured(recipients), force: !recipients.isEmpty)
+        perform(alerts.changedFindings())
+    }
+
+    mutating func alertFinished(_ run: AgentRunID, _ outcome: AgentOutcome) {
+        if run >= Notifications.firstRun { return tellNotifications(.agentFinished(run, outcome)) }
+        perform(alerts.agentFinished(run, outcome) + alerts.changedFindings())
+    }
+
+    /// - Parameter force: Whether to pass the input on even if there have been no recipients so far.
+    mutating func tellNotifications(_ input: @autoclosure () -> Notifications.Input, force: Bool = false) {
+        guard force || alerts.notifications.isActive else { return }
+        let surroundings = IncidentObserver.Surroundings(
+            cluster: cluster, isIdle: activity == .idle, dependencies: configuration.dependencies
+        ) { [findings, cluster] kind, resource, node in
+            findings.all(in: cluster)[node]?.first { $0.kind == kind && $0.subject == baseName(resource) }?.detail
+        }
+        perform(alerts.notifications.receive(input(), in: surroundings) + alerts.changedFindings())
+    }
+}

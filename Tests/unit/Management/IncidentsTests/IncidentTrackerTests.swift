@@ -1,0 +1,194 @@
+import ClusterTypes
+import Incidents
+import JSONText
+import Testing
+
+/// Drives a tracker as a node does, and collects its messages. `db` is unrelated to the other resources.
+private final class Timeline {
+    var tracker = IncidentTracker()
+    var context = IncidentContext(now: 0, clock: CivilClock(now: WallTime(seconds: 1_000_000)))
+    var notices: [Notice] = []
+    var subjects: [String] { notices.map(\.subject) }
+
+    init(_ places: String...) {
+        context.family = { $0 == "db" ? 1 : 0 }
+        tracker.resume(with: places, at: 0)
+    }
+
+    func wait(_ seconds: Double) {
+        for _ in 0..<Int(seconds * 4) {
+            context.now += 0.25
+            // Each proposal arrives twice, as it does from two nodes.
+            for report in tracker.dueReports(in: context).flatMap({ [$0, $0] }) {
+                if let notice = tracker.accept(report, id: "\(notices.count)", in: context) { notices.append(notice) }
+            }
+        }
+    }
+
+    func finish(_ action: String, _ resource: String, on node: String) {
+        let fields = JSON.object([
+            "operation": .string("\(resource)_\(action)_0"), "resource": .string(resource), "node": .string(node),
+            "code": .integer(0),
+        ])
+        tracker.note("action-finished", fields, in: context)
+    }
+
+    func fail(_ resource: String, on node: String = "n1", in operation: String = "monitor") {
+        tracker.add(Failure(.resourceFailed(resource, operation: operation), on: node, reason: "gone"), in: context)
+    }
+
+    func lose(_ node: String) { tracker.note("node-lost", .object(["node": .string(node)]), in: context) }
+}
+
+@Suite struct IncidentTrackerTests {
+    @Test func failureInAGroupGivesOneMessageWithReasonPlaceAndDowntime() throws {
+        let timeline = Timeline("web on n1", "vip on n1")
+        timeline.context.output = { _, _ in "out of memory" }
+        timeline.fail("web")
+        timeline.finish("stop", "vip", on: "n1")
+        timeline.wait(1)
+        timeline.finish("start", "web", on: "n2")
+        timeline.wait(2)
+        timeline.finish("start", "vip", on: "n2")
+        timeline.wait(60)
+        #expect(timeline.subjects == ["web failed on n1; recovered after 3.00 s"])
+        let text = try #require(timeline.notices.first?.json["text"]?.string)
+        for part in ["web failed on n1: gone", "web runs on n2. It was down for 1.00 s.", "vip runs", "out of memory"] {
+            #expect(text.contains(part))
+        }
+        #expect(timeline.tracker.reviewInterval == nil)
+    }
+
+    @Test func plannedStopNeitherCausesNorProlongsAnIncident() {
+        let timeline = Timeline("web on n1", "db on n1")
+        timeline.finish("stop", "web", on: "n1")
+        timeline.finish("start", "web", on: "n2")
+        timeline.wait(60)
+        #expect(timeline.subjects.isEmpty)
+        timeline.fail("web", on: "n2")
+        timeline.finish("stop", "db", on: "n1")
+        timeline.wait(1)
+        timeline.finish("start", "web", on: "n2")
+        timeline.wait(60)
+        #expect(timeline.subjects == ["web failed on n2; recovered after 1.00 s"])
+    }
+
+    @Test func lastingOutageIsReportedTwiceAndHidesNoOtherIncident() {
+        let timeline = Timeline("web on n1", "db on n1")
+        timeline.fail("web")
+        for _ in 0..<5 {
+            timeline.wait(20)
+            timeline.fail("web", in: "start")
+        }
+        timeline.fail("db")
+        timeline.wait(1)
+        timeline.finish("start", "db", on: "n1")
+        timeline.wait(19)
+        timeline.finish("start", "web", on: "n1")
+        timeline.wait(60)
+        #expect(
+            timeline.subjects == [
+                "web failed on n1; web is DOWN", "db failed on n1; recovered after 1.00 s",
+                "web failed on n1; recovered after 2 min 0 s",
+            ])
+        #expect(timeline.notices.map { $0.json["incident"]?.string } == ["0", "1", "0"])
+    }
+
+    @Test func crashLoopIsSummarized() {
+        let timeline = Timeline("web on n1")
+        for _ in 0..<100 {
+            timeline.fail("web")
+            timeline.wait(1)
+            timeline.finish("start", "web", on: "n1")
+            timeline.wait(20)
+        }
+        timeline.wait(300)
+        #expect(timeline.notices.map { $0.json["state"]?.string } == ["over", "over", "over", "unstable", "over"])
+        #expect(timeline.notices.last?.json["text"]?.string?.contains("(97 times)") == true)
+    }
+
+    @Test func longOutagesInALoopAreSummarizedToo() {
+        let timeline = Timeline("web on n1")
+        for _ in 0..<20 {
+            timeline.fail("web")
+            timeline.wait(40)
+            timeline.finish("start", "web", on: "n1")
+            timeline.wait(5)
+        }
+        timeline.wait(300)
+        let states = timeline.notices.map { $0.json["state"]?.string }
+        #expect(states == ["down", "over", "down", "over", "down", "unstable", "down", "over"])
+    }
+
+    @Test func lostNodeIsAnIncidentWithoutAnOutageAndItsLateFencingIsNone() {
+        let timeline = Timeline("web on n1", "web on n2")
+        timeline.lose("n2")
+        timeline.wait(60)
+        let fencing = JSON.object(["target": .string("n2"), "action": .string("reboot")])
+        timeline.tracker.note("fencing-succeeded", fencing, in: timeline.context)
+        timeline.wait(60)
+        #expect(timeline.subjects == ["n2 was lost; no service was interrupted"])
+    }
+
+    @Test func partialRecoveryIsReportedAndDisablingTheRestEndsTheIncident() {
+        let timeline = Timeline("web on n1", "db on n1")
+        timeline.lose("n1")
+        timeline.wait(40)
+        timeline.finish("start", "db", on: "n2")
+        timeline.wait(40)
+        timeline.context.isWanted = { $0 != "web" }
+        timeline.wait(40)
+        #expect(
+            timeline.subjects == [
+                "n1 was lost; db, web are DOWN", "n1 was lost; web is DOWN", "n1 was lost; web is not running",
+            ])
+    }
+
+    @Test func deadLinkIncludesWhatWasStoppedBeforeTheAddress() {
+        let timeline = Timeline("web on n1", "vip on n1")
+        timeline.finish("stop", "web", on: "n1")
+        timeline.wait(1)
+        timeline.tracker.add(Failure(.linkDown(address: "vip"), on: "n1"), in: timeline.context)
+        timeline.finish("stop", "vip", on: "n1")
+        timeline.finish("start", "vip", on: "n2")
+        timeline.wait(3)
+        timeline.finish("start", "web", on: "n2")
+        timeline.wait(10)
+        #expect(timeline.subjects == ["n1 lost the network link of vip; recovered after 4.00 s"])
+    }
+}
+
+@Suite struct OutboxTests {
+    private let (first, second) = (
+        GroupMember(node: NodeID(1), processID: 1), GroupMember(node: NodeID(2), processID: 1)
+    )
+
+    private func notice(_ number: Int) -> Notice {
+        Notice(testFrom: "n1", clusterName: "", clock: CivilClock(now: WallTime(seconds: Int64(number))))
+    }
+
+    @Test func onlyOneMemberDeliversUntilItFailsOrLeaves() {
+        var outbox = Outbox()
+        let id = notice(1).id
+        _ = outbox.add(notice(1), at: .origin)
+        var granted = [outbox.claim(id, by: first), outbox.claim(id, by: second)]
+        outbox.keepClaims(of: [second])
+        granted.append(outbox.claim(id, by: second))
+        outbox.finish(id, isDelivered: false)
+        granted.append(outbox.claim(id, by: second))
+        outbox.finish(id, isDelivered: true)
+        granted.append(outbox.claim(id, by: second))
+        #expect(granted.map { $0 != nil } == [true, false, true, true, false])
+    }
+
+    @Test func queueAndBackoffAreBounded() {
+        var outbox = Outbox()
+        var dropped: [Notice] = []
+        for number in 1...101 {
+            dropped += outbox.add(notice(number), at: .origin)
+            outbox.backOff(because: "refused", at: .origin)
+        }
+        #expect(dropped == [notice(1)])
+        #expect(outbox.next?.at == Instant.origin + .seconds(300))
+    }
+}
