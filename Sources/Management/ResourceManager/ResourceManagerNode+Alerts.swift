@@ -21,8 +21,9 @@ extension ResourceManagerNode {
         guard force || alerts.notifications.isActive else { return }
         let surroundings = IncidentObserver.Surroundings(
             cluster: cluster, isIdle: activity == .idle, dependencies: configuration.dependencies
-        ) { [findings, cluster] kind, resource, node in
-            findings.all(in: cluster)[node]?.first { $0.kind == kind && $0.subject == baseName(resource) }?.detail
+        ) { [health, cluster] kind, resource, node in
+            health.findings.all(in: cluster)[node]?.first { $0.kind == kind && $0.subject == baseName(resource) }?
+                .detail
         }
         perform(alerts.notifications.receive(input(), in: surroundings) + alerts.changedFindings())
     }

@@ -105,7 +105,7 @@ extension ResourceManagerNode {
         perform(configuration.load(document))
         evaluateRules()
         perform(operations.configurationChanged(in: cluster))
-        perform(links.configurationChanged(in: cluster) + tasks.configurationChanged(in: cluster))
+        perform(tasks.configurationChanged(in: cluster))
         perform(configuration.newWarnings(in: document))
     }
 

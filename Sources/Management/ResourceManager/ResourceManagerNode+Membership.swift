@@ -11,7 +11,6 @@ extension ResourceManagerNode {
         attributes.groupChanged()
         remotes.groupChanged(in: document)
         health.groupChanged()
-        findings.groupChanged()
         perform(tasks.groupChanged())
         lifecycle.shutdown.groupChanged()
         tellNotifications(.groupChanged)
@@ -63,7 +62,7 @@ extension ResourceManagerNode {
         for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
         if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
         attributes.membershipSettled(in: cluster)
-        perform(findings.share(in: cluster))
+        perform(health.findings.share(in: cluster))
     }
 
     /// Starts or resumes this node's work as DC. After a cold start, the DC first waits for absent nodes

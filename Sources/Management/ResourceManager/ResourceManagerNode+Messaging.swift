@@ -103,7 +103,7 @@ extension ResourceManagerNode {
             membership.controllerBecameActive(isOwn: sender == settings.member)
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName))
-            perform(links.updateAttributes(in: cluster))
+            perform(operations.links.updateAttributes(in: cluster))
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):
@@ -113,7 +113,8 @@ extension ResourceManagerNode {
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
         case .clock(let time): health.setClock(time, of: sender.node, at: now)
         case .defects(let defects): health.setDefects(defects, of: sender.node)
-        case .findings(let source, let list): findings.delivered(list, source: source, from: sender.node, in: cluster)
+        case .findings(let source, let list):
+            health.findings.delivered(list, source: source, from: sender.node, in: cluster)
         case .runTask(let task, let node, let number):
             if node == settings.node { perform(tasks.delivered(task, number: number, from: sender.node, in: cluster)) }
         case .taskFinished(let origin, let number, let isSuccess, let text):

@@ -33,7 +33,7 @@ extension ResourceManagerNode {
         status.diskFailures = diskFailures
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.defects = health.defects(in: cluster)
-        status.findings = findings.all(in: cluster)
+        status.findings = health.findings.all(in: cluster)
         status.clockDifferences = health.clockDifferences(in: cluster)
         detection.addState(to: &status, in: cluster)
         status.witness = quorum.view?.witness.map {

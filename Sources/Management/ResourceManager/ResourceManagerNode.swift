@@ -34,9 +34,7 @@ package struct ResourceManagerNode: Sendable {
     var fencing: ClusterFencing
     var attributes = NodeAttributes()
     var alerts = Alerts()
-    var findings = NodeFindings()
     var tasks = NodeTasks()
-    var links = ServiceLinks()
     var clusterFiles = ClusterFileChanges()
     var requests = ClientRequests()
     /// The time of the current event.
@@ -130,7 +128,7 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): alertFinished(run, outcome)
         case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
-        case .linksRead(let dead): perform(links.linksRead(dead: dead, in: cluster))
+        case .linksRead(let dead): perform(operations.links.linksRead(dead: dead, in: cluster))
         case .resourceChanged(let event):
             report(.info, "running the monitor of \(event.resource) because \(event.reason)")
             tellExecutor(of: nil, .monitorTriggered(event))
@@ -156,7 +154,7 @@ package struct ResourceManagerNode: Sendable {
         case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
         case .unitsRead(let conditions):
             perform(operations.units.conditionsRead(conditions, in: cluster))
-            perform(findings.replace(.units, with: operations.units.problems(conditions), in: cluster))
+            perform(health.findings.replace(.units, with: operations.units.problems(conditions), in: cluster))
         case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
         case .applicationsConnected: fencing.applicationsConnected()
         case .shutdownRequested: beginShutdown()
@@ -226,7 +224,7 @@ package struct ResourceManagerNode: Sendable {
             case .executor(let event, let remote): tellExecutor(of: remote, event)
             case .connection(let event, let remote): tellConnection(to: remote, event)
             case .alert(let event): if !alerts.isEmpty { perform(alerts.notify(of: event, in: cluster)) }
-            case .findings(let source, let list): perform(findings.replace(source, with: list, in: cluster))
+            case .findings(let source, let list): perform(health.findings.replace(source, with: list, in: cluster))
             case .applicationFailed(let resource): perform(tasks.operationFailed(of: resource, in: cluster))
             case .runTask(let task, let node, let id): perform(tasks.request(task, on: node, for: id))
             case .reevaluateRules: if configuration.hasRules { evaluateRules() }

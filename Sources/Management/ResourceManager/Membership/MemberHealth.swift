@@ -1,7 +1,8 @@
 internal import APIMessages
 import ClusterTypes
 
-/// The load, clock, boot setting and defects of each member, and the nodes whose packets cannot be authenticated.
+/// The load, clock, boot setting, defects and findings of each member, and the nodes whose packets cannot be
+/// authenticated.
 struct MemberHealth: Sendable {
     private(set) var loads = NodeLoads()
     private var clocks = MemberClocks()
@@ -11,12 +12,14 @@ struct MemberHealth: Sendable {
     private(set) var disabledAtBoot: Set<NodeID> = []
     private var ownDefects = NodeDefects()
     private var reportedDefects: [NodeID: NodeDefects] = [:]
+    var findings = NodeFindings()
 
     mutating func groupChanged() {
         loads.groupChanged()
         clocks.groupChanged()
         disabledAtBoot = []
         reportedDefects = [:]
+        findings.groupChanged()
     }
 
     mutating func setProcessors(_ count: Int, of node: String) { loads.processors[node] = count }

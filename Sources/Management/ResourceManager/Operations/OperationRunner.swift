@@ -14,6 +14,7 @@ struct OperationRunner: Sendable {
     private var history = LocalHistory()
     private var watched = WatchedResources()
     private(set) var units = UnitResources()
+    var links = ServiceLinks()
     private var leftovers = LeftoverSettings()
     private var ignoredHealthChecks: [String: String] = [:]
 
@@ -60,7 +61,7 @@ struct OperationRunner: Sendable {
         executor.setHealthChecks(
             Dictionary(checked.compactMap { each in reader.healthCheck(of: each).map { (each.id, $0) } }) { $1 })
         return updateHealthFindings() + watched.configurationChanged(in: cluster)
-            + units.configurationChanged(in: cluster)
+            + units.configurationChanged(in: cluster) + links.configurationChanged(in: cluster)
     }
 
     /// Converts a request from an operation executor into agent runs, CIB changes and result messages.

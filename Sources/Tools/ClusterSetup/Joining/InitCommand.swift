@@ -54,7 +54,7 @@ private let unsupportedOptions = [
     UnsupportedOption("multi-heartbeats", "M", "Specify two interfaces instead: -i eth0 -i eth1"),
     UnsupportedOption(
         "admin-ip", "A", value: "IP",
-        "Afterwards, run: crm configure primitive admin-ip ocf:heartbeat:IPaddr2 params ip=IP"),
+        "Afterwards, run: crm configure primitive admin-ip ocf:lockstep:VirtualIP params ip=IP"),
     UnsupportedOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }"),
     UnsupportedOption(
         "enable-sbd", "S",

@@ -36,6 +36,9 @@ import Testing
         "It only decides whether a daemon starts at boot. The steps of a failed upgrade keep one from starting.": [
             "cluster: enable disable"
         ],
+        "It runs programs on the nodes. The operator of real clusters gives it.": [
+            "protect unprotect", "resource: sync",
+        ],
         "It uses the AIS services, which --ais simulates.": ["lock", "ais: put delete unlink"],
     ]
 

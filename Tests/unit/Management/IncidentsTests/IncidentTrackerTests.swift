@@ -159,9 +159,8 @@ private final class Timeline {
 }
 
 @Suite struct OutboxTests {
-    private let (first, second) = (
-        GroupMember(node: NodeID(1), processID: 1), GroupMember(node: NodeID(2), processID: 1)
-    )
+    private let first = GroupMember(node: NodeID(1), processID: 1)
+    private let second = GroupMember(node: NodeID(2), processID: 1)
 
     private func notice(_ number: Int) -> Notice {
         Notice(testFrom: "n1", clusterName: "", clock: CivilClock(now: WallTime(seconds: Int64(number))))

@@ -28,7 +28,7 @@ import Testing
 
     @Test func everyDocumentedEndpointExists() throws {
         let places = try documentedPlaces()
-        #expect(places.count == 28)
+        #expect(places.count == 29)
         for (method, path) in places {
             let target = path.split(separator: "/").map { $0.hasPrefix("{") ? "x" : $0 }.joined(separator: "/")
             do throws(RouteFailure) {

@@ -19,7 +19,10 @@ import Testing
         let others = plainCommands.filter { !$0.isHidden }.map(\.name)
         for topic in topics + others {
             let lines = try run("help \(topic)", on: cluster, isTerminal: true).output.split(separator: "\n")
-            let isExample = { (line: Substring) in line.hasPrefix("  crm ") || line.hasPrefix("  lockstep ") }
+            let isExample = { (line: Substring) in
+                line.hasPrefix("  ")
+                    && ["crm ", "lockstep "].contains(where: line.drop(while: \.isWhitespace).hasPrefix)
+            }
             #expect(lines.allSatisfy { $0.count <= 80 || isExample($0) }, "\(topic)")
             #expect(!lines.contains { $0.contains(" crm ") && $0.hasPrefix("crm ") }, "\(topic): examples on one line")
         }

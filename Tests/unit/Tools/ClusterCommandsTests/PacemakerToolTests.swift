@@ -95,7 +95,7 @@ import XMLTree
         ("crm_node -l", "1 n1 member\n2 n2 member\n", .ok), ("crm_node -l -p", "n1 n2 \n", .ok),
         ("crm_resource -l", "r\n", .ok), ("crm_resource -r r -G type", "Dummy\n", .ok),
         ("crm_resource -r no -W", "", .noSuchObject), ("crm_resource -F -r r", "", .usage),
-        ("crm_resource --list-ocf-providers", "heartbeat\npacemaker\n", .ok),
+        ("crm_resource --list-ocf-providers", "heartbeat\nlockstep\npacemaker\n", .ok),
         ("crm_resource --list-ocf-alternatives Stateful", "pacemaker\n", .ok),
         ("crm_resource --list-ocf-alternatives nope", "", .noSuchObject),
         ("crm_resource --list-agents ocf:pacemaker", "Dummy\nStateful\n", .ok),
