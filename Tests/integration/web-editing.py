@@ -1,6 +1,7 @@
 """The scenario of web-editing.sh."""
 
 import json
+import os
 import subprocess
 import sys
 
@@ -147,6 +148,53 @@ def check_reader():
     assert configuration() == before
 
 
+def check_stateless_template():
+    request = {"action": "save", "template": "nginx", "values": {"id": "site", "virtual-ip:params.ip": "10.97.0.70"}}
+    added = json.loads(page.request("plan", request)[1])["difference"]["added"]
+    assert any("VirtualIP" in line and "10.97.0.70" in line for line in added) and "colocation g-site-with-site-clone inf: g-site site-clone" in added, added
+    request["values"]["single-node"] = "true"
+    assert "group g-site site-vip site" in json.loads(page.request("plan", request)[1])["difference"]["added"]
+
+
+def protect_command():
+    """The application dies with a message once the file `broken` exists."""
+    site = os.path.join(os.path.dirname(sys.argv[3]), "site")
+    with open(f"{site}/serve", "w") as script:
+        script.write(f"#!/bin/sh\n[ -e {site}/broken ] && echo the licence has expired && exit 1\nexec /usr/bin/python3 -m http.server -d {site} 8080\n")
+    os.chmod(f"{site}/serve", 0o755)
+    assert "Protect" not in page.text("main") and page.request("form", {"application": "command"})[0] == 403
+    crm("configure", "property", "enable-acl=false")
+    before = configuration()
+    page.press("Protect an application", "main")
+    page.press("^Command", "#dialog")
+    page.enter("command", f"{site}/serve", Keys.TAB, "nobdy")
+    page.enter("address", "10.97.0.60")
+    page.enter("check", "http://localhost:8080/index.html", Keys.ENTER)
+    page.shows("#dialog .problem", "n2: the user nobdy", "Nothing was changed")
+    page.check_layout("protect")
+    page.enter("user", Keys.DELETE, Keys.ENTER)
+    page.shows("#preview", "Start serve on one node", "+ group g-serve serve-vip serve")
+    page.check_layout("protect-preview")
+    assert configuration() == before, "the preview changed the configuration"
+    confirm()
+    page.shows("#toast", "serve is protected", "10.97.0.60")
+    assert subprocess.check_output(["curl", "-s", "--noproxy", "*", "http://10.97.0.60:8080/index.html"]) == b"the shop\n"
+
+    open(f"{site}/broken", "w").close()
+    page.press("^serve$", "main")
+    page.press("^Restart g-serve", "#choices")
+    page.press("^Restart g-serve", "#preview")
+    page.shows("#preview .problem", "serve was not started")
+    page.type(Keys.ESCAPE)
+    page.shows("#down", "serve", "down", "the licence has expired")
+    page.check_layout("last-lines")
+    page.press("^Open serve$", "#down")
+    page.shows("#dialog .problem", "the licence has expired")
+    page.picture("failed-resource")
+    page.press("Show log", "#choices")
+    page.shows("#dialog pre", "serve: the licence has expired")
+
+
 with Browser(*sys.argv[1:3]) as page:
     page.log_in("operator")
     create_group()
@@ -155,6 +203,9 @@ with Browser(*sys.argv[1:3]) as page:
     edit_concurrently()
     delete_and_undo()
     check_warning()
+    check_stateless_template()
     page.press("Log out")
     page.log_in("reader")
     check_reader()
+    page.type(Keys.ESCAPE)
+    protect_command()

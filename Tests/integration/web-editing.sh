@@ -1,8 +1,9 @@
 #!/bin/bash
 # In Chromium, an operator creates an address and a real Apache server as a group, edits it and undoes the edit. A read-only user cannot.
+# Without ACLs, that user then protects a command, and sees why it fails.
 # shellcheck source-path=SCRIPTDIR source=web-library.bash
 . "$(dirname "$0")/web-library.bash"
-need /usr/sbin/apache2 /usr/lib/ocf/resource.d/heartbeat/{IPaddr2,apache}
+need /usr/sbin/apache2 /usr/lib/ocf/resource.d/heartbeat/{apache,nginx}
 
 mkdir "$scratch/site"
 echo "the shop" >"$scratch/site/index.html"

@@ -7,7 +7,7 @@ internal import ToolReports
 
 /// The end of the log of a resource or node.
 ///
-/// The web server reads log files with its own permissions, so the user's ACLs are checked here.
+/// The web server can read log files with its own permissions, so the user's ACLs are checked here.
 struct RecentLog {
     private static let lineLimit = 200
 
@@ -24,7 +24,7 @@ struct RecentLog {
         } else {
             let id = try WebAction.name(request["resource"])
             _ = try draft.requireResource(id)
-            isPermitted = try cluster.mayReadAll(ofResource: id) && cluster.mayReadEvents
+            isPermitted = try cluster.mayReadAll(ofResource: id)
             words = ["resource", "log", id]
         }
         guard isPermitted else {

@@ -72,6 +72,11 @@ enum WebEndpoint: String {
                     ServiceScript.all.map { .object(["name": .string($0.name), "summary": .string($0.summary)]) }),
                 "agents": .strings(session.agents.catalog.agents.map(\.description)),
             ])
+        case .form where request["application"] != nil: return try ProtectForm(request, cluster).json
+        case .plan where request["application"] != nil: return try ProtectForm(request, cluster).preview(request)
+        case .do where request["application"] != nil:
+            let result = try ProtectForm(request, cluster).apply(request, output)
+            return .object(["remarks": .strings(output.remarks), "result": result.map(JSON.string)])
         case .form:
             try cluster.require(.write)
             return try RequestedForm(request, session).json
@@ -125,6 +130,7 @@ enum WebEndpoint: String {
         }
         return .object([
             "constraints": .array(constraints), "may_create": .strings(mayCreate),
+            "may_protect": .bool(!cluster.isRestricted),
             "may_change": .bool((try? cluster.require(.write)) != nil),
         ])
     }

@@ -39,6 +39,7 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
     case .lastLines:
         return try NodeLog(session).lastLines(of: word(0), before: Int64(word(1)) ?? .max).joined(separator: "\n")
     case .readiness: return JSON.array(try ReadinessCheck(session).findings().map(\.json)).text
+    case .inspect where !task.arguments.isEmpty: return try image(ofContainer: word(0))
     case .inspect: return JSON.array(try Inspection(of: task.input, session).findings().map(\.json)).text
     case .unit: return try changeUnit(word(1), word(0), session)
     case .notify:
@@ -54,6 +55,14 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
         return ""
     default: throw CommandFailure(.failure, "this node does not know the task \"\(task.kind.rawValue)\"; upgrade it")
     }
+}
+
+private func image(ofContainer name: String) throws(CommandFailure) -> String {
+    let answer = systemCommand("podman", ["container", "inspect", "--format={{.ImageName}}", "--", name])
+    guard answer?.status == 0, let image = answer?.lines.last else {
+        throw .noSuchObject(answer?.lines.last ?? "podman is not installed")
+    }
+    return image
 }
 
 private func changeUnit(_ unit: String, _ action: String, _ session: Session) throws(CommandFailure) -> String {

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
@@ -134,6 +135,10 @@ package struct StatusRequest {
             members.append(.init("settled", .bool(activity.isSettled)))
             members.append(.init("activity", .string(activity.progressText)))
             members.append(.init("down", .array(status.downServices.map(JSON.string))))
+            let output = activity.findings(.output).filter { node, id, _ in
+                status.failures.contains { $0.node == node && baseName($0.name.resource) == id }
+            }.map { JSON.object(["resource": .string($1), "node": .string($0), "text": .string($2)]) }
+            members.append(.init("output", .array(output)))
             members.append(.init("obstacles", .array(obstacles.map(JSON.string))))
         }
         return JSON.object(members).text + "\n"

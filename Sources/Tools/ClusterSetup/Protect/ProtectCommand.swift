@@ -44,7 +44,7 @@ package let protectCommand = Command(
         CommandOption("dry-run", "n", "Only check the nodes and show the plan"),
     ]
 ) { session, arguments in
-    try ProtectProcedure(try Protection(arguments), session).run(
+    try ProtectProcedure(try Protection(arguments, session), session).run(
         copiesFiles: arguments.has("copy-files"), isDryRun: arguments.has("dry-run"))
 }
 

@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import AddressOwnership
 internal import Agents
 internal import Applications
@@ -19,7 +20,7 @@ struct Protection {
     private let operations: String
     private var meta: [String] = []
 
-    init(_ arguments: Arguments) throws(CommandFailure) {
+    init(_ arguments: Arguments, _ session: Session) throws(CommandFailure) {
         let kinds = arguments.words.count + ["command", "container", "image"].count(where: arguments.has)
         guard kinds == 1 else {
             throw .usage(
@@ -29,7 +30,7 @@ struct Protection {
         for (option, needed) in Self.dependentOptions where arguments.has(option) && !arguments.has(needed) {
             throw .usage("protect: --\(option) requires --\(needed)")
         }
-        let application = try Self.application(arguments)
+        let application = try Self.application(arguments, session)
         id = arguments.value("name") ?? application.name
         guard isIdentifier(id) else {
             throw .usage("protect: \"\(id)\" is not a valid resource name", advice: "Choose one with --name.")
@@ -57,7 +58,7 @@ struct Protection {
         ("startup", "check"),
     ]
 
-    private static func application(_ arguments: Arguments) throws(CommandFailure)
+    private static func application(_ arguments: Arguments, _ session: Session) throws(CommandFailure)
         -> (name: String, agent: AgentReference, parameters: [String], operations: String)
     {
         func name(from text: some StringProtocol) -> String {
@@ -80,10 +81,13 @@ struct Protection {
             return (name(from: image), .podman, options(["image": "image", "run-options": "run_opts"]), slowOperations)
         }
         if let container = arguments.value("container") {
-            let answer = systemCommand("podman", ["container", "inspect", "--format={{.ImageName}}", "--", container])
-            guard answer?.status == 0, let image = answer?.lines.last else {
+            // The daemon asks podman, because other users, such as the web server, cannot see root's containers.
+            let image: String
+            do throws(CommandFailure) {
+                image = try session.connection().ask(session.localNodeName(), NodeTask(.inspect, [container]))
+            } catch {
                 throw .noSuchObject(
-                    "cannot find root's container \(container) on this node: \(answer?.lines.last ?? "podman is not installed")",
+                    "cannot find root's container \(container) on this node: \(error.message)",
                     advice: "Create it on every node, or let the cluster create it with --image.")
             }
             return (

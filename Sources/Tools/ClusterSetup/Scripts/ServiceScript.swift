@@ -28,7 +28,7 @@ package struct ServiceScript: Sendable {
     /// Example values for the required parameters.
     var example: String
     /// Whether the service keeps no data, so that it can run on all nodes while only its address moves.
-    var isStateless = false
+    package var isStateless = false
 
     package static let all = [
         ServiceScript(

@@ -1,3 +1,4 @@
+internal import Agents
 internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
@@ -51,10 +52,14 @@ struct UserCluster {
         return (try? permissions.accessToStates(in: whole))?.hidesNothing == true
     }
 
-    /// Returns whether no part of a resource's definition is hidden from the user.
+    /// Returns whether no part of a resource's definition or history is hidden from the user.
     func mayReadAll(ofResource id: String) throws(CommandFailure) -> Bool {
-        guard isRestricted else { return true }
-        return try dryRun().session.currentDraft().resource(id) == ConfigurationDraft(whole).resource(id)
+        guard let permissions else { return true }
+        guard let resource = try dryRun().session.currentDraft().resource(id),
+            resource == ConfigurationDraft(whole).resource(id),
+            let states = try? permissions.accessToStates(in: whole), states.section > .none
+        else { return false }
+        return !states.hiddenResources.map(baseName).contains { $0 == id || resource.firstDescendant(id: $0) != nil }
     }
 
     /// Returns the objects (by ID) and sections (as `/resources`) that the user may write, and those that the user may

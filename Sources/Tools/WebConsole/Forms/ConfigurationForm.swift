@@ -58,22 +58,30 @@ struct RequestedForm {
                 .outdated, "someone else changed this object after you opened the form",
                 advice: "Nothing was changed. Open the form again to see the current values.")
         }
+        let values = try form.sections.checkedValues(of: request, isNew: revision == nil)
+        var draft = try session.currentDraft()
+        try form.apply(values, to: &draft)
+        try session.commit(draft)
+    }
+}
+
+extension [FormSection] {
+    /// Returns the `values` of a request by field name, or throws `InvalidFields`.
+    func checkedValues(of request: JSON, isNew: Bool) throws -> [String: String] {
         guard case .object(let members) = request["values"], members.allSatisfy({ $0.value.string != nil }) else {
             throw CommandFailure.usage("the request must contain \"values\", an object of strings")
         }
         let values = Dictionary(members.map { ($0.name, $0.value.string ?? "") }) { _, last in last }
         var reasons = values.mapValues { _ in "The form has no such field." }
-        for section in form.sections where section.condition.map({ values[$0] == "true" }) ?? true {
+        for section in self where section.condition.map({ values[$0] == "true" }) ?? true {
             for field in section.fields {
                 // An existing object may get a required value from a template, or have one that ACLs hide.
-                let text = values[field.name] ?? (revision == nil ? field.value : nil)
+                let text = values[field.name] ?? (isNew ? field.value : nil)
                 reasons[field.name] = text.flatMap(field.problem)
             }
         }
         guard reasons.isEmpty else { throw InvalidFields(reasons: reasons) }
-        var draft = try session.currentDraft()
-        try form.apply(values, to: &draft)
-        try session.commit(draft)
+        return values
     }
 }
 

@@ -53,6 +53,8 @@ struct FormField {
     var isSecret = false
     /// Why a form cannot change the value, or `nil` if it can.
     var readOnlyReason: String?
+    /// Whether the field is a checkbox, whose value is `true` or absent.
+    var isCheckbox = false
 
     /// Returns why a value is not acceptable, or `nil` if it is. An empty value removes the setting.
     func problem(with text: String) -> String? {
@@ -133,7 +135,8 @@ struct FormField {
             "value": .string(isSecret ? "" : value), "secret": .bool(isSecret), "set": .bool(!value.isEmpty),
             "default": defaultValue.map(JSON.string), "help": .string(help), "long_help": .string(longHelp),
             "choices": choices.map(JSON.strings), "suggestions": .strings(suggestions),
-            "multiline": .bool(isMultiline), "read_only": readOnlyReason.map(JSON.string),
+            "checkbox": .bool(isCheckbox), "multiline": .bool(isMultiline),
+            "read_only": readOnlyReason.map(JSON.string),
         ])
     }
 }

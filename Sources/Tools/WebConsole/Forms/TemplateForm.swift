@@ -17,6 +17,11 @@ struct TemplateForm: ConfigurationForm {
         var sections: [FormSection]
     }
 
+    private static let singleNode = FormField(
+        name: "single-node", label: "Run on one node only", format: .option(.flag),
+        help: "Otherwise, a server without a file system or database runs on all nodes, and only its address moves.",
+        isCheckbox: true)
+
     private let script: ServiceScript
     private let session: Session
     /// The resources in start order.
@@ -36,7 +41,7 @@ struct TemplateForm: ConfigurationForm {
         let element = try parseStatement(script.line(script.name, [])).element
         var part = Part(dependency: dependency, sections: try ResourceFields(element, session).sections)
         if dependency?.isOptional == true {
-            part.toggle = FormField(name: script.name, label: script.summary, format: .option(.flag))
+            part.toggle = FormField(name: script.name, label: script.summary, format: .option(.flag), isCheckbox: true)
         } else {
             try session.requireAgent(of: element)
         }
@@ -55,8 +60,9 @@ struct TemplateForm: ConfigurationForm {
     var sections: [FormSection] {
         let (required, optional) = (parts.filter { $0.toggle == nil }, parts.filter { $0.toggle != nil })
         let toggles = FormSection(title: "Also create", fields: optional.compactMap(\.toggle))
+        let first = FormSection(fields: [.id] + (script.isStateless ? [Self.singleNode] : []))
         return Array(
-            [[FormSection(fields: [.id])], required.flatMap(\.sections), [toggles], optional.flatMap(\.sections)]
+            [[first], required.flatMap(\.sections), [toggles], optional.flatMap(\.sections)]
                 .joined())
     }
 
@@ -64,8 +70,9 @@ struct TemplateForm: ConfigurationForm {
         let id = values["id"] ?? ""
         let included = parts.filter { part in part.toggle.map { values[$0.name] == "true" } ?? true }
         let ids = included.compactMap(\.dependency).map { "\($0.script):id=\(id)-\($0.ending)" }
+        let placement = values[Self.singleNode.name] == "true" ? ["all-nodes=false"] : []
         try attributingFailure(to: "id") {
-            for (index, line) in try script.lines(["id=\(id)"] + ids).enumerated() {
+            for (index, line) in try script.lines(["id=\(id)"] + ids + placement).enumerated() {
                 var statement = try parseStatement(line)
                 if index < included.count {
                     statement.element.children.insert(XMLElement("instance_attributes"), at: 0)

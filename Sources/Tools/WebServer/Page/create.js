@@ -9,6 +9,17 @@ export const mayCreate = (section) => known.configuration?.may_create?.includes(
 
 const option = (title, summary, ...form) => make("button", { click: () => openForm(...form) }, make("strong", {}, title), make("small", {}, summary));
 
+function chooseApplication() {
+  openDialog("Protect an application",
+    make("p", {}, "The cluster keeps your application running, and moves it with its address when a node fails. What is it?"),
+    make("div", { class: "options" },
+      option("Systemd unit", "A service such as myapp.service", { application: "unit" }),
+      option("Command", "A command line, run as any user", { application: "command" }),
+      option("Container", "A podman container that exists", { application: "container" }),
+      option("Image", "A new podman container at each start", { application: "image" })));
+  $("dialog-body").querySelector("button").focus();
+}
+
 async function chooseResource() {
   const isOpen = openDialog("Create a resource", quiet("Loading…"));
   const { templates, agents, error } = await ask("catalog").catch((error) => ({ error }));
@@ -48,4 +59,8 @@ export function chooseConstraint(resource = "") {
 
 $("create-resources").addEventListener("click", chooseResource);
 $("create-constraints").addEventListener("click", () => chooseConstraint());
-on("configuration", () => { for (const section of ["resources", "constraints"]) $(`create-${section}`).hidden = !mayCreate(section); });
+for (const control of document.querySelectorAll(".protect")) control.addEventListener("click", chooseApplication);
+on("configuration", ({ may_protect }) => {
+  for (const section of ["resources", "constraints"]) $(`create-${section}`).hidden = !mayCreate(section);
+  for (const control of document.querySelectorAll(".protect")) control.hidden = !may_protect;
+});

@@ -41,13 +41,13 @@ export function duration(seconds) {
 }
 
 /** Marks the commands in a message, so that they stand out and a click selects them. */
-export const withCommands = (text) => text.split(/(?<=: )((?:crm|lockstep|systemctl|journalctl) .*?)(?=\. |$)/)
+export const withCommands = (text) => text.split(/(?<=: )((?:crm|lockstep|systemctl|journalctl) .*?)(?=\. |\n|$)/)
   .map((part, index) => index % 2 ? make("code", { class: "command" }, part) : part);
 
 export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 export const pill = (look, text) => make("span", { class: `pill ${look}` }, text);
 export const quiet = (text) => make("p", { class: "quiet" }, text);
-export const problem = (error) => make("p", { class: "problem", role: "alert" }, capitalized(error.message));
+export const problem = (error) => make("p", { class: "problem", role: "alert" }, withCommands(capitalized(error.message)));
 export const button = (label, click, attributes) => make("button", { type: "button", "data-key": label, click, ...attributes }, label);
 
 export const table = (headings, rows) => make("table", {},

@@ -5,9 +5,9 @@ import { openDialog } from "./dialog.js";
 import { $, button, capitalized, fill, make, problem, quiet } from "./dom.js";
 import { showPreview } from "./preview.js";
 
-function control(field, id, isToggle) {
+function control(field, id) {
   const common = { id, name: field.name, disabled: Boolean(field.read_only), "aria-required": String(field.required), "aria-describedby": `${id}-error ${id}-help` };
-  if (isToggle) return make("input", { ...common, type: "checkbox" });
+  if (field.checkbox) return make("input", { ...common, type: "checkbox" });
   if (field.multiline) return make("textarea", { ...common, rows: 3, spellcheck: "false" }, field.value);
   const placeholder = field.secret && field.set ? "unchanged" : field.default;
   if (field.choices) {
@@ -27,14 +27,14 @@ class Field {
   #error;
   #initial;
 
-  constructor(field, isToggle) {
+  constructor(field) {
     const id = `field-${Field.#count++}`;
-    const input = this.input = control(field, id, isToggle);
+    const input = this.input = control(field, id);
     this.#initial = input.value;
     this.#error = make("small", { id: `${id}-error`, class: "error" });
     this.#remove = field.secret && field.set && !field.required && !field.read_only && make("input", { type: "checkbox" });
     const longHelp = field.long_help !== field.help && field.long_help && make("small", { hidden: true }, field.long_help);
-    this.element = make("div", { class: isToggle ? "field toggle" : "field" },
+    this.element = make("div", { class: field.checkbox ? "field toggle" : "field" },
       make("label", { for: id }, field.label, field.required && make("span", { class: "bad", "aria-hidden": "true" }, " *")),
       make("div", {}, input, this.#error,
         make("datalist", { id: `${id}-list` }, field.suggestions.map((value) => make("option", { value }))),
@@ -67,7 +67,7 @@ function render(selection, { title, revision, sections }, initial) {
   const message = make("div");
   const submit = make("button", { class: "main" }, "Preview");
   const parts = sections.map((section) => {
-    const own = section.fields.map((field) => new Field(field, sections.some((other) => other.condition === field.name)));
+    const own = section.fields.map((field) => new Field(field));
     fields.push(...own);
     return make(section.collapsed ? "details" : "section", { "data-condition": section.condition, hidden: Boolean(section.condition) },
       section.title && make(section.collapsed ? "summary" : "h3", {}, section.title), own.map((field) => field.element));
@@ -84,6 +84,7 @@ function render(selection, { title, revision, sections }, initial) {
     if (revision && !changes.length) return fill(message, quiet("You have not changed anything."));
     const request = { action: "save", ...selection, revision, values: Object.fromEntries(changes) };
     submit.disabled = true;
+    if (selection.application) fill(message, quiet("Checking all nodes…"));
     const plan = await ask("plan", request).catch((error) => ({ error }));
     submit.disabled = false;
     if (!isOpen()) return;
@@ -92,7 +93,7 @@ function render(selection, { title, revision, sections }, initial) {
     const invalid = fields.find((field) => reasons[field.input.name]);
     fill(message, plan.error && !invalid && problem(plan.error));
     if (plan.error) (invalid?.input ?? submit).focus();
-    else showPreview("Apply", request, plan);
+    else showPreview(selection.application ? "Protect" : "Apply", request, plan);
   }
 
   const isOpen = openDialog(title, make("form", { novalidate: true, submit: preview, change: toggle },
@@ -100,7 +101,7 @@ function render(selection, { title, revision, sections }, initial) {
   fields[0]?.input.focus();
 }
 
-/** Opens the form for `{ object }`, `{ template }`, `{ agent }` or `{ kind }`. `initial` has values to fill in, by field name. */
+/** Opens the form for `{ object }`, `{ template }`, `{ agent }`, `{ kind }` or `{ application }`. `initial` has values to fill in, by field name. */
 export async function openForm(selection, initial = {}) {
   const isOpen = openDialog(Object.values(selection)[0], quiet("Loading…"));
   try {

@@ -44,6 +44,7 @@ export async function showPreview(label, request, plan) {
       make("strong", {}, plan.does.length ? "This change:" : "This change does not stop, start or move any resource."),
       plan.does.length > 0 && list(plan.does)),
     plan.remarks.map((remark) => make("p", { class: "note" }, remark)),
+    plan.files && [make("h3", {}, "Files to copy"), make("pre", {}, plan.files)],
     lines && [make("h3", {}, "Configuration"), lines],
     plan.graph?.boxes.length > 0 && [make("h3", {}, "Planned actions"), make("div", { class: "scroll", tabindex: 0 }, drawGraph(plan.graph))],
   ], button(label, () => apply(label, request, plan), { class: "main" }));
@@ -52,14 +53,16 @@ export async function showPreview(label, request, plan) {
 async function apply(label, request, plan) {
   const [isOpen, title] = [watchDialog(), $("dialog-title").textContent];
   for (const control of $("preview").querySelectorAll("button")) control.disabled = true;
-  if (request.action === "restart") $("preview").querySelector("footer").prepend(make("div", { role: "status" }, quiet("Waiting for the restart to complete…")));
+  if (request.action === "restart" || request.application) {
+    $("preview").querySelector("footer").prepend(make("div", { role: "status" }, quiet("Waiting for the result. This can take a few minutes.")));
+  }
   publish("expected", plan.graph?.boxes.length ? plan.graph : undefined);
   try {
-    const { version, remarks } = await ask("do", { ...request, version: plan.version });
+    const { version, remarks, result } = await ask("do", { ...request, version: plan.version });
     if (isOpen()) $("dialog").close();
     const text = { save: `Saved ${request.object ?? request.values?.id ?? "the constraint"}`, delete: `Deleted ${title}`, undo: `Undid change ${request.change}`,
       restart: `Restarted ${enumerate(request.objects ?? [request.object ?? ""])}` };
-    toast(text[request.action] ?? `Requested: ${label}`, remarks.map(capitalized),
+    toast(result ?? text[request.action] ?? `Requested: ${label}`, remarks.map(capitalized),
       version && button(request.action === "undo" ? "Redo" : "Undo", () => publish("undo", version)));
     publish("changed", known.changed);
   } catch (error) {

@@ -26,6 +26,10 @@ import XMLTree
     /// Sends a request with the given members, in which single quotes stand for double quotes.
     @discardableResult
     private func ask(_ endpoint: WebEndpoint, _ members: String = "", as user: String? = nil) throws -> JSON {
+        try endpoint.answer(JSON(parsing: "{\(members)}".replacing("'", with: "\"").utf8), view(as: user), .init())
+    }
+
+    private func view(as user: String?) throws -> UserCluster {
         func session(_ connection: any ClusterConnection, _: UserCluster.Output) -> Session {
             let services = SessionServices(
                 connect: { _ in connection }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 0) },
@@ -33,10 +37,9 @@ import XMLTree
             return Session(
                 programName: "crm", console: Console { _, _ in }, facilities: services, dispatcher: CommandTable())
         }
-        let view = try UserCluster(
+        return try UserCluster(
             cluster.stored, live: cluster, subject: user.map { ACLSubject(user: $0) }, makeSession: session,
             history: { [history] _, _ in history })
-        return try endpoint.answer(JSON(parsing: "{\(members)}".replacing("'", with: "\"").utf8), view, .init())
     }
 
     /// Returns the request that submits a form.
@@ -112,6 +115,23 @@ import XMLTree
         ] {
             #expect(try apply(save(form, values)).last == line)
         }
+    }
+
+    @Test func protectFormPassesEachValueAsOneArgument() throws {
+        let request = try JSON(
+            parsing: """
+                {"application":"unit","values":{"unit":"--force","address":"10.0.0.1 ::2","check":"/bin/a -b","all-nodes":"true"}}
+                """.utf8)
+        #expect(
+            try ProtectForm(request, view(as: nil)).words(request) == [
+                "--address=10.0.0.1", "--address=::2", "--check=/bin/a -b", "--all-nodes", "--", "--force",
+            ])
+        #expect(refusal { try ask(.form, "'application':'unit'", as: "alice") } == .insufficientPrivileges)
+    }
+
+    @Test func logIsOfferedOnlyForResourcesThatTheUserMayRead() throws {
+        #expect(try ask(.resource, "'resource':'web'", as: "reader")["may"]?.array?.compactMap(\.string) == ["log"])
+        #expect(refusal { try ask(.log, "'resource':'db'", as: "alice") } == .noSuchObject)
     }
 
     @Test func editBasedOnOutdatedCIBVersionIsRejected() throws {
