@@ -17,7 +17,7 @@ allow_ssh "$added"
 clusterctl print-conf alpha=10.0.0.1 beta=10.0.0.2 totem.cluster_name=old totem.token=10000 "${encrypted[@]}" quorum.two_node=1 \
     system.allow_knet_handle_fallback=yes >"$added/etc/corosync/corosync.conf"
 printf '[Service]\nExecStart=/bin/sleep 2000000\n' >"$added/etc/systemd/system/nap.service"
-for agent in pacemaker/{Dummy,Stateful,attribute} heartbeat/IPaddr2 lockstep/Process; do
+for agent in pacemaker/{Dummy,Stateful,attribute} heartbeat/IPaddr2 lockstep/{Process,VirtualIP}; do
     install /dev/stdin "$added/usr/lib/ocf/resource.d/logged/${agent#*/}" <<END
 #!/bin/sh
 case \$1 in start | stop | promote | demote | reload*) echo "\$1 \$OCF_RESOURCE_INSTANCE \$(uname -n)" >>/shared/actions ;; esac
@@ -83,7 +83,8 @@ primitive fence stonith:fence_logged params pcmk_host_list="alpha beta" op monit
 primitive address ocf:logged:IPaddr2 params ip=10.0.0.10 cidr_netmask=24 op monitor interval=30s
 primitive server ocf:logged:Process params command="sleep 1000000" op monitor interval=30s
 primitive nap systemd:nap op monitor interval=30s
-group web address server nap
+primitive address2 ocf:logged:VirtualIP params ip=10.0.0.11 op monitor interval=30s
+group web address address2 server nap
 primitive db ocf:logged:Stateful op monitor interval=30s role=Promoted op monitor interval=31s role=Unpromoted
 clone dbs db meta promotable=true
 primitive geo ocf:logged:Dummy op monitor interval=30s
@@ -105,7 +106,7 @@ observe() {
     for node in alpha beta; do pgrep --ns "$(init $node)" --nslist pid -f '^(/bin/)?sleep [12]000000' || true; done
 }
 
-is_complete() { [ "$(poll_status | grep -cE 'Started (alpha|beta)$|romoted: ')" = 9 ]; }
+is_complete() { [ "$(poll_status | grep -cE 'Started (alpha|beta)$|romoted: ')" = 10 ]; }
 
 # Sets what a reboot loses, waits for all resources, and records the state for `untouched`.
 remember() {

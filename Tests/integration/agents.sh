@@ -5,6 +5,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit
 agents=$PWD/resource-agents/lockstep
 fence=$PWD/resource-agents/fence/fence_lockstep_demo
+bin=$(realpath "${LOCKSTEP_BIN:-.build/release}")
 scratch=$(mktemp -d) || exit
 failures=0
 checks=0
@@ -27,7 +28,7 @@ problem() {
 call() {
     local agent=$1 instance=$2 operation=$3
     shift 3
-    env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HA_RSCTMP="$scratch" OCF_ROOT=/usr/lib/ocf OCF_RA_VERSION_MAJOR=1 \
+    env -i PATH="$bin:/usr/sbin:/usr/bin:/sbin:/bin" HA_RSCTMP="$scratch" OCF_ROOT=/usr/lib/ocf OCF_RA_VERSION_MAJOR=1 \
         OCF_RA_VERSION_MINOR=1 OCF_RESOURCE_INSTANCE="$instance" OCF_RESOURCE_PROVIDER=lockstep \
         OCF_RESOURCE_TYPE="$agent" "${@/#/OCF_RESKEY_}" timeout -k 1 30 "$agents/$agent" "$operation" </dev/null
 }
@@ -187,12 +188,13 @@ expect 0 WebServer web start port="$port" docroot="$scratch/it's \"odd\""
 expect 0 WebServer web stop port="$port"
 
 # VirtualIP, in a network namespace of its own
+[ -x /usr/bin/lockstep ] || bin=/nonexistent expect 5 VirtualIP vip monitor ip=10.1.2.3
 expect 6 VirtualIP vip validate-all
 expect 6 VirtualIP vip validate-all ip=10.1.2.3/24
 expect 6 VirtualIP vip validate-all ip=10.1.2.3 cidr_netmask=40
 expect 5 VirtualIP vip validate-all ip=10.1.2.3 nic=nothere
 if unshare --user --map-root-user --net true 2>/dev/null || unshare --net true 2>/dev/null; then
-    export agents scratch
+    export agents bin scratch
     export -f call expect problem
     if unshare --net true 2>/dev/null; then inside=(unshare --net); else inside=(unshare --user --map-root-user --net); fi
     # shellcheck disable=SC2016 # expanded inside the namespace
@@ -210,7 +212,7 @@ if unshare --user --map-root-user --net true 2>/dev/null || unshare --net true 2
         expect 0 VirtualIP vip start ip=fd00::3 nic=lan
         expect 0 VirtualIP vip monitor ip=fd00::3 nic=lan
         expect 0 VirtualIP vip stop ip=fd00::3 nic=lan
-        expect 6 VirtualIP vip start ip=192.168.77.1
+        expect 5 VirtualIP vip start ip=192.168.77.1
         exit $failures
     '
     failures=$((failures + $?))
