@@ -18,8 +18,8 @@ def run_week(*arguments):
 @pytest.mark.slow
 def test_services_survive_one_routine_event_of_each_kind():
     # This seed reinstalls only the smallest package.
-    run_week("--seed", os.environ.get("SEED", "11"), "--events", "14", "--rest", "0.5",
-             "--services", "nginx-ocf,haproxy-unit,mariadb-ocf,postgresql-unit,shop")
+    run_week("--seed", os.environ.get("SEED", "11"), "--events", "18", "--rest", "0.5",
+             "--services", "nginx-ocf,haproxy-unit,mariadb-ocf,postgresql-unit,shop,wiki")
 
 
 @pytest.mark.long

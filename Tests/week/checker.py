@@ -11,7 +11,7 @@ SETTLED = 1.5
 SECOND_COPY = 20
 # The run is abandoned if a service is still broken after this many repairs in a row.
 REPAIRS = 5
-FENCED, TWICE, STOPPED, STUCK = "fenced", "running twice", "left stopped", "cannot move"
+FENCED, TWICE, STOPPED, STUCK, WRONG = "fenced", "running twice", "left stopped", "cannot move", "wrong result"
 
 
 class Abandoned(Exception):
@@ -155,7 +155,7 @@ class Checker:
                 run_as_administrator(host, f"fuser --kill {service.port}/tcp")
             # A node that learns that it has been fenced stops its daemons for good.
             run_as_administrator(host, "systemctl reset-failed; systemctl start pacemaker")
-        run_as_administrator(self._pair.hosts[0], f"crm_resource --refresh --resource {service.name}-group")
+        run_as_administrator(self._pair.hosts[0], f"crm_resource --refresh --resource {service.group}")
 
 
 def _describe(service, host, snapshot):

@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from harness import wait_until
 from harness.lab import CLIENTS, CLUSTER
 from week import debs
-from week.checker import STOPPED
+from week.checker import STOPPED, STUCK, WRONG
+from week.pair import Snapshot
 from week.services import PACKAGES
 
 # The number of events in a day. Those that affect a whole host come at its end, one at a time.
@@ -18,7 +19,7 @@ KINDS = {}
 
 @dataclass
 class Kind:
-    """`weight` is its share of 300 events. `suits` selects the services that it can happen to; without it, it happens to a host."""
+    """`weight` is roughly its share of 300 events. `suits` selects the services that it can happen to; without it, it happens to a host."""
     name: str
     act: object
     weight: int
@@ -112,6 +113,50 @@ def backend_outage(week, event):
     week.pair.start_backend()
 
 
+def _is_protected(service):
+    return bool(service.protect)
+
+
+def _require(week, event, host, command):
+    if not week.type(event, host, command):
+        week.checker.add(WRONG, event.service, f"{event}: this failed on {host.name}: {command}", event.began)
+
+
+@kind(6, _is_protected)
+def unhealthy(week, event):
+    """Only the health check can notice this. The administrator looks into it from the other host."""
+    service, host = event.service, week.host_of(event)
+    pid = Snapshot(host).main_process(service)
+    week.type(event, host, f"kill -USR1 {pid}")
+    _require(week, event, week.pair.other(host), f"crm resource log {service.name} | grep 'process {pid} is listening'")
+
+
+@kind(4, _is_protected)
+def edit_file(week, event):
+    host, name = event.random.choice(week.pair.hosts), event.service.name
+    _require(week, event, host, f"echo {event.number} >/etc/{name}.conf && crm --force resource sync {name}")
+    _require(week, event, week.pair.other(host), f"grep -x {event.number} /etc/{name}.conf")
+
+
+@kind(2, _is_protected)
+def protect_again(week, event):
+    """systemd gets the service back, and the cluster adopts it from there."""
+    service = event.service
+    _require(week, event, week.host_of(event),
+             f"crm unprotect {service.name} && curl --silent --retry 30 --retry-connrefused --retry-delay 1 localhost:{service.port} && {service.protect}")
+
+
+@kind(3, _is_protected)
+def cable_pull(week, event):
+    """The clients' cable stays out until the other host serves them. The services with IPaddr2 just wait."""
+    service, host, network = event.service, week.host_of(event), week.pair.lab.network
+    week.log(f"{event}: eth{CLIENTS} of {host.name} has no carrier")
+    network.set_cable(host.name, False, CLIENTS)
+    if not wait_until(week.checker.patience, lambda: Snapshot(week.pair.other(host)).listens(service) and week.pair.clients[service].is_served()):
+        week.checker.add(STUCK, service, f"{service.name} has not left the dead link of {host.name}", event.began)
+    network.set_cable(host.name, True, CLIENTS)
+
+
 @kind(18)
 def daemon_reexec(week, event):
     week.type(event, week.active_host(), "systemctl daemon-reexec")
@@ -178,6 +223,7 @@ def plan(seed, count, names, services, longest_rest):
             if each.suits:
                 # Preferring the less busy of two keeps a day short.
                 service = min(chance.choices([one for one in services if each.suits(one)], k=2), key=load.__getitem__)
+            if each.suits and not _is_exclusive(each):
                 is_package = each.suits is _has_package
                 affected = [one for one in services if one is service or is_package and one.server == service.server]
                 locks = {*affected, *["dpkg"] * is_package}
@@ -188,4 +234,4 @@ def plan(seed, count, names, services, longest_rest):
 
 def _is_exclusive(each):
     """A re-execution of systemd should disturb no service, and is the more interesting the more is going on."""
-    return not each.suits and each.name != "daemon-reexec"
+    return each.name == "cable-pull" or not each.suits and each.name != "daemon-reexec"

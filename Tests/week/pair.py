@@ -44,6 +44,8 @@ class Pair:
         # The hosts see the load of the whole machine, which must not make either stack slow down on purpose.
         self.hosts[0].sh("crm --force configure load update -",
                          text=f"property load-threshold=10000%\n{statements}\n" + "".join(service.configuration for service in chosen))
+        for command in filter(None, (service.protect for service in chosen)):
+            self.hosts[0].sh(command)
         configuration = ElementTree.fromstring(self.hosts[0].sh("cibadmin --query")).find("configuration")
         return {"cib": ElementTree.tostring(configuration, encoding="unicode"), "corosync.conf": self.hosts[0].sh("cat /etc/corosync/corosync.conf")}
 

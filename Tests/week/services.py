@@ -33,6 +33,8 @@ class Service:
     logrotate: str = None
     # A pattern that the command line of a worker matches.
     worker: str = None
+    # The command that adds the service to the cluster instead of `configuration`. Only Lockstep can run such a service.
+    protect: str = None
 
     @property
     def server(self):
@@ -47,13 +49,19 @@ class Service:
         return {"mariadb": "mysql", "postgresql": "postgresql"}.get(self.server, "http")
 
     @property
+    def group(self):
+        return f"g-{self.name}" if self.protect else f"{self.name}-group"
+
+    @property
     def configuration(self):
         """Each service is in a group with its own address, and starts out on n1."""
+        if self.protect:
+            return ""
         operations = f"op monitor interval={MONITOR_INTERVAL}s timeout=60s op start timeout=120s op stop timeout=120s"
         return (f"primitive {self.name}-address ocf:heartbeat:IPaddr2 params ip={self.address} {operations}\n"
                 f"primitive {self.name} {self.agent} {operations}\n"
-                f"group {self.name}-group {self.name}-address {self.name}\n"
-                f"location {self.name}-home {self.name}-group 1: n1\n")
+                f"group {self.group} {self.name}-address {self.name}\n"
+                f"location {self.name}-home {self.group} 1: n1\n")
 
 
 def _unit(name, number, port, unit, pid_file, reloads=True, **options):
@@ -88,6 +96,8 @@ SERVICES = [
              f"socketdir=/run/postgresql config={PG_CONFIG}/second/postgresql.conf logfile=/var/log/postgresql/second.log", f"{PG_DATA}/second/postmaster.pid",
              **{verb: f"{_PG_CTL} {verb}" for verb in ("start", "stop", "restart", "reload")}, logrotate="postgresql-common", worker="walwriter"),
     _unit("shop", 9, 8000, "shop", "/run/shop.pid", reloads=False),
+    _unit("wiki", 10, 8001, "wiki", "/run/wiki.pid", reloads=False,
+          protect="crm protect wiki --address 10.77.1.60 --check http://localhost:8001/ --interval 2s --file /etc/wiki.conf"),
 ]
 
 _NGINX_CONFIG = """user www-data;
@@ -146,6 +156,8 @@ _FILES = {
     "/etc/mysql/client.sql": "CREATE USER IF NOT EXISTS client;\n",
     "/etc/logrotate.d/mariadb-second": "/var/log/mysql-second/*.log {\nrotate 2\npostrotate\n" + f"mariadb-admin {_MARIADB} flush-logs\nendscript\n}}\n",
     "/etc/systemd/system/shop.service": f"[Service]\nExecStart=/usr/local/bin/shop 8000 {BACKEND_ADDRESS}:{BACKEND_PORT}\nRestart=always\nRestartSec=3\n",
+    "/etc/systemd/system/wiki.service": "[Service]\nExecStart=/usr/local/bin/wiki 8001\n[Install]\nWantedBy=multi-user.target\n",
+    "/etc/wiki.conf": "",
 }
 
 # Runs on one host. The other gets a copy, so the hosts have separate data.
@@ -178,4 +190,5 @@ def add_files(layer):
     # Debian's script derives all its paths from this variable.
     write_file(layer.path + _HAPROXY, read_file("/etc/init.d/haproxy").replace("BASENAME=haproxy", "BASENAME=haproxy-second"))
     os.chmod(layer.path + _HAPROXY, 0o755)
-    layer.add(f"{os.path.dirname(__file__)}/shop", "/usr/local/bin/shop")
+    for program in ("shop", "wiki"):
+        layer.add(f"{os.path.dirname(__file__)}/{program}", f"/usr/local/bin/{program}")

@@ -127,7 +127,7 @@ class Week:
         return found
 
 
-def add_options(parser, seed, patience):
+def add_options(parser, seed, patience, choices=SERVICES):
     def some_of(known):
         def parse(text):
             if unknown := set(text.split(",")) - set(known):
@@ -135,11 +135,11 @@ def add_options(parser, seed, patience):
             return [value for name, value in known.items() if name in text.split(",")]
         return parse
 
-    services = {service.name: service for service in SERVICES}
+    services = {service.name: service for service in choices}
     parser.add_argument("--seed", type=int, default=seed)
     parser.add_argument("--events", type=int, default=300, help="the number of events (300)")
     parser.add_argument("--kinds", type=some_of({name: name for name in events.KINDS}), default=list(events.KINDS), help=f"some of {', '.join(events.KINDS)}")
-    parser.add_argument("--services", type=some_of(services), default=SERVICES, help=f"some of {', '.join(services)}")
+    parser.add_argument("--services", type=some_of(services), default=choices, help=f"some of {', '.join(services)}")
     parser.add_argument("--patience", type=float, default=patience, help=f"the seconds after which the administrator repairs a service ({patience})")
     parser.add_argument("--rest", type=float, default=MONITOR_INTERVAL,
                         help=f"the longest pause before an event, in seconds; {MONITOR_INTERVAL} makes events independent of the monitors' rhythm")

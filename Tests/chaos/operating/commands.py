@@ -147,6 +147,26 @@ def create_resource(step):
     step.type(f"lockstep configure {processes.primitive(step.fill('{mail|store}'))}")
 
 
+@command("unprotect")
+def unprotect(step):
+    with step.installation.ledger.giving_up(owner="app"):
+        step.type("lockstep unprotect app")
+    if not step.wait(step.rng.choice(DURATIONS)):
+        step.choose_host()
+        protect(step)
+
+
+@command("protect", RARE)
+def protect(step):
+    step.type(f"lockstep {processes.PROTECT}")
+
+
+@command("resource sync")
+def edit_and_copy_file(step):
+    """Without --force, the command copies only after a question on a terminal."""
+    step.type(f"echo {step.rng.random()} >{processes.SETTINGS}; script -qec 'lockstep resource sync app {{|--from NODE}}' /dev/null", text="y\n")
+
+
 @command("history undo")
 def undo(step):
     """Only the notes that the history lists for the change may disappear."""

@@ -1,6 +1,7 @@
 """The faults that happen while the operator works. Each ends by itself, at the end of the round at the latest."""
 import contextlib
 import signal
+import subprocess
 import threading
 import time
 
@@ -8,6 +9,7 @@ from harness import read_file
 from harness.lab import CLIENTS, CLUSTER
 from harness.network import both_ways
 from harness.node import send_signal
+from operating import processes
 from operating.steps import DURATIONS, FREQUENT, USUAL, fault
 
 
@@ -70,6 +72,36 @@ def reboot(step):
 @fault("service-crash")
 def service_crash(step):
     step.installation.type(step.target, step.fill("fuser --silent --kill /run/{PRIMITIVE|db.promoted}.pid"))
+
+
+@fault("application-failure")
+def application_failure(step):
+    """The protected application crashes, or fails its health check for a while. The operator then reads its log."""
+    host = step.rng.choice(step.installation.address_holders() or [step.target])
+    if step.rng.random() < 0.5:
+        step.installation.type(host, "pkill -KILL --full '^[^ ]*/Process --job app'")
+    else:
+        step.installation.type(host, f"touch {processes.SICK}")
+        last(step, f"app is unhealthy on {host.name}")
+        step.installation.type(host, f"rm {processes.SICK}")
+    step.type("lockstep resource log app")
+
+
+@fault("service-cable", FREQUENT)
+def service_cable(step):
+    """Usually the host with the address loses the carrier of the clients' link. The shortest durations are flaps."""
+    installation = step.installation
+    hosts = step.rng.choice([installation.address_holders()] * 2 + [[step.target], installation.hosts])
+
+    def set_cables(is_plugged):
+        for host in hosts:
+            # A host that is off has no cables.
+            with contextlib.suppress(subprocess.CalledProcessError):
+                installation.network.set_cable(host.name, is_plugged, CLIENTS)
+
+    set_cables(False)
+    last(step, f"no carrier on the clients' link of {' '.join(host.name for host in hosts) or 'any host'}")
+    set_cables(True)
 
 
 @fault("daemon-pause")

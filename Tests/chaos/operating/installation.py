@@ -10,7 +10,7 @@ import time
 
 import api
 from harness import read_file, run, write_file
-from harness.lab import Lab
+from harness.lab import SERVICE_ADDRESS, Lab
 from harness.watchdog import Watchdog
 from host_load import HostLoad
 from operating import layer, processes
@@ -51,6 +51,7 @@ class Installation:
         self.fencing_setup, self.are_watchdogs_jammed = None, False
         self.last_quorum, self._reported = 0, set()
         threading.Thread(target=self._watch_quorum, daemon=True).start()
+        threading.Thread(target=self._watch_address, daemon=True).start()
         for host in self.hosts:
             Watchdog(host, f"{self.lab.shared}/{host.name}/watchdog", 60, functools.partial(self._reset, host))
             os.mkfifo(log := f"{self.lab.shared}/{host.name}/log")
@@ -123,6 +124,21 @@ class Installation:
                 if ALARMS.search(text := line.decode(errors="replace").strip()):
                     self.violations.add(f"{host.name} logged: {text}")
                 yield line
+
+    def address_holders(self):
+        """Returns the hosts whose kernel has the address of the protected application."""
+        return [host for host in self.hosts if f"-- {SERVICE_ADDRESS}\n" in read_file(f"/proc/{host.pid}/net/fib_trie")]
+
+    def _watch_address(self):
+        previous = set()
+        while True:
+            time.sleep(0.1)
+            # An address that moves while the hosts are being read can seem to be on both, but not twice in a row.
+            holders = {host.name for host in self.address_holders()}
+            if len(both := holders & previous) > 1:
+                self.violations.add(f"the address of app is on {' and '.join(sorted(both))}")
+                return
+            previous = holders
 
     def has_failed(self):
         """Collects what the services and jobs have noticed, and returns whether there is any violation."""

@@ -57,5 +57,6 @@ def build(directory, names):
         os.chmod(directory + path, 0o755)
     for name, text in UNITS.items():
         write_file(f"{directory}/usr/lib/systemd/system/{name}", f"{text}\n")
+    write_file(f"{directory}/etc/app.conf", "")
     write_file(f"{directory}/etc/hosts", "127.0.0.1 localhost\n" + "".join(f"10.77.0.{number} {name}\n" for number, name in enumerate(names, 1)))
     return layer

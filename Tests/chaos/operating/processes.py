@@ -4,14 +4,20 @@ import os
 import struct
 
 from ground_truth import GroundTruth
+from harness.lab import SERVICE_ADDRESS
+from operating.layer import AGENT
 
 # How many milliseconds each service takes to start. A stop takes half as long.
 DURATIONS = {"address": 100, "web": 1500, "mail": 4000, "store": 8000, "db": 500}
 SINGLE = ["address", "web", "mail", "store"]
 # What an operator names in resource commands.
-RESOURCES = ["site", "web", "mail", "store", "dbs"]
+RESOURCES = ["site", "web", "mail", "store", "dbs", "app"]
 # The transient node attribute that attracts resources, as that of ocf:pacemaker:ping does.
 ATTRIBUTE = "connectivity"
+# The application that `protect` adds. It is unhealthy on a host that has the file SICK, and reads the file SETTINGS.
+SICK, SETTINGS = "/run/app.sick", "/etc/app.conf"
+PROTECT = (f"protect --name app --command 'exec {AGENT} --job app 2000000' --address {SERVICE_ADDRESS} --check 'test ! -e {SICK}' "
+           f"--interval 1s --startup 3s --file {SETTINGS}")
 FLOCK = struct.Struct("hhqqi4x")
 
 
@@ -39,6 +45,6 @@ class Processes(GroundTruth):
 
     def missing(self, count):
         """Describes the services that are not running as they should on `count` healthy nodes, or returns None."""
-        active, wanted = self.active(), dict.fromkeys([*SINGLE, "db.promoted"], 1) | {"db": count}
+        active, wanted = self.active(), dict.fromkeys([*SINGLE, "app", "db.promoted"], 1) | {"db": count}
         return "; ".join(f"{name} is on {', '.join(sorted(active.get(name, []))) or 'no node'}"
                          for name, copies in wanted.items() if len(active.get(name, [])) != copies) or None

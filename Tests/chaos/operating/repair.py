@@ -97,11 +97,19 @@ def _release(installation):
     for host in installation.hosts:
         installation.type(host, f"attrd_updater --name {processes.ATTRIBUTE} --update 100")
     installation.type(first, "lockstep node online --all; lockstep resource cleanup")
+    if first.run("lockstep", "configure", "show", "app").returncode != 0:
+        # An interrupted adoption leaves only the address.
+        installation.type(first, "if lockstep configure show app-vip 2>&1; then lockstep --wait resource stop app-vip; lockstep configure delete app-vip; fi")
+        for host in installation.hosts:
+            installation.type(host, f"echo >{processes.SETTINGS}")
+        installation.type(first, f"lockstep {processes.PROTECT}")
 
 
 def _trouble(installation):
     if problem := installation.truth.missing(len(installation.hosts)) or _absent(installation):
         return problem
+    if not installation.address_holders():
+        return "the address of app is on no node"
     if installation.hosts[0].run("crm_resource", "--wait", "--timeout", "2s").returncode != 0:
         return "the cluster is still busy"
     for host in installation.hosts:

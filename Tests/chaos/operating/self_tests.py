@@ -3,6 +3,7 @@ import signal
 import threading
 
 from harness import wait_until
+from harness.lab import SERVICE_ADDRESS
 from harness.node import send_signal
 from operating import commands, faults, layer, repair
 from operating.steps import Step
@@ -26,6 +27,12 @@ def job_without_lock(installation):
     for host in installation.hosts[:2]:
         host.start(layer.AGENT, "--job", "job", "5000")
     return "job starts on"
+
+
+def second_address(installation):
+    host = next(host for host in installation.hosts if host not in installation.address_holders())
+    host.run("sh", "-c", f"ip address add {SERVICE_ADDRESS}/32 dev lo; sleep 1; ip address delete {SERVICE_ADDRESS}/32 dev lo")
+    return "the address of app is on"
 
 
 def lost_change(installation):
@@ -61,7 +68,7 @@ def run(installation):
         installation.has_failed()
         return any(words in violation.text for violation in installation.violations.entries)
 
-    for test in (job_without_lock, interrupted_start, logged_invariant, lost_change, no_recovery, jammed_watchdog, crashed_daemon):
+    for test in (job_without_lock, interrupted_start, second_address, logged_invariant, lost_change, no_recovery, jammed_watchdog, crashed_daemon):
         words = test(installation)
         if not wait_until(60, is_noticed, 0.3):
             print(f"FAILED   {test.__name__}: no violation contains \"{words}\"")
