@@ -192,11 +192,12 @@ compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and s
 	@tools/packages test
 	@Tests/scenarios/run --both $(ONLY)
 
-bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker and Corosync
+bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker, Corosync and keepalived
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/outages/run
 	@Benchmarks/devices/run
+	@Benchmarks/keepalived/run
 	@Benchmarks/week/run --events 40
 	@Benchmarks/witness/run
 	@Benchmarks/resources/run

@@ -1,7 +1,7 @@
 """A client of a web or database server that measures outages as a user of the service sees them.
 
 It runs as a program in the client's network namespace, and prints the time and the result of each request:
-client.py ADDRESS PORT PROTOCOL INTERVAL
+client.py ADDRESS PORT PROTOCOL INTERVAL TIMEOUT
 """
 import http.client
 import socket
@@ -17,11 +17,14 @@ CONNECT_TIMEOUT = 0.1
 
 
 class Client:
-    """Sends requests continuously from `node`, which is a `Node` of the harness. A database must admit the user "client" without a password."""
+    """Sends requests continuously from `node`, which is a `Node` of the harness. A database must admit the user "client" without a password.
 
-    def __init__(self, node, address, port=80, protocol="http", interval=INTERVAL):
+    With a `timeout`, no step of a request may take longer than that many seconds, so that very short outages can be measured.
+    """
+
+    def __init__(self, node, address, port=80, protocol="http", interval=INTERVAL, timeout=0):
         self._successes, self._since, self._outages, self._failing_since = [], 0, [], None
-        self._process = node.spawn([sys.executable, "-I", "-S", "-u", __file__, address, str(port), protocol, str(interval)])
+        self._process = node.spawn([sys.executable, "-I", "-S", "-u", __file__, address, str(port), protocol, str(interval), str(timeout)])
         threading.Thread(target=self._read, daemon=True).start()
 
     def _read(self):
@@ -32,6 +35,9 @@ class Client:
                 if self._failing_since:
                     self._outages.append((self._failing_since, began))
             self._failing_since = None if is_served else self._failing_since or began
+
+    def stop(self):
+        self._process.kill()
 
     def is_served(self):
         """Returns whether the latest request has succeeded."""
@@ -96,10 +102,10 @@ def _ask_postgresql(connection, stream):
     return False
 
 
-def _is_served(address, port, protocol):
+def _is_served(address, port, protocol, timeout):
     try:
-        with socket.create_connection((address, port), CONNECT_TIMEOUT) as connection, connection.makefile("rb") as stream:
-            connection.settimeout(1)
+        with socket.create_connection((address, port), timeout or CONNECT_TIMEOUT) as connection, connection.makefile("rb") as stream:
+            connection.settimeout(timeout or 1)
             return {"http": _ask_http, "mysql": _ask_mysql, "postgresql": _ask_postgresql}[protocol](connection, stream)
     except (OSError, ValueError, http.client.HTTPException):
         return False
@@ -107,5 +113,5 @@ def _is_served(address, port, protocol):
 
 if __name__ == "__main__":
     while True:
-        print(f"{time.monotonic()} {int(_is_served(sys.argv[1], int(sys.argv[2]), sys.argv[3]))}")
+        print(f"{time.monotonic()} {int(_is_served(sys.argv[1], int(sys.argv[2]), sys.argv[3], float(sys.argv[5])))}")
         time.sleep(float(sys.argv[4]))
