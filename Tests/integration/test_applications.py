@@ -102,6 +102,7 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
 
     n1.sh("mv /usr/local/bin/myapp.py /run")
     assert "n1 could not start myapp, because /usr/local/bin/myapp.py does not exist" in words(n2, "crm check survive n2", status=1)
+    n2.sh("crm resource meta myapp set readiness-check false; crm check survive n2; crm resource meta myapp delete readiness-check")
     n1.sh("mv /run/myapp.py /usr/local/bin")
 
     pair.network.set_cable("n2", False, CLIENTS)
