@@ -13,8 +13,8 @@ func testNotifications(_ session: Session, _ arguments: Arguments) throws {
     guard arguments.words.count <= 1 else { throw CommandFailure.usage("notify test: expected at most one ID") }
     try session.requireCluster(for: "testing notifications")
     let (draft, connection, program) = (try session.currentDraft(), try session.connection(), session.programName)
-    let alerts = try arguments.word(0).map { [try draft.requireNotification($0, programName: program)] }
-    let recipients = (alerts ?? draft.notifications).flatMap(draft.noticeRecipients)
+    let alerts = try arguments.word(0).map { [try draft.reader.requireNotification($0, programName: program)] }
+    let recipients = (alerts ?? draft.reader.notifications).flatMap(draft.reader.noticeRecipients)
     guard !recipients.isEmpty else {
         throw CommandFailure.noSuchObject(
             "there are no notifications to test", advice: "To add one, run: \(program) notify add URL")

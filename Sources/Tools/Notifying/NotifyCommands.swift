@@ -43,6 +43,10 @@ package let notifyLevel = CommandLevel(
     ], defaultCommand: "list")
 
 extension ConfigurationDraft {
+    var reader: ConfigurationReader { ConfigurationReader(configuration) }
+}
+
+extension ConfigurationReader {
     var notifications: [XMLElement] {
         configuration.child("alerts")?.children("alert").filter { $0["path"] == NoticeRecipient.path } ?? []
     }
@@ -90,16 +94,16 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     let statement = try parseStatement(
         ["alert", id, NoticeRecipient.path] + (attributes.isEmpty ? [] : ["attributes"] + attributes)
             + recipients.flatMap { ["to", $0.address] })
-    let isReplacement = draft.notifications.contains { $0.id == id }
+    let isReplacement = draft.reader.notifications.contains { $0.id == id }
     let change = { (draft: inout ConfigurationDraft) throws(CommandFailure) in
         try draft.add(statement, isReplacement ? .replace : .refuse)
     }
     // A refused ID may belong to a resource, whose secrets must not be overwritten.
     var trial = draft
     try change(&trial)
-    for name in trial.secrets(of: id) { try store(name, of: id, session) }
+    for name in trial.reader.secrets(of: id) { try store(name, of: id, session) }
     try session.edit(change)
-    try deleteSecrets(draft.secrets(of: id).filter { !trial.secrets(of: id).contains($0) }, of: id, session)
+    try deleteSecrets(draft.reader.reader.secrets(of: id).filter { !trial.secrets(of: id).contains($0) }, of: id, session)
     session.console.note(
         "\(isReplacement ? "replaced" : "added") the notification \(id). To test it, run: "
             + "\(session.programName) notify test \(id)")
@@ -122,7 +126,7 @@ private func check(_ recipient: NoticeRecipient, in draft: ConfigurationDraft, _
             "notify add: the URL contains a login, which would be readable in the CIB",
             advice: "To store the URL as a secret, run: \(session.programName) notify add --secret-url")
     }
-    let others = draft.notifications.filter { $0.id != recipient.alert }.flatMap(draft.noticeRecipients)
+    let others = draft.reader.notifications.filter { $0.id != recipient.alert }.flatMap(draft.reader.noticeRecipients)
     if let other = others.first(where: { $0.address == recipient.address }) {
         throw CommandFailure(
             .exists, "the notification \(other.alert) already has this recipient",
@@ -153,12 +157,12 @@ private func deleteSecrets(_ names: [NotificationSecret], of id: String, _ sessi
 private func listNotifications(_ session: Session, _ arguments: Arguments) throws {
     guard arguments.words.isEmpty else { throw CommandFailure.usage("notify list: expected no arguments") }
     let draft = try session.currentDraft()
-    if draft.notifications.isEmpty {
+    if draft.reader.notifications.isEmpty {
         return session.console.print("No notifications. To add one, run: \(session.programName) notify add URL")
     }
     let findings = try session.connection().activity()?.findings(.alertFailed) ?? []
-    for alert in draft.notifications {
-        for recipient in draft.noticeRecipients(of: alert) {
+    for alert in draft.reader.notifications {
+        for recipient in draft.reader.noticeRecipients(of: alert) {
             let address = recipient.address == Secret.placeholder ? recipient.shortName : recipient.address
             let server = recipient.parameters["server"].map { " through \($0)" } ?? ""
             session.console.print("\(recipient.alert): \(address)\(server)")
@@ -173,9 +177,9 @@ private func removeNotification(_ session: Session, _ arguments: Arguments) thro
     guard let id = arguments.word(0), arguments.words.count == 1 else {
         throw CommandFailure.usage("notify remove: expected ID")
     }
-    let secrets = try session.currentDraft().secrets(of: id)
+    let secrets = try session.currentDraft().reader.secrets(of: id)
     try session.edit { draft throws(CommandFailure) in
-        _ = try draft.requireNotification(id, programName: session.programName)
+        _ = try draft.reader.requireNotification(id, programName: session.programName)
         _ = try draft.delete(id)
     }
     try deleteSecrets(secrets, of: id, session)

@@ -15,7 +15,7 @@ struct NodeLog {
 
     /// Returns the last lines of the agents of some primitives, followed by those of their applications.
     func recentLines(of ids: [String]) throws(CommandFailure) -> [String] {
-        var lines = String(decoding: (try? session.daemonLog()) ?? [], as: UTF8.self)
+        var lines = String(decoding: try daemonLog(session), as: UTF8.self)
             .split(separator: "\n").compactMap(AgentLogLine.init)
             .filter { ids.contains(baseName($0.operation.resource)) }.suffix(20).map { line in
                 let interval = line.operation.interval > 0 ? " (every \(Double(line.operation.interval) / 1000) s)" : ""
@@ -85,16 +85,10 @@ private struct AgentLogLine {
     }
 }
 
-extension Session {
-    /// Returns the end of the daemon's log file or, if there is no file, the agent output in the journal.
-    fileprivate func daemonLog() throws(CommandFailure) -> [UInt8] {
-        let file = logFile
-        if fileExists(file) { return Array(try readFile(file).suffix(32 << 20)) }
-        let words = ["-q", "-t", "lockstepd", "-g", " printed: ", "-n", "2000", "-o", "short-iso", "--utc"]
-        guard root == nil, let journal = runProgram("/bin/journalctl", words, environment: [], limit: .seconds(20)),
-            journal.status == 0
-        else { throw CommandFailure(.noInput, "\(file) does not exist, and no agent output was found in the journal") }
-        return journal.text
-    }
-
+/// Returns the end of the daemon's log file or, if there is no file, the agent output in the journal.
+private func daemonLog(_ session: Session) throws(CommandFailure) -> [UInt8] {
+    if fileExists(session.logFile) { return Array(try readFile(session.logFile).suffix(32 << 20)) }
+    guard session.root == nil else { return [] }
+    let words = ["-q", "-t", "lockstepd", "-g", " printed: ", "-n", "2000", "-o", "short-iso", "--utc"]
+    return runProgram("/bin/journalctl", words, environment: [], limit: .seconds(20))?.text ?? []
 }

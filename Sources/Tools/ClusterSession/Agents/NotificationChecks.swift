@@ -1,25 +1,24 @@
 internal import Agents
-internal import CIBReading
-package import ConfigurationLanguage
+package import CIBReading
+internal import ConfigurationLanguage
 package import Incidents
 package import XMLTree
 
-extension ConfigurationDraft {
+extension ConfigurationReader {
     /// Returns the recipients of an `alert` whose path is `NoticeRecipient.path`.
     package func noticeRecipients(of alert: XMLElement) -> [NoticeRecipient] {
-        let reader = ConfigurationReader(configuration)
-        let shared = reader.values(of: alert, in: "instance_attributes")
+        let shared = values(of: alert, in: "instance_attributes")
         return alert.children("recipient").map { recipient in
             NoticeRecipient(
                 alert: alert.id ?? "", address: recipient["value"] ?? "",
-                parameters: shared.merging(reader.values(of: recipient, in: "instance_attributes")) { $1 })
+                parameters: shared.merging(values(of: recipient, in: "instance_attributes")) { $1 })
         }
     }
 }
 
 /// Returns the settings of a notification that cannot work or would be ignored.
 func notificationProblems(of alert: XMLElement, in draft: ConfigurationDraft) -> [String] {
-    let recipients = draft.noticeRecipients(of: alert)
+    let recipients = ConfigurationReader(draft.configuration).noticeRecipients(of: alert)
     var problems = recipients.compactMap { $0.problem(placeholder: Secret.placeholder) }
     if recipients.isEmpty { problems.append("a notification needs a recipient") }
     if alert.child("select") != nil { problems.append("a notification reports all incidents, so select has no effect") }

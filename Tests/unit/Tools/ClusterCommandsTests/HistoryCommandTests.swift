@@ -4,7 +4,6 @@ import ClusterConfiguration
 import ClusterStore
 import ClusterTypes
 import Foundation
-import Incidents
 import JSONText
 import Testing
 import ToolReports
@@ -12,6 +11,7 @@ import XMLTree
 
 @testable import ClusterCommands
 @testable import CommandLineSupport
+@testable import Incidents
 
 @Suite struct HistoryCommandTests {
     /// What a node's timeline says, each line with its time in seconds after 1,000.
