@@ -45,8 +45,9 @@ class Layer:
         # Only these directories are the node's own.
         write_file(f"{self.path}/usr/lib/systemd/system/systemd-tmpfiles-setup.service.d/test.conf",
                    "[Service]\nExecStart=\nExecStart=systemd-tmpfiles --create --boot --prefix=/run --prefix=/var\n")
+        # After an inherited mount has failed to unmount, systemd 252 sometimes never runs the stop job of swap.target, and a reboot hangs.
         for unit, target in (("default.target", "/usr/lib/systemd/system/multi-user.target"), ("systemd-journald-audit.socket", "/dev/null"),
-                             ("systemd-remount-fs.service", "/dev/null")):
+                             ("systemd-remount-fs.service", "/dev/null"), ("swap.target", "/dev/null")):
             os.symlink(target, self._prepare(f"/usr/lib/systemd/system/{unit}"))
 
     def add(self, source, target):
