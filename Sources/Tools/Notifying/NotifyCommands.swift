@@ -103,7 +103,8 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     try change(&trial)
     for name in trial.reader.secrets(of: id) { try store(name, of: id, session) }
     try session.edit(change)
-    try deleteSecrets(draft.reader.reader.secrets(of: id).filter { !trial.secrets(of: id).contains($0) }, of: id, session)
+    try deleteSecrets(
+        draft.reader.secrets(of: id).filter { !trial.reader.secrets(of: id).contains($0) }, of: id, session)
     session.console.note(
         "\(isReplacement ? "replaced" : "added") the notification \(id). To test it, run: "
             + "\(session.programName) notify test \(id)")
