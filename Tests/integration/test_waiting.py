@@ -29,7 +29,8 @@ def test_wait_fails_only_if_its_own_resource_did_not_start(pair):
     assert "the start of web failed on n1" in refusal(n1, "resource restart web")
 
     # A group has not started if only its first member runs.
-    n1.sh("crm --wait configure load update -", text="primitive first ocf:heartbeat:Dummy\nprimitive last systemd:picky@last\ngroup g first last meta target-role=Stopped")
+    n1.sh("crm --wait configure load update -",
+          text="primitive first ocf:heartbeat:Dummy\nprimitive last systemd:picky@last\ngroup g first last meta target-role=Stopped")
     assert "last was not started" in refusal(n1, "resource start g")
     assert "last was not started" in refusal(n1, "resource start g")
 

@@ -17,12 +17,12 @@ with Browser(*sys.argv[1:3]) as page:
     page.until("only the resources on n1", lambda: 100 < page.count("#resource-rows tr") < 400)
     page.find("[name=node]").send_keys(Keys.HOME)
 
-    # By keyboard alone: search, skip the filters and the Create button, select a member of the group, and edit it.
+    # By keyboard alone: search, skip the filters and the two buttons, select a member of the group, and edit it.
     page.press("Overview", "nav")
     page.type("/", "customer-077")
     page.shows("#resource-count", "4 of 500")
     page.shows("#resource-filters", "Create")
-    page.type(Keys.TAB * 4, Keys.END, Keys.ENTER)
+    page.type(Keys.TAB * 5, Keys.END, Keys.ENTER)
     page.shows("#dialog", "primitive web-077", "Score")
     page.check_layout("many-details")
     page.type(Keys.TAB, Keys.ENTER)

@@ -87,7 +87,8 @@ struct ProtectForm {
 
     /// Replaces the names of options in a message with the labels of their fields.
     private func inWordsOfForm(_ message: String) -> String {
-        sections.flatMap(\.fields).reduce(message.replacing("protect: ", with: "")) { text, field in
+        let plain = message.replacing("protect: ", with: "").replacing("with --image", with: "from an image")
+        return sections.flatMap(\.fields).reduce(plain) { text, field in
             let label = "“\(field.label)”"
             return text.replacing("add --\(field.name)", with: "select " + label)
                 .replacing("run this command with --\(field.name)", with: "select " + label)

@@ -14,12 +14,14 @@ function outage({ resource, ids }) {
   const [{ status }, failures] = [known, failuresOf(ids)];
   const subject = ids.find((id) => failuresOf([id]).length) ?? ids[0];
   const state = resource.promotable && resource.active ? "has no promoted instance" : "is not running on any node";
-  return make("div", { class: "service" },
+  // These are separate elements, so that a countdown in a warning does not replace a button during a click.
+  return [
     (failures.length ? failures : [`${subject} ${state}`]).map((line) => make("p", {}, line)),
     lastOutput(ids),
     status.obstacles.filter((warning) => ids.includes(subjectOf(warning))).map((warning) => make("p", {}, withCommands(warning))),
     make("div", { class: "choices" },
-      button(`Open ${subject}`, () => openResource(subject)), failures.length > 0 && logButton({ resource: subject }, `Show the log of ${subject}`)));
+      button(`Open ${subject}`, () => openResource(subject)), failures.length > 0 && logButton({ resource: subject }, `Show the log of ${subject}`)),
+  ];
 }
 
 on("status", () => {
@@ -50,8 +52,8 @@ function nodeLinks(node) {
   const link = (host, text, look) =>
     make("a", { class: look, href: `https://${host.includes(":") ? `[${host}]` : host}:${location.port || 443}/${location.hash}` }, text);
   const [first, ...others] = hosts(node);
-  return first && make("p", {}, link(first, `Continue on ${node.name ?? first}`, "continue"), ` at ${first}`,
-    others.map((host) => [", or at ", link(host, host)]));
+  return first && make("p", {}, link(first, `Continue on ${node.name ?? first}`, "continue"), first !== node.name && ` at ${first}`,
+    others.map((host) => [" or at ", link(host, host)]));
 }
 
 on("status messaging trouble silent", () => {

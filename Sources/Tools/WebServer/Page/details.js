@@ -5,7 +5,7 @@ import { failuresOf, flattened, hasFailures, nodeState, nodesOf, primitives, res
 import { describe, openConstraint } from "./constraints.js";
 import { chooseConstraint, mayCreate } from "./create.js";
 import { openDialog } from "./dialog.js";
-import { $, button, fill, list, make, plural, problem, quiet, table } from "./dom.js";
+import { $, button, fill, list, make, plural, problem, quiet, table, withCommands } from "./dom.js";
 import { openForm } from "./form.js";
 import { lastOutput, logButton } from "./log.js";
 import { previewButton } from "./preview.js";
@@ -77,8 +77,8 @@ async function loadResource(item, explanation) {
   const parts = flattened([item]).map((part) => part.id);
   const failures = failuresOf(parts);
   return [[
-    permissions.may.includes("log") && logButton({ resource: item.id }),
     definition.may_edit && button("Edit", () => openForm({ object: item.id })),
+    permissions.may.includes("log") && logButton({ resource: item.id }),
     actions(item, outermost, permissions),
     mayCreate("constraints") && button("Add constraint", () => chooseConstraint(outermost.id)),
     definition.may_delete && deletions(item),
@@ -127,7 +127,7 @@ function deletions(item) {
 function explained(explanation) {
   const { subjects = [], alterations = [], remarks = [] } = explanation ?? {};
   return [
-    remarks.map((remark) => make("p", {}, remark)),
+    remarks.map((remark) => make("p", {}, withCommands(remark))),
     subjects.map((part) => [
       make("p", {}, make("strong", {}, `${part.name} ${part.headline}.`)),
       list([...part.place, ...part.actions, ...part.besides]),

@@ -1,5 +1,7 @@
 // Helpers for building elements and text. Data always becomes text nodes, never HTML.
 
+import { known } from "./api.js";
+
 export const $ = (id) => document.getElementById(id);
 
 /** Creates an element. An attribute whose value is a function becomes an event listener. */
@@ -44,7 +46,14 @@ export function duration(seconds) {
 export const withCommands = (text) => text.split(/(?<=: )((?:crm|lockstep|systemctl|journalctl) .*?)(?=\. |\n|$)/)
   .map((part, index) => index % 2 ? make("code", { class: "command" }, part) : part);
 
-export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+const isNamed = (name, items = []) => items.some((item) => (item.name ?? item.id) === name || isNamed(name, item.members));
+
+/** Begins a message with a capital letter, unless its first word is the name of a node or resource. */
+export function capitalized(text) {
+  const word = text.split(/[: ]/)[0];
+  return isNamed(word, known.status?.nodes) || isNamed(word, known.status?.resources) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
+
 export const pill = (look, text) => make("span", { class: `pill ${look}` }, text);
 export const quiet = (text) => make("p", { class: "quiet" }, text);
 export const problem = (error) => make("p", { class: "problem", role: "alert" }, withCommands(capitalized(error.message)));

@@ -2,7 +2,7 @@
 
 import { ask, known, publish } from "./api.js";
 import { toast, watchDialog } from "./dialog.js";
-import { $, button, capitalized, enumerate, fill, list, make, problem, quiet } from "./dom.js";
+import { $, button, capitalized, enumerate, fill, list, make, problem, quiet, withCommands } from "./dom.js";
 import { drawGraph, simplified } from "./graph.js";
 
 /** Returns the lines of a configuration diff, or false if it is empty. */
@@ -43,7 +43,7 @@ export async function showPreview(label, request, plan) {
     make("div", { class: "effects", role: "alert" },
       make("strong", {}, plan.does.length ? "This change:" : "This change does not stop, start or move any resource."),
       plan.does.length > 0 && list(plan.does)),
-    plan.remarks.map((remark) => make("p", { class: "note" }, remark)),
+    plan.remarks.map((remark) => make("p", { class: "note" }, withCommands(capitalized(remark)))),
     plan.files && [make("h3", {}, "Files to copy"), make("pre", {}, plan.files)],
     lines && [make("h3", {}, "Configuration"), lines],
     plan.graph?.boxes.length > 0 && [make("h3", {}, "Planned actions"), make("div", { class: "scroll", tabindex: 0 }, drawGraph(plan.graph))],
