@@ -89,6 +89,10 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     assert n1.sh("crm configure show") == configuration and n2.sh("systemctl is-enabled myapp") == "enabled\n"
 
     install(n1)
+    n1.add_unit("myapp.socket", "[Socket]\nListenStream=9000\n")
+    n1.sh("systemctl start myapp.socket")
+    assert "n1: myapp.socket starts myapp.service by itself" in words(n2, PROTECT, status=1)
+    n1.sh("systemctl stop myapp.socket")
     assert "myapp is protected. It is running on n2" in words(n2, f"{PROTECT} --copy-files")
     assert main_process(n2) == before and n1.sh("cat /etc/myapp/conf") == "port=8080\n"
     assert [host.sh("systemctl is-enabled myapp", status=1) for host in pair.hosts] == ["disabled\n"] * 2

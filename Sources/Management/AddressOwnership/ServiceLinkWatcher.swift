@@ -78,7 +78,7 @@ package final class ServiceLinkWatcher {
                 reviewAgain(at: due)
             }
             if entries[index].carrier.isDead { dead[settings.resource] = link }
-            // The announcements of a start without a carrier reached nobody.
+            // The announcements of a start without a carrier reached no neighbor.
             if wasLost, hasCarrier, settings.isBuiltIn { _ = address.announce() }
         }
         if dead != reported { report(dead) }

@@ -52,7 +52,7 @@ struct HealthChecks: Sendable {
     mutating func configure(_ new: [String: HealthCheck], running: some Sequence<String>) {
         guard new != checks else { return }
         for resource in running where new[baseName(resource)]?.target != checks[baseName(resource)]?.target {
-            counts[resource] = HealthCount(isProven: false)
+            counts[resource] = HealthCount(hasPassed: false)
             ignored[resource] = nil
         }
         checks = new
@@ -146,7 +146,7 @@ struct HealthChecks: Sendable {
         var count = counts[request.resource] ?? HealthCount()
         count.record(problem, of: current.check, interval: request.interval, at: now)
         counts[request.resource] = count
-        if let problem, !count.isProven {
+        if let problem, !count.hasPassed {
             ignored[request.resource] = "it has never passed since it was configured (\(problem))"
         }
         guard let failure = count.failure else { return .finish(current.verdict, current.outcome) }
@@ -168,7 +168,7 @@ struct HealthChecks: Sendable {
 /// Counts the results of one resource's health check between a start and a stop.
 struct HealthCount: Sendable {
     /// Whether failures count at all.
-    private(set) var isProven: Bool
+    private(set) var hasPassed: Bool
     /// Why the service is unhealthy, or `nil` if it is healthy.
     private(set) var failure: String?
     /// How many results in a row have contradicted `failure`, and when the last of them was counted.
@@ -176,14 +176,14 @@ struct HealthCount: Sendable {
     private var countedAt: Instant?
     private var excusedUntil: Instant?
 
-    init(isProven: Bool = true) { self.isProven = isProven }
+    init(hasPassed: Bool = true) { self.hasPassed = hasPassed }
 
     mutating func excuseFailures(until end: Instant) { (excusedUntil, streak) = (end, 0) }
 
     /// Records a result. `problem` is `nil` if the check has passed.
     mutating func record(_ problem: String?, of check: HealthCheck, interval: Duration, at now: Instant) {
-        if problem == nil { (isProven, excusedUntil) = (true, nil) }
-        guard isProven, excusedUntil.map({ now >= $0 }) ?? true else { return }
+        if problem == nil { (hasPassed, excusedUntil) = (true, nil) }
+        guard hasPassed, excusedUntil.map({ now >= $0 }) ?? true else { return }
         guard (problem == nil) != (failure == nil) else { return streak = 0 }
         // Events can trigger several monitors within a moment, which are not independent evidence.
         if streak > 0, let countedAt, now - countedAt < interval / 2 { return }

@@ -15,6 +15,8 @@ package struct Failure: Sendable, Equatable {
     var reason: String
     /// How often it has happened during the incident.
     var count = 1
+    /// For how many seconds the resource had been of no use before the cluster reacted.
+    package var unnoticedSeconds = 0.0
 
     package init(_ kind: Kind, on node: String, reason: String = "") {
         self.kind = kind

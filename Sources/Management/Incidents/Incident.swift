@@ -57,7 +57,7 @@ struct Incident: Sendable {
         } else if failures.count < Self.failureLimit {
             failures.append(failure)
         }
-        for resource in resources { downtimes[resource, default: 0] += 0 }
+        for resource in resources { downtimes[resource, default: 0] += failure.unnoticedSeconds }
         // Whatever depends on an address is stopped before the address is.
         if case .linkDown = failure.kind { earliestOutage = min(earliestOutage, now - 60) }
         hasUnreportedFailures = true

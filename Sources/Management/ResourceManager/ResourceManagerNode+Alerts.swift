@@ -20,7 +20,8 @@ extension ResourceManagerNode {
     mutating func tellNotifications(_ input: @autoclosure () -> Notifications.Input, force: Bool = false) {
         guard force || alerts.notifications.isActive else { return }
         let surroundings = IncidentObserver.Surroundings(
-            cluster: cluster, isIdle: activity == .idle, dependencies: configuration.dependencies
+            cluster: cluster, isIdle: activity == .idle, dependencies: configuration.dependencies,
+            links: operations.links
         ) { [health, cluster] kind, resource, node in
             health.findings.all(in: cluster)[node]?.first { $0.kind == kind && $0.subject == baseName(resource) }?
                 .detail

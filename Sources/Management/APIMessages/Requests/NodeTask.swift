@@ -18,9 +18,10 @@ package struct NodeTask: Sendable, Equatable {
         package static let lastLines = Kind(rawValue: "last-lines")
         /// Prints a JSON array of `NodeFinding`s about the configured resources.
         package static let readiness = Kind(rawValue: "readiness")
-        /// Examines the primitives in the input, which are not configured yet. If an argument names a podman container,
-        /// it prints the container's image instead.
+        /// Examines the primitives in the input, which are not configured yet.
         package static let inspect = Kind(rawValue: "inspect")
+        /// Prints the image of the podman container that the argument names.
+        package static let containerImage = Kind(rawValue: "container-image")
         /// Changes whether systemd starts a unit. The arguments are `disable`, `disable-now` or `enable-now`, and the
         /// unit. It prints something if the unit was enabled.
         package static let unit = Kind(rawValue: "unit")

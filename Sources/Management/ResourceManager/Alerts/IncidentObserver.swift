@@ -16,6 +16,7 @@ struct IncidentObserver: Sendable {
         let cluster: ClusterView
         let isIdle: Bool
         let dependencies: ResourceDependencies
+        let links: ServiceLinks
         /// Returns the detail of a node's finding about a resource.
         let finding: (_ kind: NodeFinding.Kind, _ resource: String, _ node: String) -> String?
 
@@ -61,7 +62,8 @@ struct IncidentObserver: Sendable {
         } else if operation == "stop", context.isWanted(resource),
             let interface = surroundings.finding(.linkDown, resource, node)
         {
-            let failure = Failure(.linkDown(address: resource), on: node, reason: "\(interface) has no carrier")
+            var failure = Failure(.linkDown(address: resource), on: node, reason: "\(interface) has no carrier")
+            failure.unnoticedSeconds = Double(surroundings.links.delay(of: resource).milliseconds) / 1000
             tracker.add(failure, in: context)
         } else if report.key.interval > .zero {
             // The timeline has no event for a monitor that succeeds again without a restart.

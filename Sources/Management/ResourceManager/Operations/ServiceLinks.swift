@@ -27,6 +27,9 @@ struct ServiceLinks: Sendable {
         return addresses == previous ? [] : [.emit(.watchLinks(addresses))]
     }
 
+    /// How long the link of a resource must have been dead before that counts.
+    func delay(of resource: String) -> Duration { addresses.first { $0.resource == resource }?.linkDelay ?? .zero }
+
     mutating func linksRead(dead: [String: String], in cluster: ClusterView) -> [ComponentEffect] {
         self.dead = dead
         let findings = dead.sorted { $0.key < $1.key }.map { NodeFinding(subject: $0, kind: .linkDown, detail: $1) }

@@ -43,7 +43,10 @@ struct Inspection {
             if facts[.running] != nil, let check = node.reader.healthCheck(of: primitive) {
                 facts[.unhealthy] = try HealthCheck.Target(check.target)?.problem(timeout: check.timeout).map(printable)
             }
-            all += readiness.findings(about: primitive, budget: &budget)
+            // An obstacle is the more precise of two descriptions of one problem with an address.
+            if agent != .virtualIP || facts[.obstacle] == nil {
+                all += readiness.findings(about: primitive, budget: &budget)
+            }
             all += facts.map { NodeFinding(subject: primitive.id, kind: $0.key, detail: $0.value) }
         }
         return all
@@ -54,6 +57,7 @@ struct Inspection {
         if let condition = session.agents.unit(of: agent)?.condition {
             if condition.isActive { facts[.running] = "" }
             if condition.problem == .enabled { facts[.unitEnabled] = agent.unitName }
+            facts[.obstacle] = Self.obstacle(toManaging: agent.unitName)
             if condition.problem == .generatedForBoot {
                 facts[.obstacle] =
                     "\(agent.unitName) is generated from a file that also starts it at boot. Remove the [Install] section "
@@ -80,6 +84,26 @@ struct Inspection {
         return facts
     }
 
+    /// Returns why the cluster could not keep a unit on one node, with the remedy.
+    private static func obstacle(toManaging unit: String) -> String? {
+        let starters = ["TriggeredBy", "RequiredBy", "WantedBy", "BoundBy", "UpheldBy"]
+        let names = (["Id", "Type", "RemainAfterExit"] + starters).joined(separator: ",")
+        guard let values = properties(names, ofUnit: unit) else { return nil }
+        if let id = values["Id"], id != unit { return "\(unit) is another name for \(id). Use that name" }
+        if values["Type"] == "oneshot", values["RemainAfterExit"] != "yes" {
+            return "\(unit) runs once and exits. To run a job on only one node, see: crm help lock"
+        }
+        // Targets are what enabling a unit attaches it to.
+        let others = starters.flatMap { values[$0]?.split(separator: " ") ?? [] }.filter { !$0.hasSuffix(".target") }
+        let starter = others.map(String.init).first { other in
+            let state = properties("ActiveState,UnitFileState", ofUnit: other)
+            return state?["ActiveState"] == "active" || state?["UnitFileState"] == "enabled"
+        }
+        return starter.map {
+            "\($0) starts \(unit) by itself, so it could run on two nodes. Remove that dependency, or run there: systemctl disable --now \($0)"
+        }
+    }
+
     private static func commandLine(of process: String) -> String? {
         Int32(process).map {
             procStrings("/proc/\($0)/cmdline").map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ")
@@ -99,6 +123,15 @@ struct Inspection {
                 .obstacle:
                     "no interface is in the same network as \(text). Correct the address, or add --interface NAME"
             ]
+        }
+        if InterfaceAddress.carrierStates()[link] == nil {
+            return [.obstacle: "there is no interface \(link). Correct --interface"]
+        }
+        if let length = network?.prefixLength, !text.contains(":"), length <= 30 {
+            let host = text.split(separator: ".").reduce(0) { $0 << 8 | (UInt32($1) ?? 0) } << length
+            if [0, UInt32.max << length].contains(host) {
+                return [.obstacle: "\(text) is the network or broadcast address on \(link). Choose another"]
+            }
         }
         if InterfaceAddress.carrierStates()[link] == false {
             return [.obstacle: "\(link), which would have the address \(text), has no carrier. Check its cable"]

@@ -139,20 +139,14 @@ struct ReadinessCheck {
 
     private func problem(ofUnit unit: String) -> String? {
         guard isUnderSystemd else { return "systemd is not running" }
-        let names =
-            "LoadState,ExecStart,User,DynamicUser,RootDirectory,RootImage,RequiresMountsFor,BindPaths,BindReadOnlyPaths"
-        guard let shown = systemCommand("systemctl", ["show", "--property=" + names, "--", unit]), shown.status == 0
-        else { return nil }
-        func value(_ name: String) -> String? {
-            shown.lines.first { $0.hasPrefix(name + "=") && $0 != name + "=" }.map {
-                String($0.dropFirst(name.count + 1))
-            }
-        }
-        guard value("LoadState") == "loaded" else { return unitIsMissing(unit) }
-        if value("DynamicUser") != "yes", let problem = problem(ofUser: value("User")) { return problem }
+        let names = "LoadState,ExecStart,User,DynamicUser,RootDirectory,RootImage,BindPaths,BindReadOnlyPaths"
+        guard let values = properties(names, ofUnit: unit) else { return nil }
+        guard values["LoadState"] == "loaded" else { return unitIsMissing(unit) }
+        if values["DynamicUser"] != "yes", let problem = problem(ofUser: values["User"]) { return problem }
         // As in `{ path=/usr/bin/app ; argv[]=/usr/bin/app --port 80 ; ignore_errors=no ; … }`.
-        guard ["RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths"].allSatisfy({ value($0) == nil }),
-            let fields = value("ExecStart")?.split(separator: " ; "), fields.count > 2, fields[2] == "ignore_errors=no",
+        guard ["RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths"].allSatisfy({ values[$0] == nil }),
+            let fields = values["ExecStart"]?.split(separator: " ; "), fields.count > 2,
+            fields[2] == "ignore_errors=no",
             let path = fields[0].split(separator: "path=").last
         else { return nil }
         return problem(ofCommand: ([path] + fields[1].split(separator: " ").dropFirst()).joined(separator: " "))

@@ -68,6 +68,10 @@ private struct ProtectProcedure {
                 .exists, "the resource \(other.id) already has this name, unit or address",
                 advice: "To see it, run: \(session.programName) configure show \(other.id)")
         }
+        if reader.nodes.contains(where: { NodeName(protection.id).matches($0["uname"]) }) {
+            throw CommandFailure(
+                .exists, "a node is also called \(protection.id)", advice: "Choose another name with --name.")
+        }
         let defaults = reader.values(of: draft.configuration.child("rsc_defaults"), in: "meta_attributes")
         statements = try protection.statements(needsStickiness: defaults["resource-stickiness"] == nil)
         for statement in statements { try draft.add(statement) }
@@ -227,12 +231,16 @@ private struct ProtectProcedure {
         guard own.failures.isEmpty, ids.allSatisfy({ nodes($0) != nil }), let place = nodes(id) else {
             let reasons = StatusWarnings(session).failureLines(own, try session.connection().activity())
             let state = nodes(id).map { "is running on \($0), but has had failures" } ?? "did not start"
-            throw CommandFailure(
-                .failure, (["\(id) \(state)"] + reasons).joined(separator: "\n"),
-                advice: (reasons.isEmpty
+            let advice = [
+                reasons.isEmpty
                     ? "To find out why, run: \(program) explain \(id)"
-                    : "To see its output, run: \(program) resource log \(id)")
-                    + ". To remove it from the cluster, run: \(program) unprotect \(id)")
+                    : "To see more of its output, run: \(program) resource log \(id)",
+                "Its resources stay in the configuration. To correct them, run: \(program) configure edit \(id)",
+                "To remove them, run: \(program) unprotect \(id)",
+            ]
+            session.console.error("\(id) \(state)")
+            for line in reasons + advice { session.console.hint(line.replacing("\n", with: "\n   ")) }
+            throw ProgramExit(status: ExitCode.failure.rawValue)
         }
         let addresses = protection.addresses.compactMap { $0.parameters["ip"] }
         let holder = protection.addresses.first.flatMap { nodes($0.id) }

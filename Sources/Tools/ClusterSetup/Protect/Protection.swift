@@ -44,8 +44,10 @@ struct Protection {
         operations =
             application.operations + " op monitor interval=\(interval)" + (agent == .podman ? " timeout=30s" : "")
         files = arguments.all("file").map { "/" + $0.split(separator: "/").joined(separator: "/") }.uniqued
-        if let path = arguments.all("file").first(where: { !$0.hasPrefix("/") || $0.contains(where: \.isWhitespace) }) {
-            throw .usage("protect: --file needs an absolute path without spaces, not \"\(path)\"")
+        if let path = arguments.all("file").first(where: {
+            !$0.hasPrefix("/") || $0.allSatisfy { $0 == "/" } || $0.contains(where: \.isWhitespace)
+        }) {
+            throw .usage("protect: --file needs an absolute path below /, without spaces, not \"\(path)\"")
         }
         try readAddresses(arguments)
         try readCheck(arguments)
@@ -84,7 +86,7 @@ struct Protection {
             // The daemon asks podman, because other users, such as the web server, cannot see root's containers.
             let image: String
             do throws(CommandFailure) {
-                image = try session.connection().ask(session.localNodeName(), NodeTask(.inspect, [container]))
+                image = try session.connection().ask(session.localNodeName(), NodeTask(.containerImage, [container]))
             } catch {
                 throw .noSuchObject(
                     "cannot find root's container \(container) on this node: \(error.message)",
@@ -101,6 +103,18 @@ struct Protection {
             throw .usage(
                 "protect: \"\(arguments.words[0])\" is not the name of a unit",
                 advice: "For a command line, use --command.")
+        }
+        let reserved = ["lockstep", "lockstepd", "corosync", "pacemaker", "dbus"]
+        guard !reserved.contains(agent.type), !unit.hasPrefix("systemd-"), !unit.hasSuffix(".target") else {
+            throw .usage("protect: \(unit) is part of the system, and must run on every node")
+        }
+        if unit.hasSuffix(".socket") {
+            throw .usage(
+                "protect: moving \(unit) would leave its service running",
+                advice: "Disable the socket, and protect the service.")
+        }
+        if agent.type.hasSuffix("@") {
+            throw .usage("protect: \(unit) is a template; add an instance name after the @")
         }
         // A unit's own timeouts apply.
         return (name(from: unit), agent, [], "")

@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import Agents
+internal import CIBReading
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -16,11 +17,15 @@ package let unprotectCommand = Command(
         then enabled and started in systemd on the same nodes, so it is down for the length of one restart.
         """, words: [.resource]
 ) { session, arguments in
-    guard let id = arguments.word(0), arguments.words.count == 1 else {
+    guard let name = arguments.word(0), arguments.words.count == 1 else {
         throw CommandFailure.usage("unprotect: expected one name")
     }
     _ = try requireWorkingCluster(for: "removing an application", session)
     let draft = try session.currentDraft()
+    let owner = ConfigurationReader(draft.configuration).primitives {
+        $0["class"] == "systemd" && AgentReference(of: $0)?.unitName == AgentReference(.systemd, name).unitName
+    }
+    let id = draft.resource(name) == nil ? owner.first?.id ?? name : name
     let agent = AgentReference(of: try draft.requireResource(id, ofKind: "primitive"))
     let ids = try protectedAddresses(of: id, in: draft) + [id]
     func places(_ id: String) throws(CommandFailure) -> [String] {
@@ -51,12 +56,17 @@ package let unprotectCommand = Command(
     }
     session.console.note("deleted \(list(ids, last: "and"))")
     guard let unit else { return }
+    if nodes.isEmpty {
+        session.console.warning(
+            "\(unit) was not running, and now starts on no node. To hand it back to systemd, run on one node: systemctl enable --now \(unit)"
+        )
+    }
     for node in nodes {
         do throws(CommandFailure) {
             _ = try session.connection().ask(node, NodeTask(.unit, ["enable-now", unit]))
         } catch {
             throw CommandFailure(
-                .failure, "systemd did not start \(unit) on \(node): \(error.message)",
+                .failure, "systemd did not start or enable \(unit) on \(node): \(error.message)",
                 advice: "To see why, run there: systemctl status \(unit)")
         }
         session.console.note("enabled and started \(unit) in systemd on \(node)")
