@@ -89,14 +89,15 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     assert n1.sh("crm configure show") == configuration and n2.sh("systemctl is-enabled myapp") == "enabled\n"
 
     install(n1)
+    # A unit outside systemd's directories must survive being disabled.
+    n1.sh("systemctl disable myapp; mv /etc/systemd/system/myapp.service /usr/local; systemctl enable /usr/local/myapp.service")
     n1.add_unit("myapp.socket", "[Socket]\nListenStream=9000\n")
     n1.sh("systemctl start myapp.socket")
     assert "n1: myapp.socket starts myapp.service by itself" in words(n2, PROTECT, status=1)
     n1.sh("systemctl stop myapp.socket")
     assert "myapp is protected. It is running on n2" in words(n2, f"{PROTECT} --copy-files")
     assert main_process(n2) == before and n1.sh("cat /etc/myapp/conf") == "port=8080\n"
-    assert [host.sh("systemctl is-enabled myapp", status=1) for host in pair.hosts] == ["disabled\n"] * 2
-    assert "adoption" not in n1.sh("crm configure show")
+    assert [host.sh("systemctl is-enabled myapp", status=1) for host in pair.hosts] == ["linked\n", "disabled\n"]
 
     n2.sh("echo port=8081 >/etc/myapp/conf")
     assert "/etc/myapp/conf differs between n1 and n2" in words(n1, "crm check survive")
@@ -105,7 +106,7 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     assert n1.sh("cat /etc/myapp/conf") == "port=8081\n" and "differs" not in words(n1, "crm status")
 
     n1.sh("mv /usr/local/bin/myapp.py /run")
-    assert "n1 could not start myapp, because /usr/local/bin/myapp.py does not exist" in words(n2, "crm check survive n2", status=1)
+    assert "n1 is not ready to run myapp, because /usr/local/bin/myapp.py does not exist" in words(n2, "crm check survive n2", status=1)
     n2.sh("crm resource meta myapp set readiness-check false; crm check survive n2; crm resource meta myapp delete readiness-check")
     n1.sh("mv /run/myapp.py /usr/local/bin")
 
@@ -337,3 +338,19 @@ def test_addresses_are_announced_and_leave_a_dead_link_only_for_a_better_one(pai
     wait_for_status(n1, "10.77.0.1 is this node's own address")
     n1.sh("crm --wait resource stop typo; crm --wait configure delete typo")
     assert holders(pair, "10.77.0.1") == ["n1"] and pair.fenced() == []
+
+
+def test_harmless_events_restart_no_application(pair):
+    n1, n2 = pair.hosts
+    for host in pair.hosts:
+        host.write("/usr/local/bin/myapp.py", APPLICATION)
+        host.add_unit("myapp.service", "[Service]\nExecStart=/bin/sh -c 'sleep 4; exec python3 /usr/local/bin/myapp.py'\n")
+        host.add_unit("other.service", "[Service]\nExecStart=/bin/sleep infinity\n")
+    # The node has no address in this network, so Linux would remove the second address together with the first.
+    n1.sh("systemctl start other; crm protect other --address 192.168.5.1/24 --interface eth1; systemctl start myapp")
+    eventually(lambda: n1.run("curl", "-fs", "localhost:8080").returncode == 0, "the application to listen")
+    n1.sh("crm protect myapp --address 192.168.5.2/24 --interface eth1 --check http://localhost:8080/health --interval 1s")
+    n1.sh("crm --wait resource move g-other n2; ip -o address show eth1 | grep 192.168.5.2; systemctl restart myapp")
+    before = main_process(n1)
+    eventually(lambda: n1.run("curl", "-fs", "localhost:8080").returncode == 0, "the application to listen again")
+    assert main_process(n1) == before and n2.status().find("failures/failure") is None

@@ -29,6 +29,21 @@ static void add_attribute(struct address_request *request, unsigned short type, 
     request->header.nlmsg_len += RTA_SPACE(size);
 }
 
+static int ask_kernel(const struct nlmsghdr *request) {
+    struct {
+        struct nlmsghdr header;
+        struct nlmsgerr result;
+    } reply;
+    int descriptor = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    if (descriptor < 0) return errno;
+    // The kernel has queued its reply when send(2) returns.
+    bool is_answered = send(descriptor, request, request->nlmsg_len, 0) >= 0
+        && recv(descriptor, &reply, sizeof reply, MSG_DONTWAIT) >= 0;
+    int failure = is_answered ? -reply.result.error : errno;
+    close(descriptor);
+    return failure;
+}
+
 static int change_address(bool adds, unsigned interface, const char *address, uint8_t prefix_length) {
     int family = strchr(address, ':') ? AF_INET6 : AF_INET;
     size_t size = family == AF_INET6 ? sizeof(struct in6_addr) : sizeof(struct in_addr);
@@ -46,18 +61,7 @@ static int change_address(bool adds, unsigned interface, const char *address, ui
         struct ifa_cacheinfo lifetimes = {.ifa_prefered = 0, .ifa_valid = UINT32_MAX};
         add_attribute(&request, IFA_CACHEINFO, &lifetimes, sizeof lifetimes);
     }
-    struct {
-        struct nlmsghdr header;
-        struct nlmsgerr result;
-    } reply;
-    int descriptor = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-    if (descriptor < 0) return errno;
-    // The kernel has queued its reply when send(2) returns.
-    bool is_answered = send(descriptor, &request, request.header.nlmsg_len, 0) >= 0
-        && recv(descriptor, &reply, sizeof reply, MSG_DONTWAIT) >= 0;
-    int failure = is_answered ? -reply.result.error : errno;
-    close(descriptor);
-    return failure;
+    return ask_kernel(&request.header);
 }
 
 int lockstep_add_address(unsigned interface, const char *address, uint8_t prefix_length) {
@@ -66,6 +70,20 @@ int lockstep_add_address(unsigned interface, const char *address, uint8_t prefix
 
 int lockstep_remove_address(unsigned interface, const char *address, uint8_t prefix_length) {
     return change_address(false, interface, address, prefix_length);
+}
+
+int lockstep_promote_secondaries(unsigned interface) {
+    // IPV4_DEVCONF_PROMOTE_SECONDARIES from <linux/ip.h>, which conflicts with the C library's headers.
+    enum { promote_secondaries = 20 };
+    struct {
+        struct nlmsghdr header;
+        struct ifinfomsg link;
+        struct rtattr families, family, settings, setting;
+        uint32_t value;
+    } request = {
+        {sizeof request, RTM_SETLINK, NLM_F_REQUEST | NLM_F_ACK, 0, 0}, {.ifi_index = (int)interface},
+        {20, IFLA_AF_SPEC}, {16, AF_INET}, {12, IFLA_INET_CONF}, {8, promote_secondaries}, 1};
+    return ask_kernel(&request.header);
 }
 
 /// Returns a packet socket that receives nothing. It stays open, because closing one takes many milliseconds.

@@ -16,14 +16,14 @@ package final class ServiceLinkWatcher {
     }
 
     private let loop: EventLoop
-    private let report: ([String: String]) -> Void
+    private let report: ([String: LinkLoss]) -> Void
     private var entries: [Entry] = []
-    private var reported: [String: String] = [:]
+    private var reported: [String: LinkLoss] = [:]
     private var notifier: Int32?
     private var review: (timer: TimerID, time: Instant)?
 
-    /// - Parameter report: Receives the interface of each resource whose link is dead, whenever that changes.
-    package init(loop: EventLoop, report: @escaping ([String: String]) -> Void) {
+    /// - Parameter report: Receives the resources whose link is dead or has just lost its carrier, whenever that changes.
+    package init(loop: EventLoop, report: @escaping ([String: LinkLoss]) -> Void) {
         self.loop = loop
         self.report = report
     }
@@ -63,7 +63,7 @@ package final class ServiceLinkWatcher {
 
     private func reviewNow() {
         let (all, carriers, now) = (InterfaceAddress.ofLocalHost(), InterfaceAddress.carrierStates(), Instant.now())
-        var dead: [String: String] = [:]
+        var dead: [String: LinkLoss] = [:]
         for index in entries.indices {
             let (settings, address) = (entries[index].settings, entries[index].address)
             guard
@@ -77,7 +77,9 @@ package final class ServiceLinkWatcher {
             if let due = entries[index].carrier.record(hasCarrier, delay: settings.linkDelay, at: now) {
                 reviewAgain(at: due)
             }
-            if entries[index].carrier.isDead { dead[settings.resource] = link }
+            if case let isDead = entries[index].carrier.isDead, isDead || !hasCarrier {
+                dead[settings.resource] = LinkLoss(link: link, isConfirmed: isDead)
+            }
             // The announcements of a start without a carrier reached no neighbor.
             if wasLost, hasCarrier, settings.isBuiltIn { _ = address.announce() }
         }

@@ -159,7 +159,7 @@ package struct VirtualAddress: Sendable {
                 && Self.parse($0.address)?.sharesPrefix(ofLength: entry.prefixLength, with: host) == true
         }
         guard network.first == entry, network.dropFirst().first != nil else { return }
-        try? File.write(Array("1".utf8), to: "/proc/sys/net/ipv4/conf/\(entry.link)/promote_secondaries")
+        lockstep_promote_secondaries(if_nametoindex(entry.link))
     }
 
     /// Returns whether the address is assigned. A dead link is not a failure.

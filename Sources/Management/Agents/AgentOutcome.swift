@@ -1,3 +1,5 @@
+package import ClusterTypes
+
 /// How an agent process ended, and its output.
 package struct AgentOutcome: Sendable, Equatable {
     package enum Ending: Sendable, Equatable {
@@ -34,6 +36,8 @@ package struct AgentOutcome: Sendable, Equatable {
     package var isTruncated: Bool
     /// Who else was working on the resource when a monitor ran, if the monitor can tell.
     package var activity: OutsideActivity?
+    /// When a running service was last started, by anyone, if the monitor can tell.
+    package var activeSince: Instant?
 
     package init(_ ending: Ending, output: String = "", errorOutput: String = "", isTruncated: Bool = false) {
         self.ending = ending

@@ -4,6 +4,8 @@ internal import ClusterTypes
 package struct ServiceAddress: Sendable, Equatable {
     /// A node has the transient attribute with this prefix and a resource's ID while that resource's link is dead.
     package static let deadLinkPrefix = "link-down-"
+    /// The value of that attribute during `linkDelay`, in which the address neither leaves the node nor flees to it.
+    package static let pendingLoss = "pending"
 
     package let resource: String
     /// Whether the resource is an `ocf:lockstep:VirtualIP`. Other addresses are only reported on.
@@ -25,6 +27,15 @@ package struct ServiceAddress: Sendable, Equatable {
         link = parameters["nic"].map { String($0.prefix { $0 != ":" }) }
         linkDelay = parameters["link_delay"].flatMap { Duration(timeText: $0) } ?? .seconds(3)
     }
+}
+
+/// The lack of a carrier on the interface that an address uses or would use.
+package struct LinkLoss: Sendable, Equatable {
+    package let link: String
+    /// Whether it has lasted for the address's `linkDelay`, and the carrier has not been back for as long.
+    package let isConfirmed: Bool
+
+    package init(link: String, isConfirmed: Bool) { (self.link, self.isConfirmed) = (link, isConfirmed) }
 }
 
 extension AgentReference {

@@ -119,7 +119,10 @@ struct HealthChecks: Sendable {
     private mutating func continueStart(
         _ current: Continuation, of request: OperationRequest, problem: String?, at now: Instant
     ) -> Step {
-        guard let problem else { return .finish(current.verdict, current.outcome) }
+        guard let problem else {
+            counts[request.resource] = HealthCount(passedAt: now)
+            return .finish(current.verdict, current.outcome)
+        }
         var monitor = request
         monitor.operation = "monitor"
         monitor.attributes =
@@ -144,7 +147,8 @@ struct HealthChecks: Sendable {
             return .finish(current.verdict, current.outcome)
         }
         var count = counts[request.resource] ?? HealthCount()
-        count.record(problem, of: current.check, interval: request.interval, at: now)
+        count.record(
+            problem, of: current.check, interval: request.interval, activeSince: current.outcome.activeSince, at: now)
         counts[request.resource] = count
         if let problem, !count.hasPassed {
             ignored[request.resource] = "it has never passed since it was configured (\(problem))"
@@ -175,13 +179,27 @@ struct HealthCount: Sendable {
     private var streak = 0
     private var countedAt: Instant?
     private var excusedUntil: Instant?
+    private var checkedAt: Instant?
 
     init(hasPassed: Bool = true) { self.hasPassed = hasPassed }
+
+    init(passedAt time: Instant) { (hasPassed, checkedAt) = (true, time) }
 
     mutating func excuseFailures(until end: Instant) { (excusedUntil, streak) = (end, 0) }
 
     /// Records a result. `problem` is `nil` if the check has passed.
-    mutating func record(_ problem: String?, of check: HealthCheck, interval: Duration, at now: Instant) {
+    ///
+    /// A startup period begins if the service has been started since the last check. If its monitor cannot tell, that is
+    /// assumed after a pause in monitoring, such as maintenance mode.
+    mutating func record(
+        _ problem: String?, of check: HealthCheck, interval: Duration, activeSince: Instant?, at now: Instant
+    ) {
+        if let activeSince {
+            if checkedAt.map({ $0 < activeSince }) ?? true { excuseFailures(until: activeSince + check.startup) }
+        } else if checkedAt.map({ now - $0 > interval * 2 + check.programTimeout }) ?? true {
+            excuseFailures(until: now + check.startup)
+        }
+        checkedAt = now
         if problem == nil { (hasPassed, excusedUntil) = (true, nil) }
         guard hasPassed, excusedUntil.map({ now >= $0 }) ?? true else { return }
         guard (problem == nil) != (failure == nil) else { return streak = 0 }

@@ -172,7 +172,11 @@ struct UnitProcedure {
     private func monitor(_ unit: UnitHistory, _ now: Instant) -> Step {
         let state = unit.state
         if unit.isInRestartLoop(at: now), !state.isDown { return fail("keeps failing and being restarted") }
-        if state.isUp { return finish(.ok) }
+        if state.isUp {
+            var outcome = Self.outcome(.ok)
+            outcome.activeSince = state.activeSince
+            return .finish(outcome)
+        }
         // Someone may already have asked for a unit that has crashed to be started again.
         guard let outage = unit.outage, !state.hasJob || state.awaitsRestart else { return .wait }
         return finish(.notRunning, outage.phrase, outage.activity)

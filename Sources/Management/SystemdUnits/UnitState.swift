@@ -1,4 +1,5 @@
 package import Agents
+internal import ClusterTypes
 internal import SystemdBus
 
 /// The properties of a systemd unit that Lockstep uses. The initial value is that of a unit that does not exist.
@@ -15,6 +16,8 @@ package struct UnitState: Sendable, Equatable {
     var hasJob = false
     /// How many times systemd has restarted the service because of `Restart=`.
     private(set) var restarts: UInt64 = 0
+    /// When the unit last became active.
+    private(set) var activeSince: Instant?
     /// Whether the unit's files have changed since systemd loaded them.
     private(set) var needsReload = false
     /// Whether systemd has loaded Lockstep's drop-in file.
@@ -46,6 +49,9 @@ package struct UnitState: Sendable, Equatable {
         for (name, field) in texts { if let text = properties[name]?.text { self[keyPath: field] = text } }
         if let job = properties["Job"] { hasJob = (job.elements.first?.number ?? 0) != 0 }
         if let count = properties["NRestarts"]?.number { restarts = count }
+        if let time = properties["ActiveEnterTimestampMonotonic"]?.number, (1..<1 << 52).contains(time) {
+            activeSince = .origin + .microseconds(time)
+        }
         if let code = properties["ExecMainCode"]?.number { exitCode = code }
         if let status = properties["ExecMainStatus"]?.number { exitStatus = status }
         if let count = properties["TasksCurrent"]?.number { tasks = count == .max ? 0 : count }

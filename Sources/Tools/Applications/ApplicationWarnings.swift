@@ -67,7 +67,7 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
     for (node, reason) in unready.map({ [$0.node, $0.detail] }).uniqued.map({ ($0[0], $0[1]) }).prefix(5) {
         let resources = unready.filter { $0.node == node && $0.detail == reason }.map(\.subject)
         lines.append(
-            "\(node) could not start \(list(Array(resources.prefix(5)), last: "or")), because \(reason). After fixing that, run: "
+            "\(node) is not ready to run \(list(Array(resources.prefix(5)), last: "or")), because \(reason). After fixing that, run: "
                 + "\(programName) check survive")
     }
     lines += FileDifference.all(in: activity.findings).prefix(5).map { $0.warning(programName: programName) }

@@ -98,8 +98,6 @@ def _release(installation):
         installation.type(host, f"attrd_updater --name {processes.ATTRIBUTE} --update 100")
     installation.type(first, "lockstep node online --all; lockstep resource cleanup")
     if first.run("lockstep", "configure", "show", "app").returncode != 0:
-        # An interrupted adoption leaves only the address.
-        installation.type(first, "if lockstep configure show app-vip 2>&1; then lockstep --wait resource stop app-vip; lockstep configure delete app-vip; fi")
         for host in installation.hosts:
             installation.type(host, f"echo >{processes.SETTINGS}")
         installation.type(first, f"lockstep {processes.PROTECT}")

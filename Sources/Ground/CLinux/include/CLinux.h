@@ -40,6 +40,9 @@ int lockstep_open_network_events(void);
 /// address is usable at once, and is not chosen as the source of new connections. See RTM_NEWADDR in rtnetlink(7).
 int lockstep_add_address(unsigned interface, const char *_Nonnull address, uint8_t prefix_length);
 
+/// Sets the IPv4 setting promote_secondaries of an interface, even if /proc/sys is read-only. Returns 0 or an error number.
+int lockstep_promote_secondaries(unsigned interface);
+
 /// Tells the neighbors on an Ethernet link that an address is now here. Returns 0, also for a link without neighbors, or
 /// an error number. See RFC 5227, section 3, and RFC 4861, section 7.2.6.
 int lockstep_announce_address(const char *_Nonnull link, const char *_Nonnull address, bool is_router);

@@ -29,6 +29,11 @@ extension OptionTable {
             "failure-timeout", .interval, "0",
             for: "How long after the last failure the fail count is cleared; 0 means never"),
         .init(
+            "keep-last-instance", .flag, "false",
+            for:
+                "Whether a clone's instance is restarted despite migration-threshold while no other instance is healthy"
+        ),
+        .init(
             "auto-retry", .flag, "true",
             for: "Whether the resource is tried again, with growing pauses, after it has failed on every node"),
         .init(

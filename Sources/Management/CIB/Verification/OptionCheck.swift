@@ -73,6 +73,13 @@ struct OptionCheck {
 
     private mutating func checkApplicationSettings(_ set: XMLElement, of owner: XMLElement?) {
         for pair in set.children {
+            if ["health-rise", "health-fall"].contains(pair["name"]), let count = Int(pair["value"] ?? ""),
+                !(1...100).contains(count)
+            {
+                report(.error, "\(pair["name"] ?? "")=\"\(count)\": expected a number from 1 to 100", pair)
+            } else if pair["name"] == "health-timeout", Duration(timeText: pair["value"] ?? "") == .zero {
+                report(.error, "health-timeout must be longer than 0", pair)
+            }
             guard let name = pair["name"], ["health-check", "required-files"].contains(name), let value = pair["value"]
             else { continue }
             let isMonitored = owner?.child("operations")?.children.contains {

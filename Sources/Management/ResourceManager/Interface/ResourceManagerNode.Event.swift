@@ -54,8 +54,8 @@ extension ResourceManagerNode {
         case bootSettingRead(isEnabled: Bool)
         /// The conditions of the units from `.configureUnit`, by name. It is repeated every few seconds.
         case unitsRead([String: UnitCondition])
-        /// The interface of each address from `.watchLinks` whose link is dead, by resource.
-        case linksRead(dead: [String: String])
+        /// The addresses from `.watchLinks` whose link has no carrier, by resource.
+        case linksRead(dead: [String: LinkLoss])
         /// The crashes and invariant violations of this node so far. It is repeated every few seconds.
         case defectsRead(NodeDefects)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then

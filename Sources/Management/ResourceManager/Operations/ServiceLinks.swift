@@ -11,8 +11,8 @@ import XMLTree
 /// moves the address.
 struct ServiceLinks: Sendable {
     private var addresses: [ServiceAddress] = []
-    /// The interface of each resource whose link is dead.
-    private var dead: [String: String] = [:]
+    /// By resource.
+    private var dead: [String: LinkLoss] = [:]
 
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
         let (reader, previous) = (cluster.reader, addresses)
@@ -30,9 +30,11 @@ struct ServiceLinks: Sendable {
     /// How long the link of a resource must have been dead before that counts.
     func delay(of resource: String) -> Duration { addresses.first { $0.resource == resource }?.linkDelay ?? .zero }
 
-    mutating func linksRead(dead: [String: String], in cluster: ClusterView) -> [ComponentEffect] {
+    mutating func linksRead(dead: [String: LinkLoss], in cluster: ClusterView) -> [ComponentEffect] {
         self.dead = dead
-        let findings = dead.sorted { $0.key < $1.key }.map { NodeFinding(subject: $0, kind: .linkDown, detail: $1) }
+        let findings = dead.filter(\.value.isConfirmed).sorted { $0.key < $1.key }.map {
+            NodeFinding(subject: $0, kind: .linkDown, detail: $1.link)
+        }
         return [.findings(.links, findings)] + updateAttributes(in: cluster)
     }
 
@@ -43,7 +45,9 @@ struct ServiceLinks: Sendable {
         else { return [] }
         var wanted: [String: String] = [:]
         for address in addresses where address.isBuiltIn {
-            wanted[ServiceAddress.deadLinkPrefix + address.resource] = dead[address.resource]
+            wanted[ServiceAddress.deadLinkPrefix + address.resource] = dead[address.resource].map {
+                $0.isConfirmed ? "confirmed" : ServiceAddress.pendingLoss
+            }
         }
         var present: [String: String] = [:]
         state.child("transient_attributes")?.forEachDescendant {

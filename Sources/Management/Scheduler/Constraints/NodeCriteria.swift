@@ -69,17 +69,25 @@ extension ConstraintReader {
             return
         }
         let names = members.map { (member: $0, attribute: ServiceAddress.deadLinkPrefix + state.resources[$0].id) }
-        let dead = state.nodeOrder.flatMap { node in
-            names.filter { state.nodes[node].attributes[$0.attribute] != nil }.map { (member: $0.member, node: node) }
+        let losses = state.nodeOrder.flatMap { node in
+            names.compactMap { member, attribute in
+                state.nodes[node].attributes[attribute].map {
+                    (member: member, node: node, isConfirmed: $0 != ServiceAddress.pendingLoss)
+                }
+            }
         }
-        let hasRefuge = state.nodeOrder.contains { node in
-            !dead.contains { $0.node == node } && placement.isAvailable(node)
+        let candidates = state.nodeOrder.filter { node in
+            placement.isAvailable(node)
                 && ([index] + members).allSatisfy {
                     placement[$0, node].isCandidate && placement[$0, node].score >= .zero
                 }
         }
-        guard hasRefuge else { return }
-        for (member, node) in dead { addScore(member, on: node, .minusInfinity, because: .deadLink) }
+        let hasRefuge = candidates.contains { node in !losses.contains { $0.node == node } }
+        // Without a refuge, the address stays where it is, instead of following a preference to another dead link.
+        let current = members.flatMap { state.resources[$0].activeNodes }.filter(candidates.contains)
+        for loss in losses where loss.isConfirmed && (hasRefuge || !current.isEmpty && !current.contains(loss.node)) {
+            addScore(loss.member, on: loss.node, .minusInfinity, because: .deadLink)
+        }
     }
 
     private mutating func applyFailureThreshold(_ index: ResourceIndex, _ node: NodeIndex) {

@@ -128,6 +128,21 @@ extension DecidingPhase {
         else { return nil }
         let count = failCount(of: index, on: node, includingLaunched: true).count
         guard count > .zero, resource.banAfterFailures <= count else { return nil }
+        if count < .infinity, isSparedAsLastInstance(resource, on: node) { return nil }
         return resource.flags.contains(.unique) ? index : state.resources[index].root
+    }
+
+    /// Whether `keep-last-instance` keeps a clone on a node. The instance there must be healthy again, or none must be.
+    private func isSparedAsLastInstance(_ resource: Resource, on node: NodeIndex) -> Bool {
+        guard TextValue.isTrue(resource.meta["keep-last-instance"]), !resource.flags.contains(.unique) else {
+            return false
+        }
+        let instances = children(of: resource.root)
+        guard !instances.isEmpty, !state.resources[resource.root].isGroup,
+            instances.allSatisfy({ state.resources[$0].isPrimitive })
+        else { return false }
+        let healthy = instances.filter { !placement[$0].flags.contains(.failed) }
+            .flatMap { state.resources[$0].activeNodes }.filter(placement.isAvailable)
+        return healthy.isEmpty || healthy.contains(node)
     }
 }

@@ -28,7 +28,7 @@ final class ManagerDriver {
         case carrierRead(Bool)
         case defectsRead(NodeDefects)
         case unitsRead([String: UnitCondition])
-        case linksRead(dead: [String: String])
+        case linksRead(dead: [String: LinkLoss])
         case secretsRead([Secret])
         case remoteConnection(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)

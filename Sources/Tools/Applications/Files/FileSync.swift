@@ -108,7 +108,9 @@ package struct FileSync {
                 continue
             }
             console.print(console.styled("\(path) differs on \(node)", .bold))
-            if old.permissions != file.permissions {
+            if old.kind != file.kind {
+                console.print("  it is a \(old.kind.rawValue) there, not a \(file.kind.rawValue)")
+            } else if old.permissions != file.permissions {
                 console.print("  \(old.permissions) would become \(file.permissions)")
             }
             guard old.content != file.content else { continue }
@@ -143,6 +145,13 @@ package struct FileSync {
 
     /// Copies the files that differ. All are read first, so that one which cannot be read changes nothing.
     package func copy() throws(CommandFailure) {
+        let conflicts = copies.filter { $0.old != nil && $0.old?.kind != $0.file.kind }
+        guard conflicts.isEmpty else {
+            let names = conflicts.map { "\(printable($0.file.path)) on \($0.node)" }
+            throw CommandFailure(
+                .failure, "nothing was copied, because a file, directory or link would replace one of another kind",
+                advice: "First remove \(list(names, last: "and")).")
+        }
         var contents: [String: String] = [:]
         for copy in copies
         where copy.file.kind == .file && copy.file.content != copy.old?.content && contents[copy.file.path] == nil {
@@ -151,7 +160,7 @@ package struct FileSync {
             do { bytes = try content(of: path, on: source) } catch {
                 throw CommandFailure(
                     error.code, "nothing was copied: on \(source), \(error.message)",
-                    advice: "Copy files larger than \(RequiredFile.copyLimit >> 20) MiB with scp or rsync.")
+                    advice: "Copy files larger than \(RequiredFile.copyLimit >> 20) MiB with scp or rsync first.")
             }
             guard md5Digest(of: bytes) == copy.file.content else {
                 throw CommandFailure(.outdated, "nothing was copied: \(path) has just changed on \(source)")

@@ -67,31 +67,12 @@ private func image(ofContainer name: String) throws(CommandFailure) -> String {
 
 private func changeUnit(_ unit: String, _ action: String, _ session: Session) throws(CommandFailure) -> String {
     guard hasServiceManager(session), AgentReference(.systemd, unit).isWellFormed else { return "" }
-    let wasEnabled = systemCommand("systemctl", ["is-enabled", unit])?.lines.first == "enabled"
-    let commands: [[String]]
-    switch action {
-    case "disable" where wasEnabled: commands = [["disable"]]
-    case "disable-now" where wasEnabled: commands = [["disable", "--now", "--no-block"]]
+    guard action == "enable-now" else {
+        return try disableAtBoot(unit, alsoStop: action == "disable-now") ? "enabled" : ""
+    }
     // A unit that cannot be enabled, such as a generated one, must still be started.
-    case "enable-now": commands = [["start"], ["enable"]]
-    default: return ""
-    }
-    for words in commands {
-        let result = systemCommand("systemctl", ["--quiet"] + words + ["--", unit], limit: .seconds(45))
-        guard result?.status == 0 else {
-            throw CommandFailure(.failure, result?.lines.last ?? "systemctl did not finish")
-        }
-    }
-    return wasEnabled ? "enabled" : ""
-}
-
-/// Returns the properties of a unit that are not empty, or `nil` if systemd does not answer or rejects the name.
-func properties(_ names: String, ofUnit unit: String) -> [String: String]? {
-    guard let shown = systemCommand("systemctl", ["show", "--property=" + names, "--", unit]), shown.status == 0 else {
-        return nil
-    }
-    let pairs = shown.lines.map { $0.split(separator: "=", maxSplits: 1) }.filter { $0.count == 2 }
-    return Dictionary(pairs.map { (String($0[0]), String($0[1])) }) { first, _ in first }
+    for verb in ["start", "enable"] { try systemctl([verb, "--", unit]) }
+    return ""
 }
 
 /// Returns the path of a program in the directories that agents search, or `nil` if it is not there.

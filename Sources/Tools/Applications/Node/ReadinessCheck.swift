@@ -70,7 +70,11 @@ struct ReadinessCheck {
         {
             problems.append(problem)
         }
-        return problems.map { NodeFinding(subject: primitive.id, kind: .notReady, detail: printable($0)) }
+        let isInvalid = primitive.meta["health-check"].map { HealthCheck.Target($0) == nil } == true
+        let ignored = NodeFinding(
+            subject: primitive.id, kind: .healthCheckIgnored, detail: "it is not \(HealthCheck.Target.forms)")
+        return (isInvalid ? [ignored] : [])
+            + problems.map { NodeFinding(subject: primitive.id, kind: .notReady, detail: printable($0)) }
             + RequiredFile.all(under: paths).map { $0.finding(about: primitive.id) }
     }
 
@@ -110,7 +114,12 @@ struct ReadinessCheck {
         guard let answer = session.agents.operate(agent, "validate-all", variables: variables),
             ResultCode(rawValue: answer.status) == .notInstalled
         else { return nil }
-        return "its agent reports that something is not installed" + (answer.exitReason.map { " (\($0))" } ?? "")
+        // The first reason is the cause, and later ones are its consequences.
+        let first = String(decoding: answer.text, as: UTF8.self).split(separator: "\n").first {
+            $0.hasPrefix("ocf-exit-reason:")
+        }
+        let reason = first.map { " (\(AgentOutcome(.exited(answer.status), errorOutput: String($0)).exitReason))" }
+        return "its agent reports that something is not installed" + (reason ?? "")
     }
 
     private func problem(ofUser user: String?) -> String? {

@@ -77,6 +77,10 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
                 + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
                 + "Its resources are down until then.")
     }
+    if activity?.hasOlderMember == true {
+        session.console.warning(
+            "a member runs Lockstep 1.0.0 or older, so the nodes were not asked whether they have the software")
+    }
     for difference in FileDifference.all(in: findings) {
         session.console.warning(difference.warning(programName: session.programName))
     }

@@ -117,10 +117,14 @@ struct FailureSimulation {
     /// Takes into account which nodes could not start which resources.
     mutating func note(_ findings: [String: [NodeFinding]]) {
         unready = findings.sorted { $0.key < $1.key }.flatMap { node, all in
-            all.filter {
-                [.notReady, .unitMissing].contains($0.kind) && before[$0.subject]?.all.contains(node) != true
+            all.filter { before[$0.subject]?.all.contains(node) != true }.compactMap { finding in
+                switch finding.kind {
+                case .notReady: (node, finding.subject, finding.detail)
+                case .unitMissing: (node, finding.subject, unitIsMissing(finding.detail))
+                case .linkDown: (node, finding.subject, "\(finding.detail) has no carrier")
+                default: nil
+                }
             }
-            .map { (node, $0.subject, $0.kind == .notReady ? $0.detail : unitIsMissing($0.detail)) }
         }
     }
 
@@ -249,7 +253,7 @@ struct FailureSimulation {
                     survival.ends[end].nodes.contains($0.node) && top?.find($0.resource).isEmpty == false
                 }
                 survival.ends[end].services[index].reason =
-                    lack.map { "\($0.node) could not start \($0.resource), because \($0.reason)." }
+                    lack.map { "\($0.node) is not ready to run \($0.resource), because \($0.reason)." }
                     ?? subject?.brief.first
             }
         }

@@ -1,4 +1,5 @@
 package import Agents
+internal import Applications
 internal import ClusterClient
 internal import ClusterSession
 internal import CommandLineSupport
@@ -56,7 +57,7 @@ extension Session {
     @discardableResult package func disableUnits(_ units: [String], alsoStop: Bool) -> [String] {
         let found = units.filter(isEnabledAtBoot)
         for unit in found {
-            guard runShellLine("systemctl disable --quiet \(alsoStop ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
+            guard (try? disableAtBoot(unit, alsoStop: alsoStop)) == true else {
                 console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
                 continue
             }

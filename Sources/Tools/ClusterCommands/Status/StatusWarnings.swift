@@ -47,6 +47,11 @@ package struct StatusWarnings {
         lines += unitWarnings(present, activity, programName: programName)
         lines += applicationWarnings(activity, programName: programName)
         lines += alertWarnings(present, activity, programName: programName)
+        if activity.hasOlderMember, present.status.instances.contains(where: { $0.meta["health-check"] != nil }) {
+            lines.append(
+                "Health checks do not run on nodes with Lockstep 1.0.0 or older. To upgrade them, run: \(programName) cluster upgrade"
+            )
+        }
         lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {
@@ -311,6 +316,9 @@ package struct StatusWarnings {
 }
 
 extension NodeStatus {
+    /// Whether a member runs Lockstep 1.0.0 or older.
+    var hasOlderMember: Bool { protocolVersion.map { $0 < 4 } ?? false }
+
     /// Describes the clock differences, with one phrase for each node whose clock differs from that of the queried
     /// node. If the queried node differs from all others by the same amount, a single phrase says so.
     fileprivate var clockDifferencePhrases: [String] {

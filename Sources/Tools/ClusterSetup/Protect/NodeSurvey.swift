@@ -29,7 +29,7 @@ struct NodeSurvey {
             .sorted()
     }
 
-    /// The node on which the service must stay for now, because it or one of its addresses is there already.
+    /// The node on which the service will stay, because it or one of its addresses is there already.
     var home: String? {
         protection.addresses.lazy.flatMap { nodes(.running, $0.id) }.first
             ?? (protection.isOnAllNodes ? nil : nodes(.running).first)

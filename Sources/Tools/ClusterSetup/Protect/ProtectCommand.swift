@@ -52,9 +52,7 @@ private struct ProtectProcedure {
     private let protection: Protection
     private let session: Session
     private let activity: NodeStatus
-    private let statements: [ConfigurationStatement]
-    /// The statements as `configure show` will print them.
-    private let planned: [String]
+    private let needsStickiness: Bool
     private var id: String { protection.id }
 
     /// Checks the cluster and the configuration.
@@ -73,10 +71,8 @@ private struct ProtectProcedure {
                 .exists, "a node is also called \(protection.id)", advice: "Choose another name with --name.")
         }
         let defaults = reader.values(of: draft.configuration.child("rsc_defaults"), in: "meta_attributes")
-        statements = try protection.statements(needsStickiness: defaults["resource-stickiness"] == nil)
-        for statement in statements { try draft.add(statement) }
-        let renderer = ConfigurationText(of: draft.configuration, breaksLines: false)
-        planned = statements.compactMap { $0.element.id.flatMap(draft.object) }.map(renderer.render)
+        needsStickiness = TextValue.score(defaults["resource-stickiness"]) ?? .zero <= .zero
+        for statement in try protection.statements(needsStickiness: needsStickiness) { try draft.add(statement) }
         // The survey gives better advice about a missing unit or agent than the check before a commit.
         let known = Set(draft.base.verify().map(\.message))
         if let problem = try CIBDocument(draft.edited).verify().first(where: {
@@ -107,7 +103,7 @@ private struct ProtectProcedure {
                 try sync.showDifferences()
                 if isDryRun {
                     session.console.note("the other nodes can be checked fully only after these files have been copied")
-                    return showPlan(survey)
+                    return try showPlan(survey)
                 }
                 try confirm(session, "These files will be copied from \(activity.node).")
                 try sync.copy()
@@ -121,7 +117,7 @@ private struct ProtectProcedure {
                 .unavailable, "\(id) is running on \(node), which is in standby, so the cluster would stop it there",
                 advice: "First run: \(session.programName) node online \(node)")
         }
-        showPlan(survey)
+        try showPlan(survey)
         if isDryRun { return }
         try confirm(session, "")
         try apply(survey)
@@ -131,7 +127,9 @@ private struct ProtectProcedure {
     private func checkNodes(only node: String?, outcome: String = "Nothing was changed.") throws(CommandFailure)
         -> NodeSurvey
     {
-        let primitives = statements.map(\.element).filter { $0.name == "primitive" }
+        let primitives = try protection.statements(needsStickiness: false).map(\.element).filter {
+            $0.name == "primitive"
+        }
         let survey = try NodeSurvey(protection, primitives: primitives, on: activity.members, session)
         let problems = survey.problems(on: node)
         guard problems.isEmpty else {
@@ -140,7 +138,20 @@ private struct ProtectProcedure {
         return survey
     }
 
-    private func showPlan(_ survey: NodeSurvey) {
+    /// Returns the statements to add. A group restarts a member whenever an earlier one starts, so a service that is
+    /// already running comes before the addresses that it is running without.
+    private func statements(for survey: NodeSurvey) throws(CommandFailure) -> [ConfigurationStatement] {
+        var statements = try protection.statements(needsStickiness: needsStickiness)
+        guard !survey.nodes(.running).isEmpty else { return statements }
+        for index in statements.indices {
+            let members = statements[index].members
+            let isRunning = { (member: String) in !survey.nodes(.running, member).isEmpty }
+            statements[index].members = members.filter(isRunning) + members.filter { !isRunning($0) }
+        }
+        return statements
+    }
+
+    private func showPlan(_ survey: NodeSurvey) throws(CommandFailure) {
         let console = session.console
         console.printLines("Checked \(list(activity.members, last: "and")). The plan:")
         let (running, enabled) = (survey.nodes(.running), survey.nodes(.unitEnabled))
@@ -152,7 +163,12 @@ private struct ProtectProcedure {
             steps.append("Disable \(protection.agent.unitName) at boot on \(list(enabled, last: "and")).")
         }
         for step in steps + ["Add to the configuration:"] { console.printLines("  - " + step, hanging: 4) }
-        let text = planned.map { "      " + $0 }.joined(separator: "\n")
+        var draft = try session.currentDraft()
+        let statements = try statements(for: survey)
+        for statement in statements { try draft.add(statement) }
+        let renderer = ConfigurationText(of: draft.configuration, breaksLines: false)
+        let text = statements.compactMap { $0.element.id.flatMap(draft.object) }.map { "      " + renderer.render($0) }
+            .joined(separator: "\n")
         console.print(console.isTerminal ? continued(text, to: console.width) : text)
     }
 
@@ -160,51 +176,14 @@ private struct ProtectProcedure {
         let waits = session.options.waits
         session.options.waits = false
         defer { session.options.waits = waits }
-        let pin = try survey.home.map { (node) throws(CommandFailure) in
-            try parseStatement(["location", "protect-\(id)-adoption", protection.outermost, "inf:", node])
-        }
-        if let pin, !protection.isOnAllNodes, !survey.nodes(.running).isEmpty, !protection.addresses.isEmpty {
-            try adopt(pinnedBy: pin)
-        } else {
-            try add(statements + [pin].compactMap(\.self))
+        let statements = try statements(for: survey)
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            for statement in statements { try draft.add(statement) }
         }
         for node in survey.nodes(.unitEnabled) {
             disable(protection.agent.unitName, on: node, alsoStop: false, session)
         }
         try awaitResult()
-        guard let pinID = pin?.element.id else { return }
-        try session.edit(checks: false) { draft throws(CommandFailure) in _ = try draft.delete(pinID) }
-    }
-
-    private func add(_ statements: [ConfigurationStatement]) throws(CommandFailure) {
-        try session.edit(checks: false) { draft throws(CommandFailure) in
-            for statement in statements { try draft.add(statement) }
-        }
-    }
-
-    /// Adds a running service to its group only after its addresses have started, because their start would restart it.
-    private func adopt(pinnedBy pin: ConfigurationStatement) throws(CommandFailure) {
-        var others = statements.filter { $0.element.id != id }
-        for index in others.indices { others[index].members.removeAll { $0 == id } }
-        try add(others + [pin])
-        try awaitResult()
-        let status = try session.status()
-        let addresses = protection.addresses.map(\.id)
-        guard addresses.allSatisfy({ status.resources(named: $0).contains { $0.isActive && !$0.hasFailed } }) else {
-            try session.edit(checks: false) { draft throws(CommandFailure) in
-                for address in addresses { _ = try draft.delete(address) }
-            }
-            let reasons = status.failures.filter { addresses.contains($0.name.resource) }.compactMap(\.exitReason)
-            throw CommandFailure(
-                .failure,
-                "the address cannot start on the node where \(id) is running: "
-                    + (reasons.first ?? "the node cannot take resources"),
-                advice: "Nothing was changed. To see the state of the node, run: \(session.programName) status")
-        }
-        try session.edit(checks: false) { draft throws(CommandFailure) in
-            for statement in statements where statement.element.id == id { try draft.add(statement) }
-            try draft.addMember(id, toGroup: protection.outermost, nil)
-        }
     }
 
     private func awaitResult() throws(CommandFailure) {

@@ -140,6 +140,16 @@ struct Protection {
         guard HealthCheck.Target(check) != nil else {
             throw .usage("protect: invalid value \"\(check)\" for --check, expected \(HealthCheck.Target.forms)")
         }
+        if isOnAllNodes,
+            let address = addresses.compactMap({ $0.parameters["ip"] }).first(where: { address in
+                check.split { !$0.isHexDigit && $0 != "." && !($0 == ":" && address.contains(":")) }.contains(
+                    address[...])
+            })
+        {
+            throw .usage(
+                "protect: each node must check its own instance, but \(address) is on only one",
+                advice: "Use localhost in --check.")
+        }
         meta += ["health-check=\(check)"] + (arguments.value("startup").map { ["health-startup=\($0)"] } ?? [])
     }
 

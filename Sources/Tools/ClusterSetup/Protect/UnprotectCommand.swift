@@ -27,6 +27,13 @@ package let unprotectCommand = Command(
     }
     let id = draft.resource(name) == nil ? owner.first?.id ?? name : name
     let agent = AgentReference(of: try draft.requireResource(id, ofKind: "primitive"))
+    guard agent?.hasApplicationOutput == true || draft.resource("g-\(id)") != nil else {
+        let application = draft.container(of: id)?.id.flatMap { $0.hasPrefix("g-") ? $0.dropFirst(2) : nil }
+        throw CommandFailure.usage(
+            "\(id) is not an application that protect has added",
+            advice: application.map { "To remove its application, run: \(session.programName) unprotect \($0)" }
+                ?? "To delete a stopped resource, run: \(session.programName) configure delete \(id)")
+    }
     let ids = try protectedAddresses(of: id, in: draft) + [id]
     func places(_ id: String) throws(CommandFailure) -> [String] {
         try session.status().resources(named: id).flatMap(\.instances).flatMap(\.places).map(\.node).uniqued.sorted()
@@ -54,8 +61,12 @@ package let unprotectCommand = Command(
     try session.edit(checks: false) { draft throws(CommandFailure) in
         for resource in ids { _ = try draft.delete(resource) }
     }
-    session.console.note("deleted \(list(ids, last: "and"))")
+    session.console.note("stopped and deleted \(list(ids, last: "and"))")
     guard let unit else { return }
+    if ids.count > 1, !nodes.isEmpty {
+        session.console.warning(
+            "the virtual address is gone. If \(unit) listens only on it, assign it to the node, and restart the unit")
+    }
     if nodes.isEmpty {
         session.console.warning(
             "\(unit) was not running, and now starts on no node. To hand it back to systemd, run on one node: systemctl enable --now \(unit)"

@@ -139,11 +139,13 @@ package struct ServiceScript: Sendable {
     /// Returns the statements that tie a service to the resources that it needs. `g-ID` is what moves in either case.
     ///
     /// On all nodes, the first failure moves the addresses, which is faster than any restart. The failed instance is
-    /// started again after a minute, or sooner if none is left.
+    /// started again after a minute, or at once if no other is left.
     static func arrangement(of id: String, needing members: [String], onAllNodes: Bool) -> [[String]] {
         let (group, clone) = ("g-\(id)", "\(id)-clone")
         guard onAllNodes else { return members.isEmpty ? [] : [["group", group] + members + [id]] }
-        let lines = [["clone", clone, id, "meta", "migration-threshold=1", "failure-timeout=60s"]]
+        let lines = [
+            ["clone", clone, id, "meta", "migration-threshold=1", "keep-last-instance=true", "failure-timeout=60s"]
+        ]
         guard !members.isEmpty else { return lines }
         return lines + [
             ["group", group] + members, ["colocation", "\(group)-with-\(clone)", "inf:", group, clone],

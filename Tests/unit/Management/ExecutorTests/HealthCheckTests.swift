@@ -30,12 +30,15 @@ extension ExecutorHarness {
     }
 
     /// Runs the monitor and its check. Returns the code that is reported, if the result has changed.
-    fileprivate mutating func monitor(_ check: AgentOutcome, after pause: Duration = .seconds(10)) throws -> ResultCode?
-    {
+    fileprivate mutating func monitor(
+        _ check: AgentOutcome, after pause: Duration = .seconds(10), activeSince: Instant? = nil
+    ) throws -> ResultCode? {
         pass(pause)
         send(.timerFired(.init(request("monitor", interval: 10_000).key)))
         let run = try #require(runs.first).id
-        end(run, 0)
+        var running = healthy
+        running.activeSince = activeSince
+        send(.agentFinished(run, running))
         #expect(runs.map(\.argument) == ["__health"])
         send(.agentFinished(run, check))
         return results.first?.code
@@ -105,6 +108,20 @@ extension ExecutorHarness {
         bench.end(run, 0)
         bench.send(.agentFinished(run, unhealthy))
         #expect(try (0..<3).map { _ in try bench.monitor(unhealthy) } == [nil, nil, .genericError])
+    }
+
+    @Test func unitThatWasRestartedBetweenTwoMonitorsGetsAStartupPeriod() throws {
+        var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "20s"])
+        try bench.startMonitoring()
+        let restart = bench.now + .seconds(5)
+        #expect(
+            try (0..<3).map { _ in try bench.monitor(unhealthy, activeSince: restart) } == [nil, nil, .genericError])
+    }
+
+    @Test func serviceGetsAStartupPeriodAfterAPauseInMonitoring() throws {
+        var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "5s"])
+        try bench.startMonitoring()
+        #expect(try bench.monitor(unhealthy, after: .seconds(600)) == nil && bench.monitor(unhealthy) == .genericError)
     }
 
     @Test func checkAddedToARunningServiceCountsOnlyAfterItHasPassed() throws {

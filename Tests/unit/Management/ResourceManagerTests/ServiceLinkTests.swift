@@ -1,4 +1,5 @@
 import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 import ResourceManager
@@ -21,9 +22,15 @@ import XMLTree
         return cluster
     }
 
-    private func holders(_ cluster: TestCluster, after dead: [Int: [String]]) -> [Int] {
+    private func holders(_ cluster: TestCluster, after dead: [Int: [String]], pendingOn pending: Int? = nil) -> [Int] {
         for (node, resources) in dead.sorted(by: { $0.key > $1.key }) {
-            cluster.give(node, .linksRead(dead: Dictionary(uniqueKeysWithValues: resources.map { ($0, "eth1") })))
+            cluster.give(
+                node,
+                .linksRead(
+                    dead: Dictionary(
+                        uniqueKeysWithValues: resources.map {
+                            ($0, LinkLoss(link: "eth1", isConfirmed: node != pending))
+                        })))
         }
         cluster.run()
         return (1...2).filter { cluster.nodes[$0 - 1].active.isSuperset(of: ["a", "b"]) }
@@ -40,6 +47,17 @@ import XMLTree
     @Test(arguments: ["a", "b"]) func groupStaysIfEveryNodeHasADeadLink(other: String) throws {
         let cluster = try pair()
         #expect(holders(cluster, after: [1: ["a"], 2: [other]]) == [1] && !cluster.operations.contains("n1 b stop"))
+    }
+
+    @Test func groupNeitherLeavesNorFleesToALinkThatHasOnlyJustLostItsCarrier() throws {
+        let cluster = try pair()
+        #expect(holders(cluster, after: [1: ["a"]], pendingOn: 1) == [1])
+        #expect(holders(cluster, after: [1: ["a"], 2: ["a"]], pendingOn: 2) == [1])
+    }
+
+    @Test func groupDoesNotReturnToADeadLinkWhenItsOwnDiesToo() throws {
+        let cluster = try pair()
+        #expect(holders(cluster, after: [1: ["a"]]) == [2] && holders(cluster, after: [2: ["a"]]) == [2])
     }
 
     @Test func groupStaysIfTheOtherNodeIsInStandby() throws {

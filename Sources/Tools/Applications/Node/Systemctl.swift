@@ -1,0 +1,37 @@
+package import CommandLineSupport
+internal import Glibc
+internal import SystemAccess
+internal import ToolReports
+
+func systemctl(_ words: [String]) throws(CommandFailure) {
+    let result = systemCommand("systemctl", ["--quiet"] + words, limit: .seconds(45))
+    guard result?.status == 0 else { throw CommandFailure(.failure, result?.lines.last ?? "systemctl did not finish") }
+}
+
+/// Returns the properties of a unit that are not empty, or `nil` if systemd does not answer or rejects the name.
+func properties(_ names: String, ofUnit unit: String) -> [String: String]? {
+    guard let shown = systemCommand("systemctl", ["show", "--property=" + names, "--", unit]), shown.status == 0 else {
+        return nil
+    }
+    let pairs = shown.lines.map { $0.split(separator: "=", maxSplits: 1) }.filter { $0.count == 2 }
+    return Dictionary(pairs.map { (String($0[0]), String($0[1])) }) { first, _ in first }
+}
+
+/// Keeps systemd on this host from starting a unit at boot. Returns whether the unit was enabled.
+///
+/// `systemctl disable` also deletes the link through which systemd knows a unit file outside its own directories, so that
+/// link is put back.
+package func disableAtBoot(_ name: String, alsoStop: Bool) throws(CommandFailure) -> Bool {
+    guard systemCommand("systemctl", ["is-enabled", "--", name])?.lines.first == "enabled",
+        let unit = properties("Id", ofUnit: name)?["Id"]
+    else { return false }
+    let template = unit.firstIndex(of: "@").map { unit[...$0] + unit[(unit.lastIndex(of: ".") ?? unit.endIndex)...] }
+    let links = [unit, template.map(String.init)].compactMap { $0.map { "/etc/systemd/system/" + $0 } }
+        .compactMap { path in linkTarget(path).map { (path: path, target: $0) } }
+    defer {
+        for link in links { symlink(link.target, link.path) }
+        try? systemctl(["daemon-reload"])
+    }
+    try systemctl(["disable", "--no-reload"] + (alsoStop ? ["--now"] : []) + ["--", unit])
+    return true
+}
