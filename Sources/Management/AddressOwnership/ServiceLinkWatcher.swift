@@ -22,7 +22,7 @@ package final class ServiceLinkWatcher {
     private var notifier: Int32?
     private var review: (timer: TimerID, time: Instant)?
 
-    /// - Parameter report: Receives the resources whose link is dead or has just lost its carrier, whenever that changes.
+    /// - Parameter report: Receives the resources whose link has no carrier, or has only just regained it, whenever that changes.
     package init(loop: EventLoop, report: @escaping ([String: LinkLoss]) -> Void) {
         self.loop = loop
         self.report = report
@@ -78,7 +78,7 @@ package final class ServiceLinkWatcher {
                 reviewAgain(at: due)
             }
             if case let isDead = entries[index].carrier.isDead, isDead || !hasCarrier {
-                dead[settings.resource] = LinkLoss(link: link, isConfirmed: isDead)
+                dead[settings.resource] = LinkLoss(link: link, isConfirmed: isDead && !hasCarrier)
             }
             // The announcements of a start without a carrier reached no neighbor.
             if wasLost, hasCarrier, settings.isBuiltIn { _ = address.announce() }

@@ -4,7 +4,8 @@ internal import ClusterTypes
 package struct ServiceAddress: Sendable, Equatable {
     /// A node has the transient attribute with this prefix and a resource's ID while that resource's link is dead.
     package static let deadLinkPrefix = "link-down-"
-    /// The value of that attribute during `linkDelay`, in which the address neither leaves the node nor flees to it.
+    /// The value of that attribute for `linkDelay` after the carrier has gone or returned. During that time, the address
+    /// neither leaves the node nor moves to it.
     package static let pendingLoss = "pending"
 
     package let resource: String
@@ -32,7 +33,7 @@ package struct ServiceAddress: Sendable, Equatable {
 /// The lack of a carrier on the interface that an address uses or would use.
 package struct LinkLoss: Sendable, Equatable {
     package let link: String
-    /// Whether it has lasted for the address's `linkDelay`, and the carrier has not been back for as long.
+    /// Whether it has lasted for the address's `linkDelay`, and the carrier is not back.
     package let isConfirmed: Bool
 
     package init(link: String, isConfirmed: Bool) { (self.link, self.isConfirmed) = (link, isConfirmed) }

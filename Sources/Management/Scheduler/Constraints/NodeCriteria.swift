@@ -83,9 +83,9 @@ extension ConstraintReader {
                 }
         }
         let hasRefuge = candidates.contains { node in !losses.contains { $0.node == node } }
-        // Without a refuge, the address stays where it is, instead of following a preference to another dead link.
+        // A running address never moves to a link that is dead or has only just changed, whatever it prefers.
         let current = members.flatMap { state.resources[$0].activeNodes }.filter(candidates.contains)
-        for loss in losses where loss.isConfirmed && (hasRefuge || !current.isEmpty && !current.contains(loss.node)) {
+        for loss in losses where loss.isConfirmed && hasRefuge || !current.isEmpty && !current.contains(loss.node) {
             addScore(loss.member, on: loss.node, .minusInfinity, because: .deadLink)
         }
     }

@@ -55,6 +55,11 @@ import XMLTree
         #expect(holders(cluster, after: [1: ["a"], 2: ["a"]], pendingOn: 2) == [1])
     }
 
+    @Test func groupReturnsOnlyWhenTheCarrierHasBeenBackForAWhile() throws {
+        let cluster = try pair()
+        #expect(holders(cluster, after: [1: ["a"]]) == [2] && holders(cluster, after: [1: ["a"]], pendingOn: 1) == [2])
+    }
+
     @Test func groupDoesNotReturnToADeadLinkWhenItsOwnDiesToo() throws {
         let cluster = try pair()
         #expect(holders(cluster, after: [1: ["a"]]) == [2] && holders(cluster, after: [2: ["a"]]) == [2])
