@@ -22,6 +22,9 @@ PLAIN = {
     "cluster disable": (RARE, "NODE {|--now} -> cluster enable NODE --now"),
     "cluster key": (RARE, "--new"),
     "cluster rename": (RARE, "{red|green|blue}"),
+    # Nothing listens there, so the messages about incidents queue up and are retried during the faults.
+    "notify add": (USUAL, "--id hook http://127.0.0.1:9/"),
+    "notify remove": (RARE, "hook"),
     "stop-node": (FREQUENT, "-> cluster start --all"),
     "corosync set": (RARE, "totem.token {3000|4000|5000} -> corosync reload"),
     "corosync push": (RARE, ""),

@@ -17,7 +17,7 @@ REASONS = {
         "corosync: edit", "crm_master crm_failcount crm_shadow pacemakerd"],
     "It has no bearing on where resources run, or on who holds a lock.": [
         "configure: rsc_template tag alert role acl_target acl_group user schema upgrade", "cib: upgrade", "resource: trace untrace secret",
-        "cibsecret", "notify: add remove", "web: enable disable serve", "ais: put delete unlink"],
+        "cibsecret", "web: enable disable serve", "ais: put delete unlink"],
     "It removes the fencing configuration.": ["configure: erase", "cib: erase"],
     "It overrides a safety mechanism, like --force.": [
         "maintenance: action", "crm_node", "corosync-quorumtool corosync-cmapctl"],
