@@ -53,9 +53,7 @@ package struct FileDifference: Equatable {
 /// Returns the status warnings about dead links, nodes that are not ready, files that differ and ignored health checks.
 package func applicationWarnings(_ activity: NodeStatus, programName: String) -> [String] {
     var lines: [String] = []
-    let dead = activity.findings(.linkDown)
-    for (node, link) in dead.map({ [$0.node, $0.detail] }).uniqued.map({ ($0[0], $0[1]) }) {
-        let resources = dead.filter { $0.node == node && $0.detail == link }.map(\.subject)
+    for (node, link, resources) in grouped(activity.findings(.linkDown)) {
         let named = resources.count > 3 ? resources.prefix(2) + ["\(resources.count - 2) more addresses"] : resources
         lines.append(
             "\(link) on \(node) has no carrier, so clients cannot reach \(list(named, last: "and")) there. Check the cable and "
@@ -64,8 +62,7 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
     // A missing unit has a warning of its own.
     let explained = activity.findings(.unitMissing).map { [$0.node, $0.subject] }
     let unready = activity.findings(.notReady).filter { !explained.contains([$0.node, $0.subject]) }
-    for (node, reason) in unready.map({ [$0.node, $0.detail] }).uniqued.map({ ($0[0], $0[1]) }).prefix(5) {
-        let resources = unready.filter { $0.node == node && $0.detail == reason }.map(\.subject)
+    for (node, reason, resources) in grouped(unready).prefix(5) {
         lines.append(
             "\(node) is not ready to run \(list(Array(resources.prefix(5)), last: "or")), because \(reason). After fixing that, run: "
                 + "\(programName) check survive")
@@ -75,4 +72,13 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
         + activity.findings(.healthCheckIgnored).prefix(5).map { node, id, reason in
             "The health check of \(id) on \(node) is being ignored, because \(reason). To correct it, run: \(programName) configure edit \(id)"
         }
+}
+
+/// Merges the findings that have the same node and detail, so that they share one warning. The order is kept.
+private func grouped(
+    _ findings: [(node: String, subject: String, detail: String)]
+) -> [(node: String, detail: String, subjects: [String])] {
+    findings.map { [$0.node, $0.detail] }.uniqued.map { key in
+        (key[0], key[1], findings.filter { [$0.node, $0.detail] == key }.map(\.subject))
+    }
 }

@@ -124,7 +124,7 @@ struct Inspection {
                     "no interface is in the same network as \(text). Correct the address, or add --interface NAME"
             ]
         }
-        if InterfaceAddress.carrierStates()[link] == nil {
+        guard let hasCarrier = InterfaceAddress.carrierStates()[link] else {
             return [.obstacle: "there is no interface \(link). Correct --interface"]
         }
         if let length = network?.prefixLength, !text.contains(":"), length <= 30 {
@@ -133,7 +133,7 @@ struct Inspection {
                 return [.obstacle: "\(text) is the network or broadcast address on \(link). Choose another"]
             }
         }
-        if InterfaceAddress.carrierStates()[link] == false {
+        if !hasCarrier {
             return [.obstacle: "\(link), which would have the address \(text), has no carrier. Check its cable"]
         }
         guard network != nil, let other = try? HostAddress.all(of: text, port: 9, isNumber: true).first else {
