@@ -34,7 +34,7 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
-	long-operator long-week test-clean test-machines test-recorded test-low-priority previous-release lint unit \
+	long-operator long-week long-postgresql test-clean test-machines test-recorded test-low-priority previous-release lint unit \
 	simulate fuzz integration try chaos operate week compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
@@ -71,7 +71,7 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority
 	@echo "make test: nothing failed"
 
-PARTS ?= simulator checkers integration chaos operator week
+PARTS ?= simulator checkers integration chaos operator week postgresql
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
@@ -87,6 +87,7 @@ long-checkers:
 	@$(BIN)/lockstep-witness-model large rules
 	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/simulator/witness-guards
+	@LOCKSTEP_LARGE_MODEL=1 $(SWIFT) test --filter PromotionModelTests
 
 long-integration:
 	@$(PYTEST) --numprocesses $(JOBS) --junitxml .build/test-results/long.xml -m long Tests/integration
@@ -103,6 +104,21 @@ long-operator:
 
 long-week:
 	@Tests/week/run --seed $(FIRST_SEED)
+
+# POSTGRESQL_BIN is the bin directory of a newer PostgreSQL than Debian's, which two of the clusters then use.
+newer_postgresql = $(if $(POSTGRESQL_BIN),--bin-directory $(POSTGRESQL_BIN))
+postgresql_pair = --faults 55
+postgresql_trio = --faults 55 --nodes 3 $(newer_postgresql)
+postgresql_witness = --faults 45 --fencing witness $(newer_postgresql)
+postgresql_strict = --faults 20 --nodes 3 --mode strict
+postgresql_asynchronous = --faults 15 --mode asynchronous
+postgresql_large = --faults 10 --size 2GB
+long-postgresql:
+	@Tests/chaos/postgresql --self-test
+	@$(MAKE) --no-print-directory --jobs 4 --keep-going --output-sync=target $(addprefix postgresql-,pair trio witness strict asynchronous large)
+
+postgresql-%:
+	@Tests/chaos/postgresql --seed $(FIRST_SEED) $(postgresql_$*)
 
 test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
 	@tools/packages machines
@@ -192,12 +208,13 @@ compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and s
 	@tools/packages test
 	@Tests/scenarios/run --both $(ONLY)
 
-bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker, Corosync and keepalived
+bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker, Corosync, keepalived and Patroni
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/outages/run
 	@Benchmarks/devices/run
 	@Benchmarks/keepalived/run
+	@Benchmarks/patroni/run
 	@Benchmarks/week/run --events 40
 	@Benchmarks/witness/run
 	@Benchmarks/resources/run

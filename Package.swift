@@ -112,6 +112,7 @@ let package = Package(
                 .target(name: "CCurl", dependencies: ["CLateLibraries"]),
                 .target(name: "CGnuTLS", dependencies: ["CLateLibraries"]),
                 .target(name: "CPAM", dependencies: ["CLateLibraries"]),
+                .target(name: "CLibPQ", dependencies: ["CLateLibraries"]),
                 .target(name: "CSystemd", dependencies: ["CLateLibraries"]),
                 .target(name: "CReadline", dependencies: ["CLateLibraries"]),
                 .systemLibrary(name: "CLibXML2", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
@@ -228,6 +229,8 @@ let package = Package(
                 tests("Fencing", ["Agents", "CIBReading", "ClusterTypes", "XMLTree"]),
                 library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "URLText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
+                library("PostgreSQLRules", ["CIBReading", "ClusterTypes"]),
+                tests("PostgreSQLRules", ["CIBReading", "ClusterTypes"]),
                 library("Incidents", ["ClusterTypes", "JSONText"]),
                 tests("Incidents", ["ClusterTypes", "JSONText"]),
                 library(
@@ -431,11 +434,19 @@ let package = Package(
                         "SystemdUnits", "ToolReports", "XMLTree",
                     ]),
                 library(
+                    "PostgreSQLAgent",
+                    [
+                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLibPQ", "ClusterClient",
+                        "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport", "EventLoop",
+                        "JSONText", "NetworkAddresses", "PostgreSQLRules", "SystemAccess", "ToolReports", "XMLTree",
+                    ]),
+                library(
                     "Applications",
                     [
                         "Accounts", "AddressOwnership", "Agents", "APIMessages", "CIB", "CIBReading",
                         "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "Notifying", "Scheduler",
+                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "Notifying", "PostgreSQLAgent",
+                        "Scheduler",
                         "SystemAccess",
                         "SystemdUnits", "ToolReports", "URLTransfers", "XMLTree",
                     ]),
@@ -447,7 +458,8 @@ let package = Package(
                         "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
                         "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "Incidents", "JSONText",
                         "LocalServices",
-                        "NetworkAddresses", "ProcessSupervision", "RegularExpressions", "Scheduler", "SimulateCommand",
+                        "NetworkAddresses", "PostgreSQLAgent", "PostgreSQLRules", "ProcessSupervision",
+                        "RegularExpressions", "Scheduler", "SimulateCommand",
                         "Supervision", "SystemAccess", "ToolReports", "VoteSimulation", "XMLTree",
                     ]),
                 tests(
@@ -472,12 +484,21 @@ let package = Package(
                     ]),
                 tests("PacemakerTools"),
                 library(
+                    "PostgreSQLSetup",
+                    [
+                        "AddressOwnership", "Agents", "APIMessages", "Applications", "CIB", "CIBReading",
+                        "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterTypes",
+                        "CommandLineSupport", "ConfigurationLanguage", "JSONText", "PostgreSQLAgent", "PostgreSQLRules",
+                        "Scheduler", "SystemAccess", "ToolReports", "XMLTree",
+                    ]),
+                library(
                     "ClusterSetup",
                     [
                         "AddressOwnership", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux",
                         "ClusterClient", "ClusterCommands", "ClusterConfiguration",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
-                        "JSONText", "NetworkAddresses", "PacemakerTools", "Scheduler", "SystemAccess", "TLSSessions",
+                        "JSONText", "NetworkAddresses", "PacemakerTools", "PostgreSQLSetup", "Scheduler",
+                        "SystemAccess", "TLSSessions",
                         "ToolReports", "TransitionGraph", "XMLTree",
                     ]),
                 library(
@@ -487,7 +508,8 @@ let package = Package(
                         "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses",
-                        "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",
+                        "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "Scheduler", "SystemAccess",
+                        "TLSSessions", "ToolReports", "WebServer",
                         "XMLTree",
                     ]),
                 library(
@@ -506,7 +528,7 @@ let package = Package(
                         "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
                         "CommandLineSupport", "ConfigurationLanguage", "JSONText", "LineEditing", "Notifying",
                         "PacemakerTools",
-                        "ToolReports", "WebConsole",
+                        "PostgreSQLSetup", "ToolReports", "WebConsole",
                     ]),
                 library(
                     "AISCommands",

@@ -10,10 +10,10 @@ from harness import run
 
 
 class Cut:
-    """Drops a percentage of the packets for each (sender, receiver) pair on the given links."""
+    """Drops a percentage of the packets for each (sender, receiver) pair on the given links, or only those to and from one TCP port."""
 
-    def __init__(self, pairs, percent, links, passes_arp):
-        self.pairs, self.percent, self.links, self.passes_arp = pairs, percent, links, passes_arp
+    def __init__(self, pairs, percent, links, passes_arp, tcp_port):
+        self.pairs, self.percent, self.links, self.passes_arp, self.tcp_port = pairs, percent, links, passes_arp, tcp_port
 
 
 class Network:
@@ -99,10 +99,10 @@ class Network:
     def set_cable(self, node, is_plugged, link=0):
         run("ip", "link", "set", self.port(node, link), "up" if is_plugged else "down")
 
-    def cut(self, pairs, percent=100, links=None, passes_arp=False):
+    def cut(self, pairs, percent=100, links=None, passes_arp=False, tcp_port=None):
         """Drops packets until the returned cut is passed to `restore`."""
         with self._lock:
-            self._cuts.append(Cut(list(pairs), percent, range(self.links) if links is None else links, passes_arp))
+            self._cuts.append(Cut(list(pairs), percent, range(self.links) if links is None else links, passes_arp, tcp_port))
             self._apply()
             return self._cuts[-1]
 
@@ -138,14 +138,15 @@ class Network:
         rules = [f"add table {table}", f"add chain {table} forward {{ type filter hook forward priority 0; }}", f"flush chain {table} forward"]
         for cut in self._cuts:
             match = "ether type != arp " * cut.passes_arp + f"numgen random mod 100 < {cut.percent} " * (cut.percent < 100)
-            rules += [f'add rule {table} forward iifname "{self.port(sender, link)}" oifname "{self.port(receiver, link)}" {match}drop'
-                      for (sender, receiver), link in itertools.product(cut.pairs, cut.links)]
+            ports = [f"tcp {end} {cut.tcp_port} " for end in ("sport", "dport")] if cut.tcp_port else [""]
+            rules += [f'add rule {table} forward iifname "{self.port(sender, link)}" oifname "{self.port(receiver, link)}" {port}{match}drop'
+                      for (sender, receiver), link, port in itertools.product(cut.pairs, cut.links, ports)]
         run("nft", "-f", "-", input="\n".join(rules) + "\n")
 
     def _record_outages(self):
         now, dropped = time.monotonic(), {}
         for cut in self._cuts:
-            for pair in cut.pairs if cut.percent == 100 else []:
+            for pair in cut.pairs if cut.percent == 100 and not cut.tcp_port else []:
                 dropped.setdefault(pair, set()).update(cut.links)
         unreachable = {pair for pair, links in dropped.items() if len(links) == self.links}
         for pair in unreachable:

@@ -80,7 +80,7 @@ static int execute(
     if (connect_descriptors(options) != 0 || (options->isolated && isolate() != 0)) return errno;
     join_control_groups(options->control_groups);
     // Uses raw system calls, because glibc's wrappers would change the account of every thread in the daemon.
-    if (options->changes_account && (syscall(SYS_setgroups, 0, NULL) != 0
+    if (options->changes_account && ((!options->keeps_groups && syscall(SYS_setgroups, 0, NULL) != 0)
                                      || syscall(SYS_setresgid, options->group, options->group, options->group) != 0
                                      || syscall(SYS_setresuid, options->user, options->user, options->user) != 0)) {
         return errno;

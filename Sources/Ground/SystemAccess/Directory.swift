@@ -44,9 +44,19 @@ package enum Directory {
         if isDurable { try? sync(containing: path) }
     }
 
+    /// Removes whatever is at a path, with everything below it, as far as it can. Symbolic links are not followed.
+    package static func removeTree(_ path: String) {
+        if unlink(path) == 0 { return }
+        for name in names(in: path, followingLink: false) { removeTree(path + "/" + name) }
+        rmdir(path)
+    }
+
     /// Flushes the directory that contains `path`, so that new and changed names in it survive a power failure.
     package static func sync(containing path: String) throws(SystemCallFailure) {
         let parent = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
         try File(parent, flags: O_RDONLY | O_DIRECTORY).sync()
     }
 }
+
+/// Removes repeated and trailing slashes from an absolute path.
+package func normalizedPath(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }

@@ -58,8 +58,10 @@ package struct Subprocess: Sendable {
     package var mode: Mode
     /// Whether to look for `program` in `PATH`, as execvp(3) does.
     package var searchesPath = false
-    /// The user and group to run as, without supplementary groups, or `nil` to keep the caller's.
+    /// The user and group to run as, or `nil` to keep the caller's.
     package var account: (user: UInt32, group: UInt32)?
+    /// Whether a child with another `account` keeps the caller's supplementary groups. Otherwise it has none.
+    package var keepsGroups = false
     /// The directories of the control groups that the child joins before it executes the program, at most one in each
     /// hierarchy. A group that cannot be joined is skipped.
     package var controlGroups: [String] = []
@@ -93,6 +95,7 @@ package struct Subprocess: Sendable {
         options.supervised = mode == .supervised || mode == .isolated
         options.isolated = mode == .isolated
         if let account { (options.changes_account, options.user, options.group) = (true, account.user, account.group) }
+        options.keeps_groups = keepsGroups
         var process: pid_t = 0
         let code = withCStrings(commandLine) { arguments in
             withCStrings(environment ?? []) { variables in

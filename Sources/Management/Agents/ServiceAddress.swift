@@ -41,4 +41,5 @@ package struct LinkLoss: Sendable, Equatable {
 
 extension AgentReference {
     package static let virtualIP = AgentReference(.ocf, provider: "lockstep", "VirtualIP")
+    package static let postgreSQL = AgentReference(.ocf, provider: "lockstep", "PostgreSQL")
 }

@@ -13,6 +13,7 @@ extension ResourceManagerNode {
     }
 
     mutating func tellReplica(_ event: CIBReplica.Event) {
+        replica.protectsRecords = channel.version ?? 1 >= 4
         for effect in replica.receive(event) {
             switch effect {
             case .send(let message): perform(channel.send(.replica(message)))

@@ -41,6 +41,7 @@ package enum KnownAgents {
             .values.sorted()
         switch watch.agentType {
         case "pgsql", "pgsqlms": files += parameters["pgdata"].map { [$0 + "/postmaster.pid"] } ?? []
+        case "PostgreSQL": files += parameters["data_directory"].map { [$0 + "/postmaster.pid"] } ?? []
         case "nginx": files += values(after: "pid", in: parameters["configfile"] ?? "/etc/nginx/nginx.conf")
         case "apache":
             // Debian's configuration takes the path from /etc/apache2/envvars.

@@ -117,6 +117,3 @@ struct ProcessFinder {
         return Set(paths.filter { $0.hasPrefix("/") }.map(normalizedPath)).subtracting(["/", "/tmp"])
     }
 }
-
-/// Removes repeated and trailing slashes from an absolute path.
-func normalizedPath(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }

@@ -6,13 +6,15 @@ internal import ClusterCommands
 package import ClusterSession
 internal import ClusterSetup
 internal import Notifying
+internal import PostgreSQLSetup
 internal import WebConsole
 
 /// The command levels, in the order in which help lists them.
 package let commandLevels: [CommandLevel] = [
     configureLevel, scriptLevel, resourceLevel, nodeLevel, fencingLevel, cibLevel, cibStatusLevel, agentLevel,
     clusterLevel,
-    corosyncLevel, maintenanceLevel, siteLevel, historyLevel, notifyLevel, checkLevel, webLevel, aisLevel, amfLevel,
+    corosyncLevel, maintenanceLevel, siteLevel, historyLevel, notifyLevel, postgreSQLLevel, checkLevel, webLevel,
+    aisLevel, amfLevel,
 ]
 
 /// The top-level commands that belong to no level.

@@ -16,6 +16,15 @@ package final class Console {
     private var sink: (Stream, String) -> Void
     /// Suppresses all output, for callers that report a command's result in their own format.
     package var isMuted = false
+
+    /// Runs `work` without printing anything.
+    package func muted<Failure>(_ work: () throws(Failure) -> Void) throws(Failure) {
+        let before = isMuted
+        isMuted = true
+        defer { isMuted = before }
+        try work()
+    }
+
     /// Whether every yes/no question is answered with no, without being asked.
     package var declines = false
     private let source: () -> String?

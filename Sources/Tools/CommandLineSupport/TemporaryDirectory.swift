@@ -20,11 +20,5 @@ package struct TemporaryDirectory {
     }
 
     /// Removes the directory and its contents, without following symbolic links.
-    package func remove() { Self.removeTree(path) }
-
-    private static func removeTree(_ path: String) {
-        if unlink(path) == 0 { return }
-        for name in Directory.names(in: path, followingLink: false) { removeTree(path + "/" + name) }
-        rmdir(path)
-    }
+    package func remove() { Directory.removeTree(path) }
 }

@@ -4,6 +4,8 @@ internal import ClusterCommands
 internal import ClusterTypes
 internal import Incidents
 internal import JSONText
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -20,6 +22,7 @@ struct ClusterMetrics {
     let fencing: [FencingReadiness]
     /// The daemon's own status, or `nil` if it is unavailable.
     let activity: NodeStatus?
+    var databases: [DatabaseOverview] = []
 
     var text: String {
         var metrics = MetricsText()
@@ -29,8 +32,27 @@ struct ClusterMetrics {
         addRecoveries(&metrics)
         addFencing(&metrics)
         addMemberHealth(&metrics)
+        if !databases.isEmpty { addDatabases(&metrics) }
         metrics.finish()
         return metrics.text
+    }
+
+    private func addDatabases(_ metrics: inout MetricsText) {
+        let nodes = databases.flatMap { database in database.nodes.map { (id: database.id, node: $0) } }
+        metrics.begin(.databaseState)
+        for (id, node) in nodes {
+            for state in NodeReport.State.allCases.map(\.rawValue) + ["offline"] {
+                metrics.add(["resource": id, "node": node.name, "state": state], node.stateText == state)
+            }
+        }
+        let families: [(Metric, (DatabaseOverview.Node) -> Double?)] = [
+            (.databaseTimeline, { $0.timeline.map { Double($0) } }), (.databaseLag, { $0.lag.map { Double($0) } }),
+            (.databaseSynchronous, { $0.isSynchronous ? 1 : 0 }), (.databasePromotable, { $0.isPromotable ? 1 : 0 }),
+        ]
+        for (metric, value) in families {
+            metrics.begin(metric)
+            for (id, node) in nodes { value(node).map { metrics.add(["resource": id, "node": node.name], $0) } }
+        }
     }
 
     // MARK: Nodes and resources

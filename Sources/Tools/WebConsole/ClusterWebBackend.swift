@@ -10,6 +10,7 @@ internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import Glibc
 internal import JSONText
+internal import PostgreSQLAgent
 internal import Synchronization
 internal import ToolReports
 internal import WebServer
@@ -198,11 +199,13 @@ final class ClusterWebBackend: WebBackend {
             let session = session(for: nil, CapturedOutput())
             let document = try session.connection().document()
             let snapshot = try session.clusterSnapshot(of: document, withDetails: true)
+            let activity = try session.connection().activity()
             let text = try ClusterMetrics(
                 status: snapshot.status, messaging: messaging(),
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? [],
-                fencing: session.fencingReadiness(snapshot), activity: session.connection().activity()
+                fencing: session.fencingReadiness(snapshot), activity: activity,
+                databases: activity.map { try DatabaseOverview.all(in: document.root, $0, session) } ?? []
             ).text
             let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")

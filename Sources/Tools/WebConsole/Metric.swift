@@ -24,6 +24,11 @@ package enum Metric: String, CaseIterable {
     case lastFencing = "lockstep_fencing_last_timestamp_seconds"
     case witnessHealthy = "lockstep_witness_healthy"
     case cibWritable = "lockstep_cib_writable"
+    case databaseState = "lockstep_postgresql_state"
+    case databaseTimeline = "lockstep_postgresql_timeline"
+    case databaseLag = "lockstep_postgresql_lag_bytes"
+    case databaseSynchronous = "lockstep_postgresql_synchronous"
+    case databasePromotable = "lockstep_postgresql_promotable"
 
     package enum Kind: String {
         case gauge, histogram
@@ -84,6 +89,16 @@ package enum Metric: String, CaseIterable {
         case .witnessHealthy:
             (["node"], "Whether an online node can rely on the witness and its watchdog; absent without a witness")
         case .cibWritable: (["node"], "Whether an online node can write the CIB to its disk")
+        case .databaseState:
+            (
+                ["resource", "node", "state"],
+                "Whether the database on the node has the state primary, standby, starting, waiting, rewinding, copying, blocked, stopped or offline"
+            )
+        case .databaseTimeline: (["resource", "node"], "Timeline of a primary or a streaming standby")
+        case .databaseLag: (["resource", "node"], "WAL that a connected standby has not replayed yet, in bytes")
+        case .databaseSynchronous:
+            (["resource", "node"], "Whether the node is recorded as having every acknowledged commit")
+        case .databasePromotable: (["resource", "node"], "Whether the node is the primary, or could become it now")
         }
     }
 }

@@ -8,7 +8,7 @@
 struct lockstep_spawn_options {
     /// The caller's descriptors that become 0 to 3 in the child; -1 leaves a descriptor unchanged.
     int descriptors[LOCKSTEP_SPAWN_DESCRIPTORS];
-    bool searches_path, new_session, supervised, isolated, changes_account;
+    bool searches_path, new_session, supervised, isolated, changes_account, keeps_groups;
     uid_t user;
     gid_t group;
     /// The `cgroup.procs` files of the control groups to join, up to a null pointer. It may be null itself.

@@ -27,6 +27,8 @@ package struct NodeTask: Sendable, Equatable {
         package static let unit = Kind(rawValue: "unit")
         /// Delivers the message in the input, which is a `NoticeRecipient.delivery`.
         package static let notify = Kind(rawValue: "notify")
+        /// Examines or prepares a database. The first argument is a `DatabaseTask`, and the input has its parameters.
+        package static let postgreSQL = Kind(rawValue: "postgresql")
         package static let listFiles = Kind(rawValue: "list-files")
         package static let readFile = Kind(rawValue: "read-file")
         package static let writeFile = Kind(rawValue: "write-file")

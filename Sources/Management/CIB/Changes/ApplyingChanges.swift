@@ -13,10 +13,15 @@ extension CIBDocument {
     /// A client's change is subject to `CIBLimits` and to a work budget, which limits its CPU time. The budget is four
     /// times that of the dry run (`rehearse`), because the CIB may have changed since then.
     ///
+    /// - Parameter protectsRecords: Whether a client's change is subject to `ProtectedRecords`, which 1.0.0 does not know.
     /// - Throws: `CIBFailure`, in which case the CIB is unchanged.
     @discardableResult
-    package mutating func apply(_ change: CIBChange) throws(CIBFailure) -> CIBChangeSummary {
-        if change.isFromClient || change.subject != nil { return try apply(change, workFactor: 4) }
+    package mutating func apply(_ change: CIBChange, protectsRecords: Bool = true) throws(CIBFailure)
+        -> CIBChangeSummary
+    {
+        if change.isFromClient || change.subject != nil {
+            return try apply(change, workFactor: 4, protectsRecords: protectsRecords)
+        }
         guard change.operations.count == 1, let operation = change.operations.first, operation.staysInStatus else {
             return try apply(change, workFactor: nil)
         }
@@ -55,7 +60,9 @@ extension CIBDocument {
     ///
     /// - Parameter workFactor: A multiplier for the amount of work that the change may cause (`WorkBudget`), or `nil`
     ///   to disable all limits.
-    private mutating func apply(_ change: CIBChange, workFactor: Int?) throws(CIBFailure) -> CIBChangeSummary {
+    private mutating func apply(_ change: CIBChange, workFactor: Int?, protectsRecords: Bool = true) throws(CIBFailure)
+        -> CIBChangeSummary
+    {
         let rules = change.subject.flatMap { ACLPermissions(in: self, for: $0) }
         try rules?.require(.write)
         try checkVersion(for: change)
@@ -70,6 +77,9 @@ extension CIBDocument {
         for operation in change.operations { try draft.edit(operation.reducedToTargetSection, &trace) }
         if let rules { try hidden?.restore(in: &draft.root, by: rules) }
         if change.isFromClient { try ProtectedStatus(self).restore(in: &draft, &trace) }
+        if change.isFromClient, protectsRecords, trace.changedConfiguration {
+            try ProtectedRecords(configuration).enforce(in: &draft, after: change)
+        }
         if let rules, let access { try rules.check(change, from: root, access, to: draft.root) }
         guard draft.version >= version else {
             throw CIBFailure(

@@ -1,4 +1,5 @@
 internal import Agents
+internal import CIBReading
 internal import ClusterTypes
 internal import XMLTree
 
@@ -16,6 +17,7 @@ struct OptionCheck {
         case "status": return
         case "crm_config":
             checkOverriddenNames(element.children.filter { $0.child("rule") == nil }.flatMap(\.children), .cluster)
+        case "cluster_property_set" where element.id?.hasPrefix(ReplicationRecord.prefix) == true: return
         case "cluster_property_set": check(element, .cluster, "cluster option")
         case "meta_attributes":
             switch parent?.name {

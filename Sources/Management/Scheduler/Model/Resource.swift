@@ -14,6 +14,8 @@ struct Agent: Sendable, Hashable {
     var isRemoteConnection: Bool {
         standard.lowercased() == "ocf" && provider?.lowercased() == "pacemaker" && type.lowercased() == "remote"
     }
+    /// Whether only the agent can tell that an instance has the data, so that no constraint may promote one without a score.
+    var requiresPromotionScore: Bool { hasProvider && provider == "lockstep" && type == "PostgreSQL" }
     var hasProvider: Bool { standard.lowercased() == "ocf" }
     var mayBeUnique: Bool { hasProvider || isFencing }
     var mayBePromotable: Bool { hasProvider }

@@ -124,7 +124,8 @@ extension Placer {
         switch nextRole {
         case .started, .unknown:
             let result = promotionScore(instance, chosen)
-            placement[instance].priority = result.isDefault ? Score(-1) : result.score
+            let needsScore = state.resources[instance].agent?.requiresPromotionScore == true
+            placement[instance].priority = !result.isDefault ? result.score : needsScore ? .minusInfinity : Score(-1)
             shared.ledger?.recordPromotion(
                 instance, chosen, placement[instance].priority,
                 result.isDefault ? .noPromotionScore : .promotionScore)

@@ -5,11 +5,12 @@ package import ClusterSession
 internal import CommandLineSupport
 internal import JSONText
 internal import Notifying
+internal import PostgreSQLAgent
 internal import SystemAccess
 internal import ToolReports
 
-/// The hidden commands that the daemon and the agent `ocf:lockstep:VirtualIP` run.
-package let hiddenNodeCommands = [taskCommand, healthCommand, virtualIPCommand]
+/// The hidden commands that the daemon and Lockstep's own agents run.
+package let hiddenNodeCommands = [taskCommand, healthCommand, virtualIPCommand, postgreSQLAgentCommand]
 
 /// `__task KIND ARGUMENT…`: carries out a `NodeTask`.
 private let taskCommand = Command("__task", "Carry out a task for the daemon", takesRawWords: true) {
@@ -45,6 +46,10 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
     case .notify:
         try deliverNotice(task.input, session)
         return ""
+    case .postgreSQL:
+        return try DatabaseTask.perform(task.arguments, input: task.input, session) { words in
+            if hasServiceManager(session) { try? systemctl(words) }
+        }
     case .listFiles: return JSON.array(RequiredFile.all(under: task.arguments).map(\.json)).text
     case .readFile: return HexText.text(try RequiredFile.content(of: word(0)))
     case .writeFile:

@@ -3,6 +3,7 @@ internal import CIB
 internal import CIBReading
 internal import ClusterSession
 internal import CommandLineSupport
+internal import SystemAccess
 internal import XMLTree
 
 /// The configuration and the running resources, as they apply to this node.
@@ -41,7 +42,7 @@ extension ConfigurationReader {
     func requiredFiles(of primitive: ConfiguredPrimitive) -> [String] {
         guard primitive.meta["required-files"] != nil else { return [] }
         let paths = values(of: primitive.element, in: "meta_attributes")["required-files"]?.split(separator: " ") ?? []
-        return paths.filter { $0.hasPrefix("/") }.map { "/" + $0.split(separator: "/").joined(separator: "/") }
+        return paths.filter { $0.hasPrefix("/") }.map { normalizedPath(String($0)) }
     }
 }
 

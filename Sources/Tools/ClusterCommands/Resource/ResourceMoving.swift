@@ -4,6 +4,7 @@ package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
 internal import ConfigurationLanguage
+internal import PostgreSQLAgent
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -49,6 +50,8 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
         try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: nil, from: status)
         return session.confirmToScript("Move constraint created for \(request.resource)")
     }
+    let database = try DatabaseOverview.all(session).first { $0.answers(to: request.resource) }
+    if let database, !request.forces { try requireCaughtUp(node, in: database) }
     let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
     if moveSources == [node], !request.forces {
         session.console.note("resource \(request.resource) is already running on \(node)")
@@ -56,8 +59,9 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         draft.removeMoves(of: request.resource, onNode: nil, preferencesOnly: true)
         draft.removeMoves(of: request.resource, onNode: node, preferencesOnly: false)
-        // With force, also ban the current node, but only if the resource is running on exactly one.
-        if request.forces, moveSources.count == 1, moveSources[0] != node {
+        // With force, also ban the current node, but only if the resource is running on exactly one. A ban would stop
+        // a database on the node that may have the only copy of its commits.
+        if request.forces, database == nil, moveSources.count == 1, moveSources[0] != node {
             try draft.addMove(request, node: moveSources[0], isBan: true, session)
         }
         try draft.addMove(request, node: node, isBan: false, session)
@@ -70,6 +74,15 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     } else {
         session.console.note("a location constraint keeps \(request.resource) on \(node) \(request.end): \(clear)")
     }
+}
+
+/// Refuses to move a PostgreSQL primary to a standby that is behind. The move would happen at some unknown later time.
+private func requireCaughtUp(_ node: String, in database: DatabaseOverview) throws(CommandFailure) {
+    guard let primary = database.primary, primary.name != node, let objection = database.objection(toSwitchingTo: node)
+    else { return }
+    throw CommandFailure(
+        .unsafe, "cannot move \(database.id) to \(node), because \(objection)",
+        advice: "Nothing was changed. To move it as soon as \(node) has every commit, use --force.")
 }
 
 extension NodeCondition {

@@ -1,9 +1,12 @@
 internal import APIMessages
 internal import Agents
+internal import CIB
 package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
 internal import JSONText
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
 internal import Scheduler
 package import ToolReports
 package import XMLTree
@@ -48,11 +51,15 @@ package struct StatusRequest {
         let status = present.status
         let activity = try session.connection().activity()
         let showsWarnings = format == .text && view.wording == .exact
-        var obstacles: [String] = []
+        var (obstacles, databases) = ([String](), [DatabaseOverview]())
         if showsWarnings || format == .json, let activity {
-            obstacles = try StatusWarnings(session).attention(present, activity)
+            databases = try DatabaseOverview.all(in: document.root, activity, session)
+            obstacles = try StatusWarnings(session).attention(present, activity, databases: databases)
         }
-        if format == .json { return json(status, activity, obstacles, now.seconds) }
+        if format == .json {
+            return json(
+                status, activity, obstacles, databases.map { $0.json(programName: session.programName) }, now.seconds)
+        }
         // Structured formats already have these as fields.
         if showsWarnings, let activity, !activity.isJoining(status.nodes) {
             obstacles =
@@ -82,6 +89,13 @@ package struct StatusRequest {
         if status.controller == nil { view.sections.insert(.controller) }
         let fencing = view.sections.isDisjoint(with: .fencing) ? [] : try session.connection().fencing()
         output.report(status, view, fencing: fencing, now: now.seconds, clock: .local)
+        for database in databases where database.isEnabled && view.sections.contains(.resources) {
+            output.spacer()
+            output.begin(
+                view.emphasis("PostgreSQL \(database.id) (\(database.policy.mode))", .title), .init("database"))
+            for line in database.lines { output.item(line) }
+            output.end()
+        }
         // Pending fencing is already shown in the "Attention" section.
         if format == .text, let activity, !activity.isSettled, activity.fencing.isEmpty || !showsWarnings {
             output.spacer()
@@ -127,7 +141,9 @@ package struct StatusRequest {
         }
     }
 
-    private func json(_ status: ClusterStatus, _ activity: NodeStatus?, _ obstacles: [String], _ now: Int64)
+    private func json(
+        _ status: ClusterStatus, _ activity: NodeStatus?, _ obstacles: [String], _ databases: [JSON], _ now: Int64
+    )
         -> String
     {
         var members = status.json(now: now).compactMap { name, value in value.map { JSON.Member(name, $0) } }
@@ -140,6 +156,7 @@ package struct StatusRequest {
             }.map { JSON.object(["resource": .string($1), "node": .string($0), "text": .string($2)]) }
             members.append(.init("output", .array(output)))
             members.append(.init("obstacles", .array(obstacles.map(JSON.string))))
+            if !databases.isEmpty { members.append(.init("databases", .array(databases))) }
         }
         return JSON.object(members).text + "\n"
     }

@@ -6,6 +6,7 @@ package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
 package import Fencing
+internal import PostgreSQLAgent
 package import Scheduler
 internal import SystemAccess
 internal import ToolReports
@@ -25,13 +26,16 @@ package struct StatusWarnings {
     ///
     /// Problems that block the cluster now come first. If there are none, warnings about what would go wrong in a
     /// future failure take their place. Other warnings and reminders come last.
-    func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
+    func attention(_ present: ClusterSnapshot, _ activity: NodeStatus, databases: [DatabaseOverview] = [])
+        throws(CommandFailure) -> [String]
+    {
         var lines =
             obstacles(present.status, activity) + shutdownWarnings(present.status, activity, programName: programName)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += session.survivalWarnings(present) }
         }
+        lines += databases.flatMap { $0.problems(programName: programName) }
         lines += WitnessWarnings(session).witnessWarnings(present.status, activity).filter { !lines.contains($0) }
         lines += activity.diskFailures.map { disk in
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "

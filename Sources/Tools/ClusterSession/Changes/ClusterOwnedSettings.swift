@@ -34,6 +34,7 @@ package struct ClusterOwnedSettings {
             names.insert("cluster-name")
         }
         Self.preserveValues(in: &draft, named: names.contains)
+        ProtectedRecords(draft.base.configuration).restore(in: &draft.configuration)
         return messages
     }
 

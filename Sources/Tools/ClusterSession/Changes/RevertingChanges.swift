@@ -1,4 +1,5 @@
 internal import CIB
+internal import CIBReading
 package import CommandLineSupport
 internal import ConfigurationLanguage
 internal import ToolReports
@@ -32,7 +33,9 @@ extension ConfigurationChange {
 
     private var steps: Int { Int(new.version.epoch) - Int(old.version.epoch) }
     private var isSingleStep: Bool { steps == 1 }
-    private var isLastWrittenByDaemon: Bool { new.root["update-client"] == "lockstepd" }
+    private var isLastWrittenByDaemon: Bool {
+        ["lockstepd", ReplicationRecord.writer].contains(new.root["update-client"])
+    }
 
     /// Reverts the change, and keeps all later changes.
     ///

@@ -8,6 +8,7 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
+internal import PostgreSQLSetup
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -20,6 +21,8 @@ package let protectCommand = Command(
         Checks that every node could run the application, shows the plan, adds ordinary resources, and waits until they
         have started. If a check fails, nothing is changed. A unit or container that is already running is adopted
         without a restart, and the unit no longer starts at boot. "unprotect" undoes this.
+        For PostgreSQL's unit, it runs "script run postgresql", which replicates the data.
+          protect postgresql --address 10.0.0.9
           protect myapp.service --address 10.0.0.10 --check http://localhost:8080/health --file /etc/myapp
           protect --command '/opt/shop/server --port 8080' --user shop --address 10.0.0.11
           protect --image localhost/wiki --run-options '-p 80:80' --address 10.0.0.12
@@ -44,8 +47,39 @@ package let protectCommand = Command(
         CommandOption("dry-run", "n", "Only check the nodes and show the plan"),
     ]
 ) { session, arguments in
+    if let answers = try databaseAnswers(arguments) {
+        let setup = try DatabaseSetup(try DatabaseRequest(answers), session)
+        return arguments.has("dry-run") ? try setup.showPlan() : try setup.run()
+    }
     try ProtectProcedure(try Protection(arguments, session), session).run(
         copiesFiles: arguments.has("copy-files"), isDryRun: arguments.has("dry-run"))
+}
+
+/// Returns the arguments of `script run postgresql` if the unit is PostgreSQL's. Moving that unit would leave the data
+/// behind.
+private func databaseAnswers(_ arguments: Arguments) throws(CommandFailure) -> [String]? {
+    guard arguments.words.count == 1, case let unit = arguments.words[0].replacing(".service", with: ""),
+        unit == "postgresql" || unit.hasPrefix("postgresql@")
+            || unit.hasPrefix("postgresql-") && unit.last?.isNumber == true
+    else { return nil }
+    let other = arguments.values.first { !["address", "interface", "name", "dry-run"].contains($0.option) }
+    guard other == nil, arguments.all("address").count == 1,
+        let address = arguments.value("address")?.split(separator: "/")
+    else {
+        throw .usage(
+            "protect: PostgreSQL takes one --address, and optionally --interface and --name",
+            advice: "For more settings, run: crm script show postgresql")
+    }
+    // Debian's units are called postgresql@RELEASE-NAME.
+    let instance = unit.split(separator: "@").dropFirst().first?.split(separator: "-", maxSplits: 1).joined(
+        separator: "/")
+    let values: KeyValuePairs<String, String?> = [
+        "id": arguments.value("name") ?? "db", "virtual-ip:ip": address.first.map(String.init),
+        "virtual-ip:cidr_netmask": address.dropFirst().first.map(String.init),
+        "virtual-ip:nic": arguments.value("interface"),
+        "config_file": instance.map { "/etc/postgresql/\($0)/postgresql.conf" },
+    ]
+    return values.compactMap { name, value in value.map { "\(name)=\($0)" } }
 }
 
 private struct ProtectProcedure {
@@ -152,8 +186,6 @@ private struct ProtectProcedure {
     }
 
     private func showPlan(_ survey: NodeSurvey) throws(CommandFailure) {
-        let console = session.console
-        console.printLines("Checked \(list(activity.members, last: "and")). The plan:")
         let (running, enabled) = (survey.nodes(.running), survey.nodes(.unitEnabled))
         var steps = running.isEmpty ? [] : ["Adopt \(id) on \(list(running, last: "and")) without restarting it."]
         if running.isEmpty || protection.isOnAllNodes && running.count < activity.members.count {
@@ -162,14 +194,7 @@ private struct ProtectProcedure {
         if !enabled.isEmpty {
             steps.append("Disable \(protection.agent.unitName) at boot on \(list(enabled, last: "and")).")
         }
-        for step in steps + ["Add to the configuration:"] { console.printLines("  - " + step, hanging: 4) }
-        var draft = try session.currentDraft()
-        let statements = try statements(for: survey)
-        for statement in statements { try draft.add(statement) }
-        let renderer = ConfigurationText(of: draft.configuration, breaksLines: false)
-        let text = statements.compactMap { $0.element.id.flatMap(draft.object) }.map { "      " + renderer.render($0) }
-            .joined(separator: "\n")
-        console.print(console.isTerminal ? continued(text, to: console.width) : text)
+        try showSetupPlan(checked: activity.members, steps, try statements(for: survey), session)
     }
 
     private func apply(_ survey: NodeSurvey) throws {
@@ -228,32 +253,4 @@ private struct ProtectProcedure {
         session.console.printLines("\(id) is protected. It is running on \(place)\(whereabouts).")
         session.console.printLines("To see what a failure would do, run: \(program) check survive")
     }
-}
-
-/// Returns the daemon's status, provided that the cluster could start and stop resources on all its nodes now.
-func requireWorkingCluster(for purpose: String, _ session: Session) throws -> NodeStatus {
-    try session.requireCluster(for: purpose)
-    guard !session.isBatch, session.options.confirmTimeout == nil, let activity = try session.connection().activity()
-    else {
-        throw CommandFailure.usage(
-            "\(purpose) takes several steps, so it cannot be part of a batch or use --confirm-within")
-    }
-    let status = try session.status()
-    var obstacles = StatusWarnings(session).obstacles(status, activity)
-    if status.summary.options.isInMaintenance {
-        obstacles.append("The cluster is in maintenance mode. To end it, run: \(session.programName) maintenance off")
-    }
-    for node in status.nodes where node.kind == .member {
-        if node.isInMaintenance {
-            obstacles.append(
-                "\(node.name) is in maintenance mode. To end it, run: \(session.programName) node ready \(node.name)")
-        }
-        if !node.isOnline, !session.options.forces {
-            obstacles.append("\(node.name) is offline. Start it, or add --force to continue without it")
-        }
-    }
-    guard obstacles.isEmpty else {
-        throw CommandFailure(.unavailable, obstacles.joined(separator: "\n"), advice: "Nothing was changed.")
-    }
-    return activity
 }

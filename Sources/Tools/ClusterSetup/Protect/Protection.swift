@@ -6,6 +6,7 @@ internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
+internal import SystemAccess
 
 /// What `crm protect` was asked for, and the configuration that provides it.
 struct Protection {
@@ -43,7 +44,7 @@ struct Protection {
         }
         operations =
             application.operations + " op monitor interval=\(interval)" + (agent == .podman ? " timeout=30s" : "")
-        files = arguments.all("file").map { "/" + $0.split(separator: "/").joined(separator: "/") }.uniqued
+        files = arguments.all("file").map(normalizedPath).uniqued
         if let path = arguments.all("file").first(where: {
             !$0.hasPrefix("/") || $0.allSatisfy { $0 == "/" } || $0.contains(where: \.isWhitespace)
         }) {

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import Agents
 internal import CIBReading
+internal import ClusterCommands
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport

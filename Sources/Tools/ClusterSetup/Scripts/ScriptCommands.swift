@@ -8,6 +8,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import NetworkAddresses
+internal import PostgreSQLSetup
 internal import ToolReports
 internal import XMLTree
 
@@ -16,14 +17,17 @@ package let scriptLevel = CommandLevel(
     "script", [], "Set up common services, such as a web server or database",
     [
         Command("list", "List the scripts") { session, _ in
-            for script in ServiceScript.all {
-                session.console.printLines("\(script.name.padded(to: 11)) \(script.summary)", hanging: 12)
+            for (name, summary) in ServiceScript.all.map({ ($0.name, $0.summary) }) + [
+                (ServiceScript.postgreSQL, DatabaseRequest.summary)
+            ] {
+                session.console.printLines("\(name.padded(to: 11)) \(summary)", hanging: 12)
             }
         },
         Command(
             "show", ["describe", "info"], "Describe a script and its parameters", usage: ["SCRIPT"], words: scriptWords
         ) {
             session, arguments in
+            if arguments.word(0) == ServiceScript.postgreSQL { return DatabaseRequest.describe(session) }
             let script = try chosen(arguments)
             let console = session.console
             console.print(console.styled(script.summary, .bold) + "\n")
@@ -45,6 +49,7 @@ package let scriptLevel = CommandLevel(
             "verify", "Show what a script would add to the configuration", usage: ["SCRIPT NAME=VALUE …"],
             words: scriptWords
         ) { session, arguments in
+            if let setup = try databaseSetup(session, arguments) { return try setup.showPlan() }
             for line in try chosen(arguments).lines(Array(arguments.words.dropFirst())) {
                 session.console.printLines(line.joined(separator: " "), hanging: 4)
             }
@@ -57,21 +62,28 @@ package let scriptLevel = CommandLevel(
                 nginx and haproxy run on all nodes, and only their address moves, unless they use a file system or database.
                 If the server listens only on the virtual address, add all-nodes=false.
                   script run apache id=web virtual-ip:ip=10.0.0.10
+                  script run postgresql id=db virtual-ip:ip=10.0.0.11
                 """, words: scriptWords, run: runServiceScript),
     ],
     unsupported: ["json": "Use \"crm script list\" and \"crm script show SCRIPT\" instead."])
 
-private let scriptWords: [WordKind] = [.choice(ServiceScript.all.map(\.name)), .anything]
+private let scriptWords: [WordKind] = [.choice(ServiceScript.names), .anything]
 
 private func chosen(_ arguments: Arguments) throws(CommandFailure) -> ServiceScript {
     guard let name = arguments.word(0) else {
         throw .usage(
-            "no script specified", advice: "Available scripts: \(list(ServiceScript.all.map(\.name), last: "and"))")
+            "no script specified", advice: "Available scripts: \(list(ServiceScript.names, last: "and"))")
     }
     return try .named(name)
 }
 
+private func databaseSetup(_ session: Session, _ arguments: Arguments) throws -> DatabaseSetup? {
+    guard arguments.word(0) == ServiceScript.postgreSQL else { return nil }
+    return try DatabaseSetup(try DatabaseRequest(Array(arguments.words.dropFirst())), session)
+}
+
 private func runServiceScript(_ session: Session, _ arguments: Arguments) throws {
+    if let setup = try databaseSetup(session, arguments) { return try setup.run() }
     let lines = try chosen(arguments).lines(Array(arguments.words.dropFirst()))
     let statements = try lines.map { (line) throws(CommandFailure) in
         let statement = try parseStatement(line)

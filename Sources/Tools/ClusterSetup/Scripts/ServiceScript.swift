@@ -59,6 +59,10 @@ package struct ServiceScript: Sendable {
             example: "id=vip ip=10.0.0.10"),
     ]
 
+    /// The name of the one script that is a procedure on the nodes rather than a template: `DatabaseSetup`.
+    static let postgreSQL = "postgresql"
+    static let names = all.map(\.name) + [postgreSQL]
+
     /// The beginnings of the parameter names that only IPaddr2 has.
     private static let ipaddr2Parameters = [
         "broadcast=", "iflabel=", "lvs_", "mac=", "clusterip_hash=", "unique_clone_address=", "arp_interval=",
@@ -75,8 +79,8 @@ package struct ServiceScript: Sendable {
         if let script = all.first(where: { $0.name == name }) { return script }
         throw .noSuchObject(
             "script \"\(name)\" does not exist",
-            advice: suggestion(for: name, among: all.map(\.name))
-                ?? "Available scripts: \(list(all.map(\.name), last: "and")). For other services, use: crm configure primitive"
+            advice: suggestion(for: name, among: names)
+                ?? "Available scripts: \(list(names, last: "and")). For other services, use: crm configure primitive"
         )
     }
 

@@ -5,10 +5,12 @@ internal import CommandLineSupport
 internal import JSONText
 internal import ToolReports
 
-/// The form for `crm protect`. Each field is the option of the same name, and the command itself checks the nodes.
+/// The form for `crm protect` and `crm script run postgresql`. Each field is the option or parameter of the same name, and
+/// the command itself checks the nodes.
 struct ProtectForm {
     private static let titles = [
         "unit": "a systemd unit", "command": "a command", "container": "a container", "image": "a container image",
+        "postgresql": "a PostgreSQL database",
     ]
     /// The fields that take several values, separated by spaces.
     private static let lists: Set = ["address", "file"]
@@ -42,7 +44,7 @@ struct ProtectForm {
     /// Checks all nodes, and returns the plan in the format of `WebChange.preview`.
     func preview(_ request: JSON) throws -> JSON {
         let output = UserCluster.Output()
-        try run(request, ["--dry-run"], output)
+        try run(request, isDryRun: true, output)
         // The differences of the files come first, then a heading, the steps and the statements.
         let lines = output.output.split(separator: "\n")
         let heading = lines.lastIndex { !$0.hasPrefix(" ") } ?? 0
@@ -58,26 +60,32 @@ struct ProtectForm {
 
     /// Protects the application, and returns the sentence that says where it runs.
     func apply(_ request: JSON, _ output: UserCluster.Output) throws -> String? {
-        try run(request, [], output)
+        try run(request, isDryRun: false, output)
         return output.output.split(separator: "\n").last { $0.contains(" is protected. ") }.map {
             String($0.dropLast())
         }
     }
 
-    private func run(_ request: JSON, _ options: [String], _ output: UserCluster.Output) throws {
+    private func run(_ request: JSON, isDryRun: Bool, _ output: UserCluster.Output) throws {
+        // The preview has announced any restart of the database, and the overview shows the progress of its copies.
+        let command =
+            kind == "postgresql"
+            ? ["script", isDryRun ? "verify" : "run", "--force", "postgresql", "wait=false"]
+            : ["protect"] + (isDryRun ? ["--dry-run"] : [])
         let words = try words(request)
-        do { try cluster.liveSession(output).run(["protect"] + options + words) } catch var failure as CommandFailure {
+        do { try cluster.liveSession(output).run(command + words) } catch var failure as CommandFailure {
             failure.message = inWordsOfForm(failure.message)
             failure.advice = failure.advice.map(inWordsOfForm)
             throw failure
         }
     }
 
-    /// Returns the arguments of `crm protect` for the `values` of a request.
+    /// Returns the command's arguments for the `values` of a request.
     func words(_ request: JSON) throws -> [String] {
         let values = try sections.checkedValues(of: request, isNew: true)
         let options = sections.flatMap(\.fields).filter { $0.name != "unit" }.flatMap { field -> [String] in
             guard let value = values[field.name], !value.isEmpty else { return [] }
+            if kind == "postgresql" { return ["\(field.name)=\(value)"] }
             if field.isCheckbox { return value == "true" ? ["--" + field.name] : [] }
             let parts = Self.lists.contains(field.name) ? value.split(separator: " ").map(String.init) : [value]
             return parts.map { "--\(field.name)=\($0)" }
@@ -98,7 +106,32 @@ struct ProtectForm {
 
     // MARK: Fields
 
+    private var databaseSections: [FormSection] {
+        var name = FormField(name: "id", label: "Name", isRequired: true, help: "The name of the resource, such as db")
+        name.format = .identifier
+        var mode = FormField(
+            name: "mode", label: "Mode", defaultValue: "synchronous",
+            help: "strict never commits without a standby. asynchronous can lose commits in a failover.")
+        mode.format = .option(.choice(["synchronous", "strict", "asynchronous"]))
+        let address = FormField(
+            name: "virtual-ip:ip", label: "Address", isRequired: true,
+            help:
+                "It follows the primary. The database of the node that serves this page is adopted, or one is created.")
+        let readers = FormField(name: "reader-ip:ip", label: "Address for readers", help: "It prefers a standby.")
+        let directories = [
+            FormField(name: "data_directory", label: "Data directory", help: "If the node has several databases"),
+            FormField(
+                name: "bin_directory", label: "Program directory", help: "If PostgreSQL is not installed from a package"
+            ),
+        ]
+        return [
+            FormSection(fields: [name, address, readers, mode]),
+            FormSection(title: "More options", fields: directories, isCollapsed: true),
+        ]
+    }
+
     private var sections: [FormSection] {
+        if kind == "postgresql" { return databaseSections }
         func field(_ name: String, _ label: String, _ help: String, example: String? = nil) -> FormField {
             FormField(name: name, label: label, isRequired: name == kind, defaultValue: example, help: help)
         }

@@ -16,7 +16,8 @@ function chooseApplication() {
       option("Systemd unit", "A service such as myapp.service", { application: "unit" }),
       option("Command", "A command line, run as any user", { application: "command" }),
       option("Container", "A podman container that exists", { application: "container" }),
-      option("Image", "A new podman container at each start", { application: "image" })));
+      option("Image", "A new podman container at each start", { application: "image" }),
+      option("PostgreSQL", "A database, replicated to all nodes", { application: "postgresql" })));
   $("dialog-body").querySelector("button").focus();
 }
 
@@ -39,7 +40,8 @@ async function chooseResource() {
   showAgents();
   fill($("dialog-body"),
     make("h3", {}, "From a template"),
-    make("div", { class: "options" }, templates.map(({ name, summary }) => option(name, summary, { template: name }))),
+    make("div", { class: "options" }, templates.map(({ name, summary }) => option(name, summary, { template: name })),
+      known.configuration?.may_protect && option("postgresql", "PostgreSQL with synchronous standbys", { application: "postgresql" })),
     make("h3", {}, "From an agent"), search, results,
     make("h3", {}, "From existing resources"),
     make("div", { class: "options" },

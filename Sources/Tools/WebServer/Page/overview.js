@@ -50,8 +50,24 @@ function nodeCard(node, all) {
       : quiet("No active resources"));
 }
 
+function databaseCard({ resource, mode, nodes }) {
+  const looks = { primary: "good", standby: "good", blocked: "bad", offline: "bad" };
+  const size = (bytes) => {
+    const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 10) / 10) / 10), 3);
+    return `${Math.round(bytes / 1024 ** power)} ${["bytes", "kB", "MB", "GB"][power]}`;
+  };
+  return make("article", { class: "card", "data-database": resource },
+    make("header", {}, button(resource, () => openResource(resource), { "aria-haspopup": "dialog" }), make("small", {}, ` ${mode}`)),
+    table(["Node", "Role", "Timeline", "Lag", "Has every commit"], nodes.map((node) => [
+      node.name, pill(looks[node.state] ?? "warn", node.state), String(node.timeline ?? ""),
+      node.lag_bytes === null ? "" : size(node.lag_bytes), node.synchronous ? "yes" : "no"])),
+    nodes.filter((node) => node.detail).map((node) => quiet(`${node.name}: ${node.detail}`)));
+}
+
 on("status", (status) => {
   const all = primitives();
+  $("databases").hidden = !status.databases;
+  fill($("database-list"), status.databases?.map(databaseCard));
   fill($("nodes"), status.nodes.map((node) => nodeCard(node, all)));
   const seen = new Set(all.filter((resource) => resource.nodes.length).map((resource) => resource.id));
   const stopped = all.filter((resource) => !seen.has(resource.id) && seen.add(resource.id));

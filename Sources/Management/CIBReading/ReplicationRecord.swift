@@ -1,0 +1,136 @@
+package import XMLTree
+
+/// The cluster's record of the nodes that have every acknowledged commit of a database. Only they may be promoted.
+///
+/// It is kept in the CIB as a property set of its own, which only `writer` can change (see `ProtectedRecords`).
+///
+/// - Source: docs/development/postgresql.md.
+package struct ReplicationRecord: Sendable, Hashable {
+    /// Orders the records of one database.
+    package struct Version: Sendable, Hashable, Comparable, LosslessStringConvertible {
+        /// Grows when an administrator chooses the primary without regard to the record. It is at least the time of that
+        /// choice in seconds since 1970, so that the later of two choices in separate partitions wins.
+        package let era: UInt64
+        /// Counts the records of an era from 1.
+        package let generation: UInt64
+
+        package init(era: UInt64, generation: UInt64) { (self.era, self.generation) = (era, generation) }
+
+        /// Parses `ERA.GENERATION`. Both numbers must be below 2^63.
+        package init?(_ text: String) {
+            let parts = text.split(separator: ".").map { Int64($0).flatMap { UInt64(exactly: $0) } }
+            guard parts.count == 2, let era = parts[0], let generation = parts[1] else { return nil }
+            self.init(era: era, generation: generation)
+        }
+
+        package var description: String { "\(era).\(generation)" }
+
+        package static func < (left: Version, right: Version) -> Bool {
+            (left.era, left.generation) < (right.era, right.generation)
+        }
+    }
+
+    /// The client name with which the agent and its commands write a record.
+    package static let writer = "replication-record"
+    /// What the ID of a record's property set begins with. The ID of the primitive follows.
+    package static let prefix = "replication-record-"
+
+    package private(set) var version: Version
+    /// The version with which the primary took over. It identifies one unbroken history of commits.
+    package private(set) var term: Version
+    /// PostgreSQL's system identifier, which all copies of a database share.
+    package let system: String
+    /// The node that is the primary, or was the last one.
+    package private(set) var primary: String
+    /// The other nodes that have every commit, sorted.
+    package private(set) var standbys: [String] = []
+    /// Whether commits do not wait for the standbys, which then are only within the lag limit.
+    package private(set) var isAsynchronous = false
+    /// The WAL position that a standby must have passed, because an asynchronous primary was shut down there.
+    package private(set) var handover: UInt64?
+
+    /// Creates the first record of an era, in which only `primary` counts.
+    ///
+    /// - Parameters:
+    ///   - earlier: The latest version that is known of this database.
+    ///   - seconds: The time in seconds since 1970.
+    package init(choosing primary: String, system: String, after earlier: Version?, at seconds: Int64) {
+        version = Version(era: max((earlier?.era ?? 0) + 1, UInt64(clamping: seconds)), generation: 1)
+        (term, self.system, self.primary) = (version, system, primary)
+    }
+
+    /// The nodes that may be promoted.
+    package var holders: [String] { [primary] + standbys }
+
+    /// Whether an administrator has chosen the primary, and it has not acted on that yet.
+    package var isChoice: Bool { version.generation == 1 }
+
+    /// Returns the next record of the same primary.
+    package func next(standbys: [String], isAsynchronous: Bool, handover: UInt64? = nil) -> ReplicationRecord {
+        var next = self
+        next.version = Version(era: version.era, generation: version.generation + 1)
+        (next.standbys, next.isAsynchronous, next.handover) = (standbys.sorted(), isAsynchronous, handover)
+        return next
+    }
+
+    /// Returns the record that begins the term of a new primary. No other node has its commits yet.
+    package func next(promoting node: String) -> ReplicationRecord {
+        var next = next(standbys: [], isAsynchronous: false)
+        (next.primary, next.term) = (node, next.version)
+        return next
+    }
+}
+
+extension ReplicationRecord: LosslessStringConvertible {
+    /// Words such as `primary=n1 standbys=n2,n3 version=1798551026.7 term=1798551026.5 system=7589…`.
+    package var description: String {
+        NamedWords([
+            "primary": primary, "standbys": standbys.isEmpty ? nil : standbys.joined(separator: ","),
+            "asynchronous": isAsynchronous ? "true" : nil, "handover": handover?.description,
+            "version": version.description, "term": term.description, "system": system,
+        ]).text
+    }
+
+    package init?(_ text: String) {
+        let words = NamedWords(text: text)
+        guard let version = words["version"].flatMap(Version.init), let term = words["term"].flatMap(Version.init),
+            let system = words["system"], let primary = words["primary"]
+        else { return nil }
+        (self.version, self.term, self.system, self.primary) = (version, term, system, primary)
+        standbys = words["standbys"]?.split(separator: ",").map(String.init) ?? []
+        (isAsynchronous, handover) = (words["asynchronous"] != nil, words["handover"].flatMap { UInt64($0) })
+    }
+
+    /// Reads a record from its `cluster_property_set`.
+    package init?(set: XMLElement) { self.init(set.child("nvpair")?["value"] ?? "") }
+
+    /// Reads the record of a primitive from a `configuration` element.
+    package init?(of resource: String, in configuration: XMLElement) {
+        guard let set = configuration.child("crm_config")?.children.first(where: { $0.id == Self.prefix + resource })
+        else { return nil }
+        self.init(set: set)
+    }
+
+    /// Returns the `cluster_property_set` that holds this record for a primitive.
+    package func set(for resource: String) -> XMLElement {
+        let id = Self.prefix + resource
+        let pair = XMLElement("nvpair", ["id": "\(id)-value", "name": id, "value": description])
+        return XMLElement("cluster_property_set", ["id": id], children: [pair])
+    }
+}
+
+/// A line of `NAME=VALUE` words, which an administrator can read in the CIB. Values contain no spaces.
+package struct NamedWords {
+    package let text: String
+
+    package init(text: String) { self.text = text }
+
+    /// Leaves out the names without a value.
+    package init(_ pairs: KeyValuePairs<String, String?>) {
+        text = pairs.compactMap { name, value in value.map { "\(name)=\($0)" } }.joined(separator: " ")
+    }
+
+    package subscript(name: String) -> String? {
+        text.split(separator: " ").first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+    }
+}

@@ -1,0 +1,125 @@
+package import CIBReading
+
+/// What one node knows about a database from its daemon, and what follows from that for promotion.
+///
+/// The invariant: **every holder of the latest record has every acknowledged commit.** A record is only ever replaced by
+/// one of its holders, and before the step that would make it untrue.
+///
+/// - Source: docs/development/postgresql.md. `PromotionModel` checks these rules.
+package struct ClusterFacts: Sendable, Hashable {
+    /// Why a node may not be promoted.
+    package enum Obstacle: Sendable, Hashable {
+        case noRecord
+        case notHolder
+        /// These holders have not been heard from, and may have written a later record.
+        case unconfirmed([String])
+        case data(LocalData.Defect)
+        case beforeHandover
+
+        /// A clause about the node, which can follow the word "because".
+        package var reason: String {
+            switch self {
+            case .noRecord: "the cluster has no record of which nodes have every commit"
+            case .notHolder: "it may lack acknowledged commits"
+            case .unconfirmed(let nodes): "\(nodes.joined(separator: " or ")) may have newer commits"
+            case .data(let defect): defect.reason
+            case .beforeHandover: "it has not received the last commits of the primary"
+            }
+        }
+    }
+
+    package var node: String
+    /// The number of cluster nodes, including those that are down.
+    package var nodeCount: Int
+    package var members: [String]
+    package var record: ReplicationRecord?
+    /// The reports of the members, by node name.
+    package var reports: [String: NodeReport]
+    /// Whether no node outside this partition can be promoted on the strength of its copy of the record.
+    package var mayRecord: Bool
+    /// Whether the cluster leaves the resource on this node to the administrator.
+    package var isUnmanaged = false
+
+    package init(
+        node: String, nodeCount: Int, members: [String], record: ReplicationRecord?, reports: [String: NodeReport],
+        mayRecord: Bool
+    ) {
+        (self.node, self.nodeCount, self.members) = (node, nodeCount, members)
+        (self.record, self.reports, self.mayRecord) = (record, reports, mayRecord)
+    }
+
+    /// The nodes that may know a later record than the cluster's. If there are none, the record is the latest.
+    ///
+    /// A node of a pair that was down has missed the records that the other wrote meanwhile. It can still start alone,
+    /// with `wait_for_all: 0` or after `crm node clearstate`, and then only the other holders can vouch for its copy. A
+    /// majority of three or more nodes always includes one with the latest CIB.
+    package var possiblyNewerNodes: [String] {
+        guard let record else { return [] }
+        let newer = reports.filter { $0.value.written.map { $0 > record.version } == true }.keys.sorted()
+        let isMajority = nodeCount > 2 && members.count * 2 > nodeCount
+        guard newer.isEmpty, !isMajority, reports[node]?.hasLatestRecord != true else { return newer }
+        return record.holders.filter { $0 != node && reports[$0] == nil }
+    }
+
+    package var hasLatestRecord: Bool { record != nil && possiblyNewerNodes.isEmpty }
+
+    /// The recorded primary, if it is running as the primary.
+    package var runningPrimary: String? { record.flatMap { reports[$0.primary]?.state == .primary ? $0.primary : nil } }
+
+    /// Returns the record that this node has written and the cluster has lost, which it must put back before anything
+    /// else.
+    package func lostRecord(given data: LocalData) -> ReplicationRecord? {
+        guard let written = data.written(by: node), written != record else { return nil }
+        guard let record, record.version >= written.version else { return written }
+        // Two records can have the same version if a write was applied to a CIB that has lost the other.
+        return record.version == written.version ? written.next(standbys: [], isAsynchronous: false) : nil
+    }
+
+    /// Returns why this node may not be promoted, or `nil` if it may.
+    ///
+    /// - Parameter position: The end of its WAL.
+    package func obstacle(data: LocalData, position: WALPosition, policy: ReplicationPolicy) -> Obstacle? {
+        guard let record, lostRecord(given: data) == nil else { return .noRecord }
+        if let defect = data.defect(on: node, for: record) { return .data(defect) }
+        if record.primary != node {
+            guard record.standbys.contains(node), !record.isAsynchronous || policy.mode == .asynchronous else {
+                return .notHolder
+            }
+            if let handover = record.handover, position <= handover { return .beforeHandover }
+        }
+        return hasLatestRecord ? nil : .unconfirmed(possiblyNewerNodes)
+    }
+
+    /// Returns the steps that promote this node, which must have no `obstacle`.
+    package func promotion(policy: ReplicationPolicy) -> [PrimaryStep] {
+        record.map { [.record($0.next(promoting: node)), .await(policy.awaited([])), .promote] } ?? []
+    }
+
+    /// Returns the promotion score of a server that accepts connections, or `nil` if it must not be the primary.
+    ///
+    /// A running primary stays where it is. Otherwise the last primary is preferred, because the others can follow it
+    /// without being rewound.
+    package func score(isPrimary: Bool, obstacle: Obstacle?) -> Int? {
+        let isRecorded = record?.primary == node
+        switch obstacle {
+        case nil: return !isRecorded ? 999 : isPrimary ? 1001 : 1000
+        // Without the latest record, it cannot stop waiting for its standbys. It loses nothing by running on.
+        case .unconfirmed: return isPrimary && isRecorded ? 1001 : nil
+        default: return nil
+        }
+    }
+}
+
+/// One thing that a primary, or a node that is becoming one, has to do. The steps of a list are carried out in order, and
+/// none after one that has failed.
+package enum PrimaryStep: Sendable, Hashable {
+    /// Replace the record if it is still the one that was read, wait until that cannot be undone, and label the data.
+    case record(ReplicationRecord)
+    /// Change `synchronous_standby_names`. The server's processes notice that some time later.
+    case await(AwaitedStandbys)
+    /// Begin to prove that all of the server's processes have noticed; see `PrimaryView.isAwaitedProven`.
+    case proveAwaited
+    /// End the connection of a standby, which would otherwise delay the server's shutdown.
+    case disconnect(String)
+    case promote
+}

@@ -1,0 +1,56 @@
+/// What an administrator has chosen to trade between losing commits and waiting for a standby.
+package struct ReplicationPolicy: Sendable, Hashable {
+    package enum Mode: String, Sendable, CaseIterable {
+        /// Commits wait for every healthy standby. They continue if there is none.
+        case synchronous
+        /// Commits always wait for at least one standby.
+        case strict
+        /// Commits never wait, and a standby can be promoted while it is within `lagLimit`.
+        case asynchronous
+    }
+
+    package var mode: Mode
+    /// In bytes of WAL.
+    package var lagLimit: UInt64
+    /// How long a standby may make no progress before commits stop waiting for it.
+    package var standbyTimeout: Duration
+
+    package init(mode: Mode = .synchronous, lagLimit: UInt64 = 16 << 20, standbyTimeout: Duration = .seconds(5)) {
+        (self.mode, self.lagLimit, self.standbyTimeout) = (mode, lagLimit, standbyTimeout)
+    }
+
+    /// Returns what commits must wait for, given the standbys that are healthy.
+    package func awaited(_ standbys: [String]) -> AwaitedStandbys {
+        if mode == .asynchronous { return .none }
+        return mode == .strict && standbys.isEmpty ? .blocked : AwaitedStandbys(standbys)
+    }
+}
+
+/// A value of `synchronous_standby_names` that makes commits wait for all of some standbys.
+///
+/// - Source: PostgreSQL's manual, "Replication", "Primary Server".
+package struct AwaitedStandbys: Sendable, Hashable {
+    /// No node has this name, because it contains a space.
+    private static let placeholder = "no standby"
+    package static let none = AwaitedStandbys([])
+    /// No commit is ever acknowledged. Standbys have this setting too, in case someone promotes one by hand.
+    package static let blocked = AwaitedStandbys([placeholder])
+
+    private let names: [String]
+
+    package init(_ nodes: [String]) { names = nodes }
+
+    /// Returns `nil` unless the value is exactly what `setting` would produce.
+    package init?(setting: String) {
+        let parts = setting.split(separator: "\"", omittingEmptySubsequences: false)
+        self.init(stride(from: 1, to: parts.count, by: 2).map { String(parts[$0]) })
+        if self.setting != setting { return nil }
+    }
+
+    /// The standbys in the order of their priority.
+    package var nodes: [String] { names.filter { $0 != Self.placeholder } }
+
+    package var setting: String {
+        names.isEmpty ? "" : "FIRST \(names.count) (\(names.map { "\"\($0)\"" }.joined(separator: ", ")))"
+    }
+}

@@ -1,0 +1,93 @@
+internal import CIBReading
+
+/// What a node that is not streaming knows about itself and the primary, and what it should do about it.
+package struct StandbyView: Sendable {
+    package enum Server: Sendable, Equatable {
+        case stopped
+        /// It is starting, or still replaying the WAL that it has.
+        case recovering
+        /// It has replayed everything up to this point, and waits for more.
+        case idle(WALPoint)
+    }
+
+    /// What the primary has answered.
+    package struct Source: Sendable {
+        package var history: TimelineHistory
+        /// The beginning of the oldest WAL file that it still has.
+        package var oldestPosition: WALPosition
+
+        package init(history: TimelineHistory, oldestPosition: WALPosition) {
+            (self.history, self.oldestPosition) = (history, oldestPosition)
+        }
+    }
+
+    /// Each reason is a clause about this node, which can follow the word "because".
+    package enum Action: Sendable, Equatable {
+        case none
+        /// Start the server as a standby that is connected to no primary.
+        case start
+        /// Ask the primary, and decide again with its answer.
+        case connect
+        case follow
+        case rewind
+        case copy(reason: String)
+        case wait(reason: String)
+        /// Ask the primary to take this node out of the record.
+        case leaveRecord
+        case refuse(reason: String)
+    }
+
+    package var data: LocalData
+    package var server: Server
+    /// `nil` until the primary has been asked.
+    package var source: Source?
+    /// Why the data must be copied even if it looks sound, as after a rewind that did not help.
+    package var copyReason: String?
+    /// Whether an administrator has asked for a new copy.
+    package var isRebuildRequested = false
+
+    package init(data: LocalData, server: Server, source: Source?) {
+        (self.data, self.server, self.source) = (data, server, source)
+    }
+
+    package func action(in cluster: ClusterFacts) -> Action {
+        guard let record = cluster.record else { return .refuse(reason: ClusterFacts.Obstacle.noRecord.reason) }
+        let action = wantedAction(record, cluster)
+        switch action {
+        case .start, .rewind, .copy:
+            if cluster.isUnmanaged { return .wait(reason: "the resource is unmanaged or in maintenance mode") }
+        default: break
+        }
+        switch action {
+        case .follow, .rewind, .copy:
+            guard cluster.runningPrimary != nil, record.primary != cluster.node else {
+                guard case .copy(let reason) = action else { return .wait(reason: "there is no primary") }
+                return .wait(reason: "\(reason), and there is no primary to copy from")
+            }
+            // The data of a node in the record may be the only copy of a commit.
+            if action != .follow, record.holders.contains(cluster.node) { return .leaveRecord }
+            return source == nil ? .connect : action
+        default: return action
+        }
+    }
+
+    private func wantedAction(_ record: ReplicationRecord, _ cluster: ClusterFacts) -> Action {
+        if isRebuildRequested, cluster.runningPrimary != nil { return .copy(reason: "an administrator asked for it") }
+        switch data.defect(on: cluster.node, for: record) {
+        case .otherDatabase: return .refuse(reason: LocalData.Defect.otherDatabase.reason)
+        case let defect?: return .copy(reason: defect.reason)
+        case nil: break
+        }
+        if let copyReason, cluster.runningPrimary != nil { return .copy(reason: copyReason) }
+        switch server {
+        case .stopped: return .start
+        case .recovering: return .none
+        case .idle(let point):
+            guard let source else { return .follow }
+            guard source.history.sharedPosition(with: point) >= source.oldestPosition else {
+                return .copy(reason: "the primary no longer has the WAL that it needs")
+            }
+            return source.history.contains(point) ? .follow : .rewind
+        }
+    }
+}

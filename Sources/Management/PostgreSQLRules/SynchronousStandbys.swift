@@ -1,0 +1,149 @@
+internal import CIBReading
+package import ClusterTypes
+
+/// What a primary's server shows at one moment.
+package struct PrimaryView: Sendable, Hashable {
+    /// A row of `pg_stat_replication`. A dead standby stays there until its connection times out.
+    package struct Sender: Sendable, Hashable {
+        package var isStreaming: Bool
+        /// Up to where the standby has WAL on its disk.
+        package var flushed: WALPosition
+
+        package init(isStreaming: Bool, flushed: WALPosition) {
+            (self.isStreaming, self.flushed) = (isStreaming, flushed)
+        }
+    }
+
+    /// Up to where the primary has WAL on its disk. No later commit has been acknowledged.
+    package var position: WALPosition
+    /// What commits wait for, or `nil` if someone else has changed the settings.
+    package var awaited: AwaitedStandbys?
+    /// Whether every commit after `position` is certain to wait for `awaited`.
+    package var isAwaitedProven: Bool
+    /// By node name.
+    package var senders: [String: Sender]
+
+    package init(position: WALPosition, awaited: AwaitedStandbys?, isAwaitedProven: Bool, senders: [String: Sender]) {
+        (self.position, self.awaited) = (position, awaited)
+        (self.isAwaitedProven, self.senders) = (isAwaitedProven, senders)
+    }
+}
+
+/// Decides on the primary which standbys commits wait for, and which are in the record.
+///
+/// A standby leaves the record *before* commits stop waiting for it. It enters the record only *after* they wait for it,
+/// and it has confirmed everything that was committed until then. Each decision follows from the present state, so the
+/// caller may be killed between any two steps, and start again with a new value.
+package struct SynchronousStandbys: Sendable, Hashable {
+    private struct Progress: Sendable, Hashable {
+        var flushed: WALPosition
+        /// Since when the standby has been behind without moving.
+        var stalledSince: Instant?
+    }
+
+    /// A standby that keeps stalling would block commits again each time that it returns.
+    private struct HoldDown: Sendable, Hashable {
+        var delay: Duration
+        var end: Instant
+    }
+
+    private static let holdDownLimits: ClosedRange<Duration> = .seconds(1)...(.seconds(60))
+
+    private let policy: ReplicationPolicy
+    private var progress: [String: Progress] = [:]
+    private var holdDowns: [String: HoldDown] = [:]
+    /// The primary's position at the previous call. A standby that has reached it is keeping up.
+    private var previousPosition: WALPosition?
+    /// The position that the awaited standbys must confirm before they enter the record.
+    private var barrier: WALPosition?
+
+    package init(policy: ReplicationPolicy) { self.policy = policy }
+
+    /// Returns what to do next. Call it about once a second, and whenever something has changed.
+    package mutating func steps(_ view: PrimaryView, _ cluster: ClusterFacts, at now: Instant) -> [PrimaryStep] {
+        defer { previousPosition = view.position }
+        barrier = view.isAwaitedProven ? barrier ?? view.position : nil
+        progress = view.senders.reduce(into: [:]) { result, sender in
+            let (old, flushed) = (progress[sender.key], sender.value.flushed)
+            let since = old?.flushed == flushed ? old?.stalledSince ?? now : now
+            result[sender.key] = Progress(flushed: flushed, stalledSince: flushed < view.position ? since : nil)
+        }
+        guard let record = cluster.record, record.primary == cluster.node, cluster.hasLatestRecord, cluster.mayRecord
+        else { return [] }
+        let healthy = view.senders.keys.filter { isHealthy($0, view, cluster, now) }.sorted()
+        let ready = healthy.filter { node in
+            cluster.reports[node]?.follows == record.term && view.senders[node]?.isStreaming == true
+                && view.senders[node]?.flushed ?? 0 >= previousPosition ?? view.position
+                && holdDowns[node].map { $0.end <= now } ?? true
+        }
+        return policy.mode == .asynchronous
+            ? asynchronousSteps(view, record, healthy: healthy, ready: ready, now)
+            : synchronousSteps(view, record, cluster, healthy: healthy, ready: ready, now)
+    }
+
+    private func isHealthy(_ node: String, _ view: PrimaryView, _ cluster: ClusterFacts, _ now: Instant) -> Bool {
+        let report = cluster.reports[node]
+        guard cluster.members.contains(node), report?.state != .stopped, report?.needsRepair != true else {
+            return false
+        }
+        guard policy.mode == .asynchronous else { return !isStalled(node, now) }
+        return view.position.lead(over: view.senders[node]?.flushed ?? 0) <= policy.lagLimit
+    }
+
+    private func isStalled(_ node: String, _ now: Instant) -> Bool {
+        progress[node]?.stalledSince.map { now - $0 >= policy.standbyTimeout } == true
+    }
+
+    private mutating func synchronousSteps(
+        _ view: PrimaryView, _ record: ReplicationRecord, _ cluster: ClusterFacts, healthy: [String], ready: [String],
+        _ now: Instant
+    ) -> [PrimaryStep] {
+        let awaited = view.awaited?.nodes ?? []
+        let recorded = record.isAsynchronous ? [] : record.standbys.filter(awaited.contains)
+        var staying = awaited.filter(healthy.contains)
+        if policy.mode == .strict, staying.isEmpty, ready.isEmpty {
+            // Commits wait in any case, so a standby that has them all can stay a candidate.
+            staying = recorded.filter { cluster.reports[$0]?.needsRepair != true }
+        }
+        let leaving = awaited.filter { !staying.contains($0) }
+        // The record is written even if it stays the same. That rules out an earlier write whose outcome is unknown.
+        guard view.awaited == policy.awaited(staying), recorded == record.standbys, !record.isAsynchronous else {
+            for node in leaving where isStalled(node, now) { holdDown(node, now) }
+            barrier = nil
+            return [
+                .record(record.next(standbys: recorded.filter(staying.contains), isAsynchronous: false)),
+                .await(policy.awaited(staying)),
+            ] + leaving.map(PrimaryStep.disconnect)
+        }
+        if case let new = ready.filter({ !awaited.contains($0) }), !new.isEmpty {
+            barrier = nil
+            // With the new ones first, every sender's priority changes, which shows that it has read the setting.
+            return [.await(policy.awaited(new + awaited))]
+        }
+        let joining = awaited.filter { !recorded.contains($0) }
+        guard !joining.isEmpty else { return [] }
+        guard let barrier else { return [.proveAwaited] }
+        let confirmed = joining.filter { node in
+            cluster.reports[node]?.follows == record.term && view.senders[node]?.flushed ?? 0 >= barrier
+        }
+        return confirmed.isEmpty ? [] : [.record(record.next(standbys: recorded + confirmed, isAsynchronous: false))]
+    }
+
+    private mutating func asynchronousSteps(
+        _ view: PrimaryView, _ record: ReplicationRecord, healthy: [String], ready: [String], _ now: Instant
+    ) -> [PrimaryStep] {
+        let standbys = healthy.filter { record.standbys.contains($0) || ready.contains($0) }
+        guard standbys != record.standbys || view.awaited != AwaitedStandbys.none else { return [] }
+        for node in record.standbys where !standbys.contains(node) && view.senders[node] != nil { holdDown(node, now) }
+        return [.record(record.next(standbys: standbys, isAsynchronous: true)), .await(.none)]
+    }
+
+    private mutating func holdDown(_ node: String, _ now: Instant) {
+        let limits = Self.holdDownLimits
+        // A failed write of the record is repeated, and must not count again.
+        if let old = holdDowns[node], now < old.end { return }
+        let recent = holdDowns[node].flatMap { now - $0.end < limits.upperBound * 5 ? $0.delay : nil }
+        let delay = recent.map { min($0 * 2, limits.upperBound) } ?? limits.lowerBound
+        holdDowns[node] = HoldDown(delay: delay, end: now + delay)
+    }
+}

@@ -1,0 +1,51 @@
+/// A byte position in PostgreSQL's write-ahead log (WAL), which PostgreSQL calls a log sequence number.
+package typealias WALPosition = UInt64
+
+extension UInt64 {
+    /// Parses a WAL position in PostgreSQL's notation, such as `1/5E000028`.
+    package init?(walText text: some StringProtocol) {
+        let halves = text.split(separator: "/").map { UInt32($0, radix: 16) }
+        guard halves.count == 2, let high = halves[0], let low = halves[1] else { return nil }
+        self = UInt64(high) << 32 | UInt64(low)
+    }
+
+    /// Returns the number of bytes by which `other` is behind this position, or 0 if it is not.
+    package func lead(over other: WALPosition) -> UInt64 { self > other ? self - other : 0 }
+}
+
+/// A point in the history of a database. Each promotion begins a new timeline.
+package struct WALPoint: Sendable, Hashable {
+    package var timeline: UInt32
+    package var position: WALPosition
+
+    package init(timeline: UInt32, position: WALPosition) { (self.timeline, self.position) = (timeline, position) }
+}
+
+/// The timelines that lead to a server's current position.
+///
+/// - Source: the format of timeline history files, in PostgreSQL's `src/backend/access/transam/timeline.c`.
+package struct TimelineHistory: Sendable, Hashable {
+    /// The last point of each timeline, oldest first.
+    private let ends: [WALPoint]
+
+    /// - Parameter file: The history file of the current timeline, which is empty for the first.
+    package init(file: String, current: WALPoint) {
+        ends =
+            file.split(separator: "\n").compactMap { line in
+                let fields = line.split(whereSeparator: \.isWhitespace)
+                guard fields.count >= 2, let timeline = UInt32(fields[0]), let end = WALPosition(walText: fields[1])
+                else { return nil }
+                return WALPoint(timeline: timeline, position: end)
+            } + [current]
+    }
+
+    /// Returns whether a server at this point has nothing that this history lacks.
+    package func contains(_ point: WALPoint) -> Bool {
+        ends.contains { $0.timeline == point.timeline && point.position <= $0.position }
+    }
+
+    /// Returns the latest position that a server at this point can have in common with this history.
+    package func sharedPosition(with point: WALPoint) -> WALPosition {
+        min(point.position, ends.last { $0.timeline <= point.timeline }?.position ?? 0)
+    }
+}

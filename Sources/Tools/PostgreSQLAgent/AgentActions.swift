@@ -1,0 +1,247 @@
+internal import Agents
+internal import CIBReading
+internal import CLibPQ
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import EventLoop
+internal import Glibc
+internal import PostgreSQLRules
+internal import SystemAccess
+internal import ToolReports
+
+/// `__postgresql ACTION`: carries out an action of `ocf:lockstep:PostgreSQL`, or runs its keeper.
+package let postgreSQLAgentCommand = Command("__postgresql", "Run an action of the PostgreSQL agent") {
+    session, arguments in
+    let action = arguments.word(0) ?? ""
+    let isProbe = action == "monitor" && session.environment["OCF_RESKEY_CRM_meta_interval"] ?? "0" == "0"
+    var result: ResultCode
+    do {
+        let node: DatabaseNode
+        do throws(CommandFailure) { node = try DatabaseNode(session) } catch {
+            // Without valid parameters or the user, no server can have been started. A failed stop would fence the node.
+            if action == "stop" { return }
+            throw isProbe ? ProgramExit(status: ResultCode.notRunning.rawValue) : error
+        }
+        result = try AgentActions(node).perform(action, isProbe: isProbe)
+    } catch let exit as ProgramExit {
+        throw exit
+    } catch {
+        session.console.plainError("ocf-exit-reason:" + reason(for: error))
+        let code = (error as? CommandFailure)?.code
+        result = code == .notInstalled ? .notInstalled : code == .configuration ? .notConfigured : .genericError
+    }
+    try ProgramExit.check(result.rawValue)
+}
+
+/// The OCF actions. They are short: whatever can take long, such as crash recovery or a copy, is left to the keeper.
+///
+/// An action that changes the server first kills the keeper, so that only one process at a time works on it.
+///
+/// - Source: OCF Resource Agent API 1.1.
+private struct AgentActions {
+    private let node: DatabaseNode
+    private let timeout: Duration
+    private var server: LocalServer { node.server }
+
+    init(_ node: DatabaseNode) {
+        self.node = node
+        timeout = .milliseconds(node.session.environment["OCF_RESKEY_CRM_meta_timeout"].flatMap { Int32($0) } ?? 60_000)
+    }
+
+    func perform(_ action: String, isProbe: Bool) throws -> ResultCode {
+        switch action {
+        case "monitor": return try monitor(isProbe: isProbe)
+        case "start": try start()
+        case "stop": try shutDown(restartsAsStandby: false)
+        case "demote": try shutDown(restartsAsStandby: true)
+        case "promote": try promote()
+        case "reload-agent": try node.keeper.launch(server.postmaster == nil ? .preparing : .serving)
+        case "validate-all": try validate()
+        case "keeper": Keeper(node).run()
+        default: return .unimplemented
+        }
+        return .ok
+    }
+
+    private func validate() throws {
+        _ = try server.release()
+        try SQLConnection.loadLibrary()
+        guard server.settings.configurationDirectory == nil || File.isRegular(server.settings.configFile) else {
+            throw CommandFailure(.notInstalled, "\(server.settings.configFile) does not exist")
+        }
+    }
+
+    private func start() throws {
+        try validate()
+        guard !server.settings.password.isEmpty else { throw CommandFailure(.configuration, "password is not set") }
+        let (state, data) = try node.read()
+        let isRunning = server.postmaster != nil
+        if !isRunning { try node.markAsStandby(node: state.facts.node) }
+        try node.publish(NodeCondition(.starting), state)
+        try node.keeper.launch(isRunning ? .serving : .preparing)
+        // Promotions wait for all starts, so a start waits for its server only if no other could be promoted.
+        guard state.facts.obstacle(data: data, position: .max, policy: node.policy).map(\.mayPass) ?? true,
+            !state.nodes.contains(where: { $0 != state.facts.node && state.isPromotable($0) })
+        else { return }
+        _ = try waitUntil(within: min(timeout / 2, .seconds(10))) {
+            if case .failed(let reason) = node.keeper.phase { throw databaseFailure(reason) }
+            usleep(20_000)
+            return (try? node.cluster.read())?.facts.reports[state.facts.node]?.state != .starting
+        }
+    }
+
+    private func monitor(isProbe: Bool) throws -> ResultCode {
+        let phase = node.keeper.phase
+        guard server.postmaster != nil else {
+            // The keeper changes the phase before it stops the server.
+            if node.keeper.isRunning, phase == .preparing || node.keeper.phase == .preparing { return .ok }
+            if server.postmaster != nil { return try monitor(isProbe: isProbe) }
+            if case .failed(let reason) = phase { throw databaseFailure(reason) }
+            guard !isProbe || phase == nil else { throw databaseFailure("PostgreSQL is not running") }
+            // The other nodes need this node's report even if its server never starts.
+            if isProbe, let (state, _) = try? node.read() { try? node.publish(NodeCondition(.stopped), state) }
+            return .notRunning
+        }
+        let began = Instant.now()
+        let connection = try? server.connect(timeout: timeout * 2 / 3)
+        // A server that answers at all is alive, even if it is recovering from a crash or has no connection to spare.
+        if connection == nil, Instant.now() - began > timeout / 2 {
+            throw databaseFailure("PostgreSQL does not answer")
+        }
+        let answer = connection.flatMap { connection in
+            try? Result { try connection.primaryTimeline() }.map { [$0] }.get()
+        }
+        let isPrimary = answer.map { $0[0] != nil } ?? !node.directory.isStandby
+        if isProbe, isPrimary, let (state, data) = try? node.read() {
+            // The scheduler would otherwise demote it before the keeper has set the score.
+            try? node.publish(node.primaryCondition(state, data, timeline: answer?[0]), state)
+        }
+        if !node.keeper.isRunning || node.keeper.isOutdated && phase == .serving { try node.keeper.launch(.serving) }
+        return isPrimary ? .runningPromoted : .ok
+    }
+
+    // MARK: - Promoting
+
+    private func promote() throws {
+        var connection: SQLConnection?
+        _ = waitUntil(within: timeout / 2) {
+            connection = try? server.connect()
+            return connection != nil || server.postmaster == nil && node.keeper.phase != .preparing
+                || (try? node.cluster.read()).map { $0.facts.record?.holders.contains($0.facts.node) } != true
+        }
+        guard let connection else { throw databaseFailure("PostgreSQL does not accept connections") }
+        node.keeper.kill()
+        defer { try? node.keeper.launch(.serving) }
+        let row = try connection.row(
+            """
+            SELECT pg_is_in_recovery(), greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), count(*) FROM pg_settings
+            WHERE source = 'command line' AND name IN (\(LocalServer.limits.keys.map(sqlLiteral).joined(separator: ", ")))
+            """)
+        let state = try stateForPromotion(position: row[0] == "t" ? WALPosition(walText: row[1]) ?? 0 : .max)
+        var current = connection
+        for step in state.facts.promotion(policy: node.policy) {
+            switch step {
+            case .record(let record): try node.record(record, over: state)
+            case .await(let awaited):
+                try node.directory.configure(["synchronous_standby_names": awaited.setting, "primary_conninfo": ""])
+                server.reload()
+            case .promote where row[2] != "0" && state.facts.record?.primary == state.facts.node:
+                current = try restartWithLowerLimits()
+            case .promote: if row[0] == "t" { try connection.query("SELECT pg_promote(false)") }
+            case .proveAwaited, .disconnect: break
+            }
+        }
+        var timeline: UInt32?
+        // The server first replays all the WAL that it has, however long that takes.
+        _ = try waitUntil(within: timeout) {
+            timeline = try current.primaryTimeline()
+            return timeline != nil
+        }
+        guard timeline != nil else { throw databaseFailure("PostgreSQL is still replaying WAL") }
+        let (promoted, data) = try node.read()
+        try node.publish(node.primaryCondition(promoted, data, timeline: timeline), promoted, includesDetails: false)
+    }
+
+    private func stateForPromotion(position: WALPosition) throws -> DatabaseState {
+        var (state, data) = try node.read()
+        // The news that another node was fenced may reach this one a moment after the order to promote.
+        _ = try waitUntil(within: .seconds(10)) {
+            if state.facts.mayRecord { return true }
+            (state, data) = try node.read()
+            return false
+        }
+        var problem = state.facts.obstacle(data: data, position: position, policy: node.policy)?.reason
+        if !state.facts.mayRecord { problem = problem ?? "another node may still be the primary" }
+        guard let problem else { return state }
+        try node.publish(NodeCondition(.waiting, because: problem), state)
+        throw databaseFailure("\(state.facts.node) must not be promoted, because \(problem)")
+    }
+
+    /// A standby cannot have lower limits than its last primary, so they only take effect in a server that starts as one.
+    private func restartWithLowerLimits() throws -> SQLConnection {
+        try server.stop(within: timeout / 2)
+        try node.directory.setStandby(false)
+        guard try server.starter(variables: node.serverVariables).run() == .exited(0) else {
+            throw databaseFailure("PostgreSQL did not start: \(server.lastError ?? "see \(server.settings.logFile)")")
+        }
+        return try server.connect()
+    }
+
+    // MARK: - Stopping
+
+    /// Stops the server, which succeeds however it has failed. A primary can become a standby only by a restart.
+    private func shutDown(restartsAsStandby: Bool) throws {
+        var connection = try? server.connect()
+        let (isResponsive, isPrimary) = (connection != nil, (try? connection?.primaryTimeline()) != nil)
+        // Clients are still being served, and the checkpoint of the shutdown then has little to write.
+        if isPrimary { _ = try? connection?.query("CHECKPOINT", within: timeout / 3) }
+        node.keeper.kill()
+        node.keeper.phase = nil
+        var state = try? node.cluster.read()
+        if isPrimary, let standbys = state?.facts.record?.standbys {
+            _ = try? connection?.query(PrimaryDuty.disconnection(ofAllBut: standbys))
+        } else if let known = state, !restartsAsStandby {
+            leaveRecord(known)
+        }
+        connection = nil
+        try server.stop(within: isResponsive ? timeout / 2 : .seconds(2))
+        do {
+            try node.markAsStandby(node: state?.facts.node)
+            state = try node.cluster.read()
+            guard let state else { return }
+            if isPrimary, node.policy.mode == .asynchronous { try recordHandover(state) }
+        } catch {
+            server.log(reason(for: error))
+        }
+        if let state { try? node.publish(NodeCondition(restartsAsStandby ? .starting : .stopped), state) }
+        if restartsAsStandby { try node.keeper.launch(.preparing) }
+    }
+
+    /// Gives the primary a moment to stop waiting for this standby, so that no commit is delayed.
+    private func leaveRecord(_ state: DatabaseState) {
+        guard server.postmaster != nil, let primary = state.facts.runningPrimary, primary != state.facts.node else {
+            return
+        }
+        try? node.publish(NodeCondition(.stopped), state)
+        _ = waitUntil(within: .milliseconds(node.policy.mode == .strict ? 0 : 1000)) {
+            usleep(5000)
+            return (try? node.cluster.read())?.facts.record?.standbys.contains(state.facts.node) != true
+        }
+    }
+
+    /// Keeps a planned switchover from losing commits that have not reached an asynchronous standby.
+    private func recordHandover(_ state: DatabaseState) throws {
+        guard let record = state.facts.record, record.primary == state.facts.node else { return }
+        let control = try server.controlData()
+        let isClean = control["Database cluster state"] == "shut down"
+        let end = isClean ? control["Latest checkpoint location"].flatMap { WALPosition(walText: $0) } : nil
+        try node.record(
+            record.next(standbys: end == nil ? [] : record.standbys, isAsynchronous: true, handover: end), over: state)
+    }
+}
+
+extension ClusterFacts.Obstacle {
+    /// Whether it may be gone once the other nodes have started too.
+    fileprivate var mayPass: Bool { if case .unconfirmed = self { true } else { false } }
+}

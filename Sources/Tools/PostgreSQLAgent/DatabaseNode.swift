@@ -1,0 +1,101 @@
+internal import Agents
+internal import CIBReading
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import PostgreSQLRules
+internal import SystemAccess
+
+/// One node's part of a database: its server and its link to the cluster. The agent's actions and the keeper share it.
+struct DatabaseNode {
+    let server: LocalServer
+    let cluster: ClusterLink
+    let keeper: KeeperProcess
+    let session: Session
+    var directory: DataDirectory { server.directory }
+    var policy: ReplicationPolicy { server.settings.policy }
+
+    /// Reads the OCF variables.
+    init(_ session: Session) throws(CommandFailure) {
+        let parameters = DatabaseSettings.names.map { ($0, session.environment["OCF_RESKEY_" + $0] ?? "") }
+        let resource = baseName(session.environment["OCF_RESOURCE_INSTANCE"] ?? "")
+        self.session = session
+        server = try LocalServer(try DatabaseSettings(Dictionary(uniqueKeysWithValues: parameters)))
+        cluster = ClusterLink(resource: resource, session)
+        keeper = KeeperProcess(resource: resource, session)
+    }
+
+    /// The variables that the server needs to be recognized as a process of the resource.
+    var serverVariables: [String] {
+        session.environment["LOCKSTEP_RESOURCE"].map { ["LOCKSTEP_RESOURCE=" + $0] } ?? []
+    }
+
+    /// Reads the cluster's state and the local data, after making them agree on the latest record.
+    func read() throws -> (state: DatabaseState, data: LocalData) {
+        var (state, data) = (try cluster.read(), directory.data)
+        let node = state.facts.node
+        if let lost = state.facts.lostRecord(given: data), cluster.isConfigured {
+            server.log("the cluster has an older record than this node has written; restoring \(lost)")
+            try cluster.replace(state.facts.record, with: lost)
+            state = try cluster.read()
+        }
+        if let record = state.facts.record, record.isChoice, record.primary == node, data.system == record.system,
+            data.label?.written != record
+        {
+            try directory.setLabel(DataLabel(node: node, written: record))
+            data = directory.data
+        }
+        return (state, data)
+    }
+
+    func publish(_ condition: NodeCondition, _ state: DatabaseState, includesDetails: Bool = true) throws {
+        var condition = condition
+        condition.report.written = directory.data.written(by: state.facts.node)?.version
+        condition.report.hasLatestRecord = state.facts.hasLatestRecord
+        try cluster.publish(condition, over: state, includesDetails: includesDetails)
+    }
+
+    /// Carries out the step that records something, and fails unless the caller may act on the new record.
+    func record(_ new: ReplicationRecord, over state: DatabaseState) throws {
+        let old = state.facts.record
+        // An administrator's choice needs no other node's consent, and its era outranks whatever they have.
+        guard try cluster.replace(old, with: new) || old?.isChoice == true && old?.primary == new.primary else {
+            throw databaseFailure(
+                "the cluster cannot record which nodes have every commit until the missing nodes are known to be down")
+        }
+        try directory.setLabel(DataLabel(node: state.facts.node, written: new))
+        server.log("recorded \(new)")
+    }
+
+    /// Makes sure that the stopped server can only start as a standby, even by hand.
+    func markAsStandby(node: String?) throws {
+        let data = directory.data
+        guard data.system != nil, !directory.isStandby else { return }
+        if let node, !data.isBackup, data.label?.written?.primary != node {
+            // It has been a primary without the cluster's knowledge, so it may have commits that a rewind would erase.
+            try directory.setLabel(nil)
+        }
+        try directory.setStandby(true)
+    }
+
+    /// Returns the condition of a server that is running as a primary.
+    func primaryCondition(_ state: DatabaseState, _ data: LocalData, timeline: UInt32?) -> NodeCondition {
+        let facts = state.facts
+        var condition = NodeCondition(.primary)
+        let obstacle = facts.obstacle(data: data, position: .max, policy: policy)
+        condition.score = facts.score(isPrimary: true, obstacle: obstacle)
+        (condition.report.timeline, condition.report.port) = (timeline, server.postmaster?.port)
+        condition.readersScore = condition.score.map { _ in 1 }
+        condition.details.text = obstacle?.reason
+        return condition
+    }
+}
+
+extension SQLConnection {
+    /// Returns the timeline of a primary, or `nil` on a standby.
+    func primaryTimeline() throws(CommandFailure) -> UInt32? {
+        let name = try row(
+            "SELECT CASE WHEN NOT pg_is_in_recovery() THEN pg_walfile_name(pg_current_wal_lsn() + 1) END")[0]
+        return UInt32(name.prefix(8), radix: 16)
+    }
+}

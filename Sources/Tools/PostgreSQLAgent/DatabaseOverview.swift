@@ -1,0 +1,198 @@
+package import APIMessages
+internal import Agents
+internal import CIBReading
+package import ClusterSession
+package import CommandLineSupport
+package import JSONText
+package import PostgreSQLRules
+package import XMLTree
+
+/// The state of a PostgreSQL resource on all nodes, as administrators see it.
+package struct DatabaseOverview {
+    package struct Node {
+        package let name: String
+        /// `nil` if the node is offline.
+        package let state: NodeReport.State?
+        package let timeline: UInt32?
+        /// Whether the record says that it has every acknowledged commit.
+        package let isSynchronous: Bool
+        package let isPromotable: Bool
+        /// How many bytes of the primary's WAL it has not replayed, if it is connected.
+        package let lag: UInt64?
+        package let details: NodeDetails
+
+        package var stateText: String { state?.rawValue ?? "offline" }
+
+        /// A clause such as "n2 is copying (43%)".
+        package var condition: String {
+            let text = details.text ?? ""
+            return switch state {
+            case .standby: "\(name) is \(lag.map { "\($0.sizeText) behind" } ?? "not connected")"
+            case .waiting, .blocked: "\(name) is \(stateText)\(text.isEmpty ? "" : ", because \(text)")"
+            case .primary: "\(name) is running as a primary"
+            default: "\(name) is \(stateText)\(text.isEmpty ? "" : " (\(text))")"
+            }
+        }
+    }
+
+    /// The ID of the clone.
+    package let id: String
+    package let primitive: String
+    /// The parameters of the primitive, without the value of a secret.
+    package let parameters: [String: String]
+    package let policy: ReplicationPolicy
+    package let nodes: [Node]
+    package let isEnabled: Bool
+    package let state: DatabaseState
+    private let isSettled: Bool
+
+    /// Returns the databases in a `cib` element. It asks the daemon only if there are any.
+    package static func all(in root: XMLElement, _ status: NodeStatus, _ session: Session) throws(CommandFailure)
+        -> [DatabaseOverview]
+    {
+        guard let configuration = root.child("configuration") else { return [] }
+        let reader = ConfigurationReader(configuration, in: root)
+        let primitives = reader.primitives { $0["type"] == "PostgreSQL" && AgentReference(of: $0) == .postgreSQL }
+        guard !primitives.isEmpty else { return [] }
+        let states = try session.connection().transientAttributes()
+        return primitives.map {
+            DatabaseOverview($0, reader, DatabaseState(of: $0.id, reader, states: states, status), status)
+        }
+    }
+
+    /// Returns the databases of the running cluster.
+    package static func all(_ session: Session) throws(CommandFailure) -> [DatabaseOverview] {
+        guard let status = try session.connection().activity() else { return [] }
+        return try all(in: try session.connection().root(), status, session)
+    }
+
+    private init(
+        _ resource: ConfiguredPrimitive, _ reader: ConfigurationReader, _ state: DatabaseState, _ status: NodeStatus
+    ) {
+        (id, primitive, self.state, isSettled) = (
+            resource.ancestors.last?.id ?? resource.id, resource.id, state, status.isSettled
+        )
+        parameters = Dictionary(reader.parameters(of: resource).map { ($0.name, $0.value) }) { first, _ in first }
+        policy = (try? DatabaseSettings(parameters))?.policy ?? ReplicationPolicy()
+        isEnabled =
+            !resource.isDisabled && !["unpromoted", "slave"].contains(resource.meta["target-role"]?.lowercased())
+        let facts = state.facts
+        let lag = facts.runningPrimary.map { state.details(of: $0).lag } ?? [:]
+        nodes = state.nodes.map { name in
+            let (report, record) = (facts.reports[name], facts.record)
+            return Node(
+                name: name, state: facts.members.contains(name) ? report?.state ?? .stopped : nil,
+                timeline: report?.timeline,
+                isSynchronous: record?.primary == name
+                    || record?.isAsynchronous == false && record?.standbys.contains(name) == true,
+                isPromotable: state.isPromotable(name), lag: report?.state == .standby ? lag[name] : nil,
+                details: state.details(of: name))
+        }
+    }
+
+    package var primary: Node? { nodes.first { $0.name == state.facts.runningPrimary } }
+
+    /// The nodes other than the primary.
+    package var others: [Node] { nodes.filter { $0.name != primary?.name } }
+
+    package func answers(to name: String) -> Bool { name == id || name == primitive }
+
+    /// Returns why the primary should not move to a node now, or `nil` if it can. The text can follow the word "because".
+    package func objection(toSwitchingTo name: String) -> String? {
+        guard let node = nodes.first(where: { $0.name == name }) else { return "\(name) is not a cluster node" }
+        guard node.state == .standby, let lag = node.lag else { return node.condition }
+        guard node.isPromotable else { return "\(name) has not caught up yet, and may lack acknowledged commits" }
+        return lag > policy.lagLimit ? "\(node.condition), and clients would have to wait until it has caught up" : nil
+    }
+
+    // MARK: - Problems
+
+    /// Returns sentences for the status, each with the command to run.
+    package func problems(programName: String) -> [String] {
+        guard isEnabled else { return [] }
+        let command = "\(programName) postgresql"
+        guard let primary else { return missingPrimary(command).map { [$0] } ?? [] }
+        var lines: [String] = []
+        let conditions = list(others.map(\.condition), last: "and")
+        let absent = state.facts.record?.standbys.filter { !state.facts.members.contains($0) } ?? []
+        if policy.mode == .strict, !others.contains(where: { $0.state == .standby }) {
+            lines.append("Commits on \(id) are waiting for a standby, because its mode is strict: \(conditions)")
+        } else if policy.mode != .asynchronous, !absent.isEmpty {
+            lines.append(
+                "Commits on \(id) are waiting until \(list(absent, last: "and")) has returned or is known to be down")
+        } else if !others.isEmpty, !others.contains(where: \.isPromotable) {
+            lines.append("\(id) cannot fail over, because no standby has every commit: \(conditions)")
+        } else {
+            lines += others.filter { $0.state == .blocked }.map { "\(id) lacks a standby: \($0.condition)" }
+        }
+        for node in others where node.state == .blocked {
+            lines.append(
+                "To move the data of \(id) on \(node.name) aside and copy it again, run: \(command) rebuild \(id) \(node.name)"
+            )
+        }
+        let pending = nodes.flatMap(\.details.pendingSettings).uniqued
+        if !pending.isEmpty {
+            lines.append(
+                "\(id) needs a restart to apply \(list(pending, last: "and")). To restart it, run: \(command) restart \(id)"
+            )
+        }
+        return lines + (primary.details.text.map { ["The primary of \(id) on \(primary.name) reports: \($0)"] } ?? [])
+    }
+
+    private func missingPrimary(_ command: String) -> String? {
+        let (holders, online) = (state.facts.record?.holders ?? [], nodes.filter { $0.state != nil })
+        guard isSettled, !state.facts.isUnmanaged, !nodes.contains(where: \.isPromotable), !online.isEmpty else {
+            return nil
+        }
+        let known = nodes.filter { holders.contains($0.name) }
+        if let node = known.first(where: { $0.state == .starting }) {
+            return "\(id) has no primary yet: \(node.name) is starting, and may have to replay WAL first"
+        }
+        let cause =
+            known.isEmpty
+            ? "the cluster has no record of which nodes have every commit"
+            : "the latest commits are on \(list(holders, last: "or")), but \(list(known.map(\.condition), last: "and"))"
+        let candidates = online.filter { $0.state != .stopped }
+        let choice = candidates.count == 1 ? candidates[0].name : "NODE"
+        return "\(id) has no primary, and no node is safe to promote: \(cause). "
+            + (known.isEmpty ? "To choose the primary" : "Bring that data back. Or, to continue without it")
+            + ", run: \(command) promote \(id) \(choice) --accept-data-loss"
+    }
+
+    // MARK: - Output
+
+    /// One line for each node, such as `n2: standby, timeline 3, synchronous, 0 bytes behind`.
+    package var lines: [String] {
+        nodes.map { node in
+            let standing =
+                node.isSynchronous ? "synchronous" : node.isPromotable ? "within the lag limit" : "not promotable"
+            let words = [
+                node.stateText, node.timeline.map { "timeline \($0)" },
+                node.state == .standby
+                    ? standing : node.isSynchronous && node.state != .primary ? "in the record" : nil,
+                node.lag.map { "\($0.sizeText) behind" },
+            ]
+            return "\(node.name): " + words.compactMap { $0 }.joined(separator: ", ")
+                + (node.details.text.map { " (\($0))" } ?? "")
+        }
+    }
+
+    package func json(programName: String) -> JSON {
+        let nodes = nodes.map { node in
+            JSON.object([
+                "name": .string(node.name), "state": .string(node.stateText),
+                "timeline": node.timeline.map { .integer(Int64($0)) } ?? .null,
+                "synchronous": .bool(node.isSynchronous),
+                "promotable": .bool(node.isPromotable),
+                "lag_bytes": node.lag.map { .integer(Int64(clamping: $0)) } ?? .null,
+                "detail": node.details.text.map(JSON.string) ?? .null,
+                "former_directories": .array(node.details.formerDirectories.map(JSON.string)),
+            ])
+        }
+        return .object([
+            "resource": .string(id), "mode": .string(policy.mode.rawValue),
+            "primary": primary.map { .string($0.name) } ?? .null,
+            "problems": .array(problems(programName: programName).map(JSON.string)), "nodes": .array(nodes),
+        ])
+    }
+}

@@ -1,0 +1,88 @@
+internal import Agents
+internal import ClusterTypes
+package import CommandLineSupport
+package import PostgreSQLRules
+internal import SystemAccess
+internal import ToolReports
+
+/// The parameters of `ocf:lockstep:PostgreSQL`. The agent's metadata describes them.
+package struct DatabaseSettings: Sendable {
+    /// The role as which the nodes connect to each other.
+    package static let replicationRole = "lockstep_replicator"
+    /// Earlier releases cannot rewind a server whose configuration is outside its data directory.
+    package static let oldestRelease = 15
+    package static let names = [
+        "data_directory", "bin_directory", "config_file", "log_file", "user", "password", "mode", "max_lag",
+        "standby_timeout", "slot_limit",
+    ]
+
+    package let dataDirectory: String
+    package let binDirectory: String
+    package let configFile: String
+    package let logFile: String
+    package let user: String
+    let password: String
+    package let policy: ReplicationPolicy
+    /// The most WAL, in bytes, that is kept for one standby, however much space is free.
+    let slotLimit: UInt64
+
+    /// - Throws: `.configuration` for a missing or invalid value.
+    package init(_ parameters: [String: String]) throws(CommandFailure) {
+        func value<Value>(_ name: String, _ expected: String, _ parse: (String) -> Value?, or fallback: Value? = nil)
+            throws(CommandFailure) -> Value
+        {
+            let text = parameters[name] ?? ""
+            if let value = text.isEmpty ? fallback : parse(text) { return value }
+            throw CommandFailure(.configuration, "invalid value \"\(text)\" for \(name), expected \(expected)")
+        }
+        func path(_ name: String, or fallback: String? = nil) throws(CommandFailure) -> String {
+            let isPath = { (text: String) in text.hasPrefix("/") && text.contains { $0 != "/" } }
+            return try value(name, "an absolute path", { isPath($0) ? normalizedPath($0) : nil }, or: fallback)
+        }
+        (dataDirectory, binDirectory) = (try path("data_directory"), try path("bin_directory"))
+        configFile = try path("config_file", or: dataDirectory + "/postgresql.conf")
+        logFile = try path("log_file", or: dataDirectory + ".log")
+        user = try value("user", "a user name", { $0 }, or: "postgres")
+        password = parameters["password"] ?? ""
+        let (size, usual) = ("a size such as 16MB", ReplicationPolicy())
+        policy = ReplicationPolicy(
+            mode: try value("mode", "synchronous, strict or asynchronous", { .init(rawValue: $0) }, or: usual.mode),
+            lagLimit: try value("max_lag", size, UInt64.init(sizeText:), or: usual.lagLimit),
+            standbyTimeout: try value(
+                "standby_timeout", "a time of at least 1s",
+                { Duration(timeText: $0).flatMap { $0 >= .seconds(1) ? $0 : nil } }, or: usual.standbyTimeout))
+        slotLimit = try value("slot_limit", size, UInt64.init(sizeText:), or: .max)
+    }
+
+    /// The directory of the configuration if that is outside the data directory, as on Debian, so that copies lack it.
+    package var configurationDirectory: String? {
+        configFile.hasPrefix(dataDirectory + "/") ? nil : parentDirectory(of: configFile)
+    }
+}
+
+extension UInt64 {
+    private static let units = ["B", "kB", "MB", "GB", "TB"]
+
+    /// Parses a number of bytes with one of PostgreSQL's units, such as `16MB`.
+    init?(sizeText text: String) {
+        let (digits, unit) = (text.prefix(while: \.isNumber), text.drop(while: \.isNumber))
+        guard let number = UInt64(digits), let power = unit.isEmpty ? 0 : Self.units.firstIndex(of: String(unit)),
+            number <= UInt64.max >> (10 * power)
+        else { return nil }
+        self = number << (10 * power)
+    }
+
+    /// This number of bytes, rounded as `pg_size_pretty` does, such as `1536 MB`.
+    package var sizeText: String {
+        let power = Self.units.indices.first { self >> (10 * $0) < 10 << 10 } ?? Self.units.count - 1
+        return power == 0 ? "\(self) bytes" : "\((self >> (10 * power - 1) + 1) / 2) \(Self.units[power])"
+    }
+}
+
+/// Returns the failure of an operation on a database.
+func databaseFailure(_ message: String) -> CommandFailure { CommandFailure(.failure, message) }
+
+/// Returns an error's message on one line.
+func reason(for error: any Error) -> String {
+    ((error as? CommandFailure)?.message ?? "\(error)").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+}

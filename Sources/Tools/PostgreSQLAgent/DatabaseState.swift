@@ -1,0 +1,89 @@
+package import APIMessages
+internal import Agents
+package import CIBReading
+internal import ClusterTypes
+internal import JSONText
+package import PostgreSQLRules
+package import XMLTree
+
+/// What a node shows to administrators only. It changes often, so it is a private attribute, which stays out of the CIB.
+package struct NodeDetails: Equatable {
+    /// A clause about what the node is doing, or why it is not replicating.
+    package var text: String?
+    /// On the primary, how many bytes of WAL each connected standby has not replayed yet.
+    package var lag: [String: UInt64] = [:]
+    /// The settings whose new values need a restart.
+    package var pendingSettings: [String] = []
+    package var formerDirectories: [String] = []
+
+    static func attribute(of resource: String) -> String { "\(resource)-details" }
+
+    init(text: String? = nil) { self.text = text }
+
+    init(parsing value: String?) {
+        let json = value.flatMap { try? JSON(parsing: $0.utf8) }
+        text = json?["text"]?.string
+        for entry in json?["lag"]?.array ?? [] {
+            lag[entry["node"]?.string ?? ""] = entry["bytes"]?.integer.map { UInt64(clamping: $0) }
+        }
+        pendingSettings = json?["pending"]?.array?.compactMap(\.string) ?? []
+        formerDirectories = json?["former"]?.array?.compactMap(\.string) ?? []
+    }
+
+    var value: String {
+        let lag = lag.sorted { $0.key < $1.key }.map {
+            JSON.object(["node": .string($0.key), "bytes": .integer(Int64(clamping: $0.value))])
+        }
+        return JSON.object([
+            "text": text.map { .string(String($0.prefix(400))) }, "lag": .array(lag),
+            "pending": .array(pendingSettings.prefix(20).map(JSON.string)),
+            "former": .array(formerDirectories.suffix(20).map(JSON.string)),
+        ]).text
+    }
+}
+
+/// What the cluster has recorded about one database.
+package struct DatabaseState {
+    package let resource: String
+    /// The cluster nodes, including those that are down.
+    package let nodes: [String]
+    package private(set) var facts: ClusterFacts
+    /// The transient attributes of the members, by node name.
+    private let attributes: [String: [String: String]]
+
+    package static func scoreAttribute(of resource: String) -> String { "master-\(resource)" }
+    /// The attribute that is the score of the readers' address on a node.
+    package static func readersAttribute(of resource: String) -> String { "\(resource)-readers" }
+
+    /// - Parameter states: The `node_state` elements with all transient attributes, including private ones.
+    package init(of resource: String, _ reader: ConfigurationReader, states: [XMLElement], _ status: NodeStatus) {
+        self.resource = resource
+        nodes = reader.nodes.compactMap { $0["type"] == "remote" ? nil : $0["uname"] }
+        attributes = status.memberNodes.reduce(into: [:]) { all, member in
+            let sets = states.first { $0.id == member.id.description }?.children.flatMap(\.children) ?? []
+            for pair in sets.flatMap(\.children) { all[member.name, default: [:]][pair["name"] ?? ""] = pair["value"] }
+        }
+        // Each node of a pair has quorum on its own, so the other must be known to be down.
+        let isAlone = status.members.count * 2 <= nodes.count
+        let hasRival = status.unreleasedWork.contains { $0.kind == .notFenced }
+        facts = ClusterFacts(
+            node: status.node, nodeCount: nodes.count, members: status.members,
+            record: ReplicationRecord(of: resource, in: reader.configuration),
+            reports: attributes.compactMapValues { $0[NodeReport.attribute(of: resource)].flatMap(NodeReport.init) },
+            mayRecord: status.isQuorate && status.phase != .joining && !(isAlone && hasRival))
+        let primitive = reader.primitives { $0.id == resource }.first
+        facts.isUnmanaged = primitive?.isManaged != true || reader.isInMaintenance(node: status.node)
+    }
+
+    func value(of attribute: String, on node: String) -> String? { attributes[node]?[attribute] }
+
+    package func details(of node: String) -> NodeDetails {
+        NodeDetails(parsing: value(of: NodeDetails.attribute(of: resource), on: node))
+    }
+
+    /// Whether the node offers itself for promotion, or is the primary.
+    package func isPromotable(_ node: String) -> Bool {
+        value(of: Self.scoreAttribute(of: resource), on: node).flatMap { Int($0) } ?? 0 > 0
+            && facts.record?.holders.contains(node) == true
+    }
+}

@@ -1,0 +1,242 @@
+internal import CLibPQ
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import EventLoop
+internal import Glibc
+internal import PostgreSQLRules
+internal import SystemAccess
+internal import ToolReports
+
+/// The PostgreSQL server of a data directory on this node, whoever has started it.
+struct LocalServer {
+    /// The server's main process, from `postmaster.pid`.
+    struct Postmaster {
+        let id: Int32
+        let port: UInt16?
+        let socketDirectory: String
+    }
+
+    /// The settings that a standby may not have lower than its primary, with their names in `pg_controldata`.
+    static let limits = [
+        "max_connections": "max_connections", "max_worker_processes": "max_worker_processes",
+        "max_wal_senders": "max_wal_senders", "max_prepared_transactions": "max_prepared_xacts",
+        "max_locks_per_transaction": "max_locks_per_xact",
+    ]
+    /// How long a primary that has written its last checkpoint may wait for standbys and the archiver.
+    private static let farewellLimit = Duration.seconds(10)
+
+    let settings: DatabaseSettings
+    let directory: DataDirectory
+    var user: DatabaseUser { directory.user }
+
+    init(_ settings: DatabaseSettings) throws(CommandFailure) {
+        self.settings = settings
+        directory = DataDirectory(path: settings.dataDirectory, user: try DatabaseUser(name: settings.user))
+    }
+
+    // MARK: - Programs
+
+    func program(_ name: String, _ arguments: [String], variables: [String] = []) -> Subprocess {
+        user.process("\(settings.binDirectory)/\(name)", arguments, variables: ["LC_ALL=C"] + variables)
+    }
+
+    /// Runs one of PostgreSQL's programs, and returns its output.
+    func output(of name: String, _ arguments: [String]) throws -> String {
+        let result = try program(name, arguments).capture(includingErrors: true, timeout: .seconds(40), limit: 1 << 20)
+        let text = trimmed(String(decoding: result.output, as: UTF8.self))
+        guard result.termination == .exited(0) else { throw databaseFailure("\(name) failed: \(text)") }
+        return text
+    }
+
+    /// Returns the major release of the programs, such as 15.
+    func release() throws(CommandFailure) -> Int {
+        let words = (try? output(of: "postgres", ["--version"]))?.split(separator: " ") ?? []
+        guard let release = words.lazy.compactMap({ Int($0.prefix(while: \.isNumber)) }).first else {
+            throw CommandFailure(.notInstalled, "PostgreSQL is not installed in \(settings.binDirectory)")
+        }
+        guard release >= DatabaseSettings.oldestRelease else {
+            throw CommandFailure(
+                .notInstalled,
+                "PostgreSQL \(release) is too old; the agent needs \(DatabaseSettings.oldestRelease) or later")
+        }
+        return release
+    }
+
+    /// Returns the fields that `pg_controldata` prints.
+    func controlData() throws -> [String: String] {
+        try output(of: "pg_controldata", [directory.path]).split(separator: "\n").reduce(into: [:]) { fields, line in
+            let parts = line.split(separator: ":", maxSplits: 1).map { trimmed(String($0)) }
+            if parts.count == 2 { fields[parts[0]] = parts[1] }
+        }
+    }
+
+    /// Returns the value that the configuration files give a setting.
+    func configured(_ name: String) throws -> String {
+        let text = try output(
+            of: "postgres", ["-C", name, "-D", directory.path, "--config-file=" + settings.configFile])
+        return String(text.split(separator: "\n").last ?? "")
+    }
+
+    /// Appends a line to the server's log, where an administrator sees it next to its effects.
+    func log(_ message: String) {
+        let line = "\(CivilTime(epoch: WallTime.now().seconds).text()) [\(getpid())] lockstep: \(message)\n"
+        try? user.acting { try File(settings.logFile, flags: O_WRONLY | O_CREAT | O_APPEND).write(Array(line.utf8)) }
+    }
+
+    /// The last error in the server's log.
+    var lastError: String? {
+        let tail = try? user.acting {
+            let file = try File(settings.logFile, flags: O_RDONLY)
+            lseek(file.descriptor, -2048, SEEK_END)
+            return String(decoding: try file.read(upTo: 4096), as: UTF8.self)
+        }
+        return tail?.split(separator: "\n").reversed().lazy.compactMap { line in
+            (line.firstRange(of: "FATAL: ") ?? line.firstRange(of: "PANIC: ")).map {
+                trimmed(String(line[$0.upperBound...]))
+            }
+        }.first { !$0.hasPrefix("the database system") }
+    }
+
+    // MARK: - Processes
+
+    /// `nil` if the server is not running. After a crash or a reboot, another process may have the ID in the file.
+    var postmaster: Postmaster? {
+        let lines = directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+        guard let id = lines.first.flatMap({ Int32($0) }), ProcessStatus(id).map(owns) == true else { return nil }
+        return Postmaster(
+            id: id, port: lines.count > 4 ? UInt16(lines[3]) : nil,
+            socketDirectory: lines.count > 4 ? String(lines[4]) : "")
+    }
+
+    /// All of the server's processes, including those that have outlived its postmaster.
+    var processes: [ProcessStatus] { ProcessStatus.all().filter(owns) }
+
+    private func owns(_ process: ProcessStatus) -> Bool {
+        var (own, other) = (stat(), stat())
+        return ["postgres", "postmaster"].contains(process.name) && !process.hasExited
+            && stat(directory.path, &own) == 0
+            && stat("/proc/\(process.id)/cwd", &other) == 0 && (own.st_dev, own.st_ino) == (other.st_dev, other.st_ino)
+    }
+
+    func reload() { if let postmaster { kill(postmaster.id, SIGHUP) } }
+
+    // MARK: - Connections
+
+    private func address(timeout: Duration) throws(CommandFailure) -> ConnectionString {
+        guard let postmaster, let port = postmaster.port else { throw databaseFailure("PostgreSQL is not running") }
+        // The options override settings for the application's sessions, which would end ours or fill the log.
+        return ConnectionString([
+            "host": postmaster.socketDirectory.isEmpty ? "localhost" : postmaster.socketDirectory, "port": String(port),
+            "user": settings.user, "dbname": "postgres", "application_name": "lockstep agent",
+            "connect_timeout": String(max(2, timeout.components.seconds)),
+            "options": "-c statement_timeout=0 -c log_statement=none -c log_min_duration_statement=-1 "
+                + "-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed "
+                + "-c client_min_messages=error -c search_path=pg_catalog",
+        ])
+    }
+
+    /// Connects as the superuser, by peer authentication.
+    ///
+    /// - Parameter isReplication: Whether the connection also takes replication commands.
+    func connect(isReplication: Bool = false, timeout: Duration = .seconds(2)) throws -> SQLConnection {
+        let address = try address(timeout: timeout).adding(["replication": isReplication ? "database" : "false"])
+        return try user.acting { try SQLConnection(address) }
+    }
+
+    func ping(timeout: Duration = .seconds(2)) -> PGPing {
+        guard let address = try? address(timeout: timeout) else { return PQPING_NO_RESPONSE }
+        return (try? user.acting { try SQLConnection.ping(address) }) ?? PQPING_NO_ATTEMPT
+    }
+
+    // MARK: - Starting and stopping
+
+    /// Returns the limits that the configuration has lower than the last primary had them, with the primary's values.
+    func raisedLimits() throws -> [String: Int] {
+        let control = try controlData()
+        return try Self.limits.reduce(into: [:]) { raised, limit in
+            let needed = control["\(limit.value) setting"].flatMap { Int($0) } ?? 0
+            if try Int(configured(limit.key)) ?? 0 < needed { raised[limit.key] = needed }
+        }
+    }
+
+    /// Returns the `pg_ctl` that starts the server. It exits when the server accepts connections or has failed.
+    ///
+    /// - Parameter variables: Additions to the server's environment.
+    func starter(variables: [String]) throws -> Subprocess {
+        try stop(within: .zero)
+        try user.createDirectory(parentDirectory(of: settings.logFile))
+        for path in try configured("unix_socket_directories").split(separator: ",").map({ trimmed(String($0)) })
+        where path.hasPrefix("/") {
+            // Without systemd, nothing recreates it after a reboot.
+            if ["/run/postgresql", "/var/run/postgresql"].contains(path) { try user.createDirectory(path) }
+        }
+        // A recovery target that was left in the configuration must not end in a promotion, or in one that skips WAL.
+        let options =
+            ["config_file=" + settings.configFile, "hot_standby=on", "recovery_target_action=shutdown"]
+            + (directory.isStandby ? try raisedLimits().map { "\($0.key)=\($0.value)" }.sorted() : [])
+        let arguments = [
+            "start", "--silent", "--timeout=1000000", "--pgdata=" + directory.path, "--log=" + settings.logFile,
+            "--options=" + options.map { "-c " + shellWord($0) }.joined(separator: " "),
+        ]
+        var process = user.process(settings.binDirectory + "/pg_ctl", arguments, variables: variables)
+        process.errorOutput = .inherited
+        return process
+    }
+
+    /// Ends all of the server's processes: by a fast shutdown for up to `limit`, then an immediate one, then SIGKILL.
+    ///
+    /// - Throws: If a process survives that for a minute, as when it waits for a dead disk.
+    func stop(within limit: Duration) throws {
+        if let id = postmaster?.id {
+            let hasExited = { ProcessStatus(id)?.hasExited ?? true }
+            var (deadline, nextLook) = (Instant.now() + limit, Instant.now() + .seconds(1))
+            for signal in [SIGINT, SIGCONT] { kill(id, signal) }
+            _ = waitUntil(within: limit) {
+                if nextLook <= .now() {
+                    let isWritten = (try? controlData())?["Database cluster state"]?.hasPrefix("shut down") == true
+                    if isWritten { deadline = min(deadline, .now() + Self.farewellLimit) }
+                    nextLook = .now() + .seconds(1)
+                }
+                return hasExited() || deadline <= .now()
+            }
+            if !hasExited() {
+                log("the fast shutdown has not finished; requesting an immediate one")
+                kill(id, SIGQUIT)
+                _ = waitUntil(within: .seconds(2), hasExited)
+            }
+        }
+        // A postmaster removes the file only after all its children have exited.
+        guard directory.contains("postmaster.pid") else { return }
+        let isGone = waitUntil(within: .seconds(60)) {
+            let left = processes
+            for process in left { kill(process.id, SIGKILL) }
+            return left.isEmpty
+        }
+        guard isGone else { throw databaseFailure("PostgreSQL's processes cannot be killed") }
+        try removeLockFiles()
+    }
+
+    /// PostgreSQL would not start if the process ID in them has been reused, or its parent is slow to reap it.
+    private func removeLockFiles() throws {
+        let lines = directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+        try user.acting {
+            if lines.count > 4, case let lock = "\(lines[4])/.s.PGSQL.\(lines[3]).lock",
+                (try? File.readText(lock, limit: 4096))?.hasPrefix("\(lines[0])\n\(lines[1])\n") == true
+            {
+                unlink(lock)
+            }
+            unlink(directory.path + "/postmaster.pid")
+        }
+    }
+}
+
+/// Polls a condition, at first every millisecond. Returns whether it has come true in time.
+func waitUntil(within limit: Duration, _ condition: () throws -> Bool) rethrows -> Bool {
+    let began = Instant.now()
+    while try !condition() {
+        let elapsed = Instant.now() - began
+        guard elapsed < limit else { return false }
+        usleep(UInt32(min(max(elapsed / 50, .milliseconds(1)), .milliseconds(100)).nanoseconds / 1000))
+    }
+    return true
+}

@@ -1,0 +1,147 @@
+internal import ClusterClient
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import EventLoop
+internal import Glibc
+internal import PostgreSQLRules
+
+/// The agent's background process on one node. It starts the server as a standby, repairs its data, and on the primary
+/// keeps the record in step with the standbys. It never promotes, and never restarts a server that has failed.
+///
+/// It looks at the server and the cluster once a second, after every cluster event, and more often while things change.
+final class Keeper {
+    private static let pauses: ClosedRange<Duration> = .milliseconds(20)...(.seconds(1))
+
+    private let node: DatabaseNode
+    private let standby: StandbyDuty
+    private var primary: PrimaryDuty?
+    private var connection: SQLConnection?
+    private var events: EventStream?
+    private var pause = pauses.lowerBound
+    private var lastReport: NodeReport?
+    private var lastProblem: String?
+    private var nextDetails = Instant.origin
+    private var nextAdmission = Instant.origin
+
+    init(_ node: DatabaseNode) {
+        self.node = node
+        standby = StandbyDuty(node)
+    }
+
+    func run() {
+        while node.cluster.isConfigured {
+            if events == nil {
+                events = try? node.cluster.client.events()
+                node.cluster.forgetConfiguration()
+            }
+            do {
+                try tick()
+            } catch {
+                complain(reason(for: error))
+            }
+            // The exit makes the daemon run the monitor at once.
+            if case .failed = node.keeper.phase { exit(1) }
+            awaitEvent()
+        }
+    }
+
+    private func tick() throws {
+        let (state, data) = try node.read()
+        let previous = state.facts.reports[state.facts.node]
+        var condition: NodeCondition
+        do {
+            guard let found = try look(state, data) else { return }
+            condition = found
+            lastProblem = nil
+        } catch {
+            complain(reason(for: error))
+            (connection, primary) = (nil, nil)
+            // What was published stays true: a server that does not answer is the monitor's business.
+            guard let previous else { return }
+            condition = NodeCondition(previous.state, because: reason(for: error))
+            condition.report = previous
+            condition.score = previous.state == .primary ? node.primaryCondition(state, data, timeline: nil).score : nil
+            condition.readersScore = previous.state == .primary ? 1 : nil
+        }
+        let isNews = condition.report != lastReport
+        if isNews || primary?.isBusy == true { pause = Self.pauses.lowerBound }
+        lastReport = condition.report
+        let includesDetails = isNews || nextDetails <= .now()
+        if includesDetails {
+            nextDetails = .now() + .milliseconds(900)
+            condition.details.formerDirectories = node.directory.formerDirectories
+        }
+        try node.publish(condition, state, includesDetails: includesDetails)
+    }
+
+    /// Does what is due, and returns the node's condition, or `nil` if the published one should stay.
+    private func look(_ state: DatabaseState, _ data: LocalData) throws -> NodeCondition? {
+        let isRunning = node.server.postmaster != nil
+        if !isRunning { connection = nil } else if connection == nil { connection = try? node.server.connect() }
+        guard let connection else {
+            primary = nil
+            if isRunning, !node.directory.isStandby {
+                // A primary is recovering from the crash of one of its processes, or was started by hand.
+                let timeline = state.facts.reports[state.facts.node]?.timeline
+                return node.primaryCondition(state, data, timeline: timeline)
+            }
+            // Someone may be restarting it by hand. If not, the cluster is about to stop it, which withdraws the score.
+            let wasPrimary = state.facts.reports[state.facts.node]?.state == .primary
+            if !isRunning, node.keeper.phase == .serving, wasPrimary, !state.facts.isUnmanaged { return nil }
+            return try standby.look(nil, state, data)
+        }
+        node.keeper.noteServing()
+        if nextAdmission <= .now() { try admitPeers(connection) }
+        guard let timeline = try connection.primaryTimeline() else {
+            primary = nil
+            let condition = try standby.look(connection, state, data)
+            if standby.hasStoppedServer { self.connection = nil }
+            return condition
+        }
+        let duty = primary ?? PrimaryDuty(node)
+        primary = duty
+        return try duty.look(connection, timeline: timeline, state, data)
+    }
+
+    /// Nodes and links come and go, and someone may replace `pg_hba.conf`.
+    private func admitPeers(_ connection: SQLConnection) throws {
+        nextAdmission = .now() + .seconds(10)
+        let file = try connection.row("SHOW hba_file")[0]
+        do {
+            if try PeerAccess(node.session).admitPeers(in: file, as: node.server.user) { node.server.reload() }
+        } catch {
+            node.server.log("cannot admit the other nodes in \(file): \(reason(for: error))")
+            nextAdmission = .now() + .seconds(300)
+        }
+    }
+
+    private func complain(_ problem: String) {
+        if problem != lastProblem { node.server.log(problem) }
+        lastProblem = problem
+    }
+
+    private func awaitEvent() {
+        var limit = pause
+        pause = min(pause * 3 / 2, Self.pauses.upperBound)
+        guard events != nil else {
+            usleep(1_000_000)
+            return
+        }
+        // Events come in bursts, and one look serves them all.
+        for _ in 0..<50 {
+            do {
+                guard let event = try events?.next(timeout: limit) else { return events = nil }
+                if event.name == "configuration-adopted" { node.cluster.forgetConfiguration() }
+                (limit, pause) = (.milliseconds(2), min(pause, .milliseconds(200)))
+            } catch {
+                if error.code != .timedOut { events = nil }
+                return
+            }
+        }
+    }
+}
+
+extension KeeperProcess {
+    /// Notes that the server is up, whoever has started it.
+    func noteServing() { if phase == .preparing { phase = .serving } }
+}

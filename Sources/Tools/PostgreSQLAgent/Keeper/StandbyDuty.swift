@@ -1,0 +1,307 @@
+internal import CIBReading
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import EventLoop
+internal import PostgreSQLRules
+internal import SystemAccess
+internal import ToolReports
+
+/// What the keeper does on a node that is not the primary: it carries out the actions of `StandbyView`.
+final class StandbyDuty {
+    /// What a server that accepts connections shows.
+    private struct Replay {
+        /// The end of the WAL on its disk.
+        let position: WALPosition
+        let replayed: WALPosition
+        /// The timeline that it is streaming, if any.
+        let streamedTimeline: UInt32?
+        let isIdle: Bool
+        let isPaused: Bool
+
+        init(_ connection: SQLConnection) throws {
+            let row = try connection.row(
+                """
+                SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), pg_last_wal_replay_lsn(),
+                (SELECT receive_start_tli FROM pg_stat_wal_receiver WHERE status = 'streaming'),
+                (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup')
+                """)
+            (position, replayed) = (WALPosition(walText: row[0]) ?? 0, WALPosition(walText: row[1]) ?? 0)
+            streamedTimeline = UInt32(row[2])
+            isIdle = ["RecoveryRetrieveRetryInterval", "RecoveryWalStream"].contains(row[3])
+            isPaused = row[3] == "RecoveryPause"
+        }
+    }
+
+    /// How long a former primary leaves the processors and the promotion to a standby.
+    private static let courtesy = Duration.seconds(1)
+    /// How long a rewound server may replay nothing before it is given up.
+    private static let replayLimit = Duration.seconds(60)
+
+    private let node: DatabaseNode
+    private let began = Instant.now()
+    private var starter: BackgroundProgram?
+    private var job: RepairJob?
+    private var copyReason: String?
+    private var rewoundIn: ReplicationRecord.Version?
+    private var failure: (condition: NodeCondition, delay: Duration, retry: Instant)?
+    private var attempts: (term: ReplicationRecord.Version, count: Int)?
+    private var replayTitle: (text: String, since: Instant)?
+    private var pending = PendingSettings()
+    /// Whether the last look has stopped the server.
+    private(set) var hasStoppedServer = false
+    private var server: LocalServer { node.server }
+
+    init(_ node: DatabaseNode) { self.node = node }
+
+    /// - Parameter connection: `nil` unless the server accepts connections.
+    func look(_ connection: SQLConnection?, _ state: DatabaseState, _ data: LocalData) throws -> NodeCondition {
+        let facts = state.facts
+        hasStoppedServer = false
+        if let job { return watch(job, facts) }
+        if let condition = watchStart(data) { return condition }
+        guard let connection else {
+            guard server.postmaster != nil || node.keeper.phase == .preparing else { return NodeCondition(.stopped) }
+            if server.postmaster != nil, data.label?.repair == .rewound { try watchReplay(facts) }
+            return try advance(server.postmaster == nil && starter == nil ? .stopped : .recovering, facts, data)
+        }
+        var data = data
+        if var label = data.label, label.repair != nil, label.node == facts.node {
+            label.repair = nil
+            try node.directory.setLabel(label)
+            data = node.directory.data
+        }
+        let replay = try Replay(connection)
+        var condition = try condition(of: replay, connection, facts, data)
+        guard !hasStoppedServer else { return condition }
+        let obstacle = facts.obstacle(data: data, position: replay.position, policy: node.policy)
+        condition.score = condition.report.needsRepair ? nil : facts.score(isPrimary: false, obstacle: obstacle)
+        condition.details.pendingSettings = try pending.names(connection)
+        if condition.score != nil || condition.report.state == .standby {
+            condition.readersScore = facts.record?.standbys.contains(facts.node) == true ? 1000 : nil
+        }
+        if facts.runningPrimary == nil, let obstacle { condition.details.text = obstacle.reason }
+        return condition
+    }
+
+    private func condition(of replay: Replay, _ connection: SQLConnection, _ facts: ClusterFacts, _ data: LocalData)
+        throws -> NodeCondition
+    {
+        if replay.isPaused, !facts.isUnmanaged, try needsHigherLimits(connection) {
+            server.log("restarting, because the primary has raised a limit that a standby must match")
+            try stopServer()
+            return NodeCondition(.starting)
+        }
+        let previous = facts.reports[facts.node]
+        var streaming = NodeCondition(.standby)
+        (streaming.report.follows, streaming.report.timeline) = (facts.record?.term, previous?.timeline)
+        let isSound =
+            facts.record.map { data.defect(on: facts.node, for: $0) == nil } == true && !node.keeper.isRebuildRequested
+        // PostgreSQL streams a timeline only after it has checked that its own history leads there.
+        if isSound, let primary = facts.runningPrimary, let timeline = replay.streamedTimeline,
+            timeline == facts.reports[primary]?.timeline
+        {
+            if previous?.follows != facts.record?.term { try settleIn(connection, facts, data) }
+            streaming.report.timeline = timeline
+            return streaming
+        }
+        // Changing the report during a switchover would only make the scheduler run again.
+        if isSound, facts.runningPrimary == nil, previous?.state == .standby, previous?.follows == facts.record?.term {
+            return streaming
+        }
+        var point: WALPoint?
+        if replay.isIdle, facts.runningPrimary != nil {
+            point = UInt32(try server.connect(isReplication: true).row("IDENTIFY_SYSTEM")[1]).map {
+                WALPoint(timeline: $0, position: replay.replayed)
+            }
+        }
+        var condition = try advance(point.map { .idle($0) } ?? .recovering, facts, data)
+        if condition.report.state == .starting, !hasStoppedServer, replay.isIdle || replay.isPaused {
+            condition = NodeCondition(
+                .waiting, because: replay.isPaused ? "its replay is paused" : "there is no primary")
+        }
+        return condition
+    }
+
+    /// Clears what is left from this node's time as the primary. The slots had kept WAL that a rewind would have needed.
+    private func settleIn(_ connection: SQLConnection, _ facts: ClusterFacts, _ data: LocalData) throws {
+        server.log("streaming from \(facts.runningPrimary ?? "")")
+        (failure, copyReason) = (nil, nil)
+        try connection.query(
+            "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name LIKE 'lockstep\\_%' AND NOT active"
+        )
+        guard var label = data.label, label.written != nil else { return }
+        label.written = nil
+        try node.directory.setLabel(label)
+    }
+
+    private func needsHigherLimits(_ connection: SQLConnection) throws -> Bool {
+        let control = try server.controlData()
+        return try LocalServer.limits.contains { name, field in
+            try Int(connection.row("SHOW \(name)")[0]) ?? 0 < control["\(field) setting"].flatMap { Int($0) } ?? 0
+        }
+    }
+
+    // MARK: - Deciding
+
+    private func advance(_ stage: StandbyView.Server, _ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition
+    {
+        if let failure, Instant.now() < failure.retry { return failure.condition }
+        var view = StandbyView(data: data, server: stage, source: nil)
+        (view.copyReason, view.isRebuildRequested) = (copyReason, node.keeper.isRebuildRequested)
+        var primary: RemotePrimary?
+        if view.action(in: facts) == .connect {
+            do { primary = try RemotePrimary(facts, node) } catch {
+                return NodeCondition(
+                    .waiting, because: "it cannot connect to \(facts.runningPrimary ?? ""): \(reason(for: error))")
+            }
+            view.source = primary?.source
+        }
+        switch (view.action(in: facts), primary) {
+        case (.start, _): try start(facts, data)
+        case (.follow, let primary?): try follow(primary, facts)
+        case (.rewind, let primary?): return try repair(from: primary, copyingBecause: nil, facts)
+        case (.copy(let reason), let primary?): return try repair(from: primary, copyingBecause: reason, facts)
+        case (.wait(let reason), _): return NodeCondition(.waiting, because: reason)
+        case (.refuse(let reason), _): return NodeCondition(.blocked, because: reason)
+        case (.leaveRecord, _):
+            var condition = NodeCondition(.waiting, because: "its data needs repair, and it is still in the record")
+            condition.report.needsRepair = true
+            return condition
+        default: break
+        }
+        return NodeCondition(.starting, because: primary.map { "it is catching up with \($0.name)" })
+    }
+
+    // MARK: - Starting
+
+    private func start(_ facts: ClusterFacts, _ data: LocalData) throws {
+        let hasSuccessor = facts.record?.standbys.contains { facts.reports[$0]?.state == .standby } == true
+        if facts.record?.primary == facts.node, hasSuccessor, Instant.now() - began < Self.courtesy { return }
+        do {
+            try node.markAsStandby(node: facts.node)
+            try node.directory.store(password: server.settings.password)
+            try node.directory.configure([
+                "synchronous_standby_names": AwaitedStandbys.blocked.setting, "wal_log_hints": "on",
+                "recovery_target_timeline": "latest", "primary_slot_name": PeerAccess.slot(of: facts.node),
+                "primary_conninfo": data.label?.repair == nil ? "" : try conninfo(facts),
+            ])
+            starter = try BackgroundProgram(try server.starter(variables: node.serverVariables))
+        } catch {
+            node.keeper.phase = .failed(reason: reason(for: error))
+            throw error
+        }
+    }
+
+    /// Returns a condition if the start has failed.
+    private func watchStart(_ data: LocalData) -> NodeCondition? {
+        guard let starter, let isSuccess = starter.poll() else { return nil }
+        self.starter = nil
+        guard !isSuccess, server.postmaster == nil else {
+            node.keeper.noteServing()
+            return nil
+        }
+        let problem = "PostgreSQL did not start: \(server.lastError ?? starter.failure)"
+        if data.label?.repair == .rewound {
+            server.log(problem)
+            try? node.directory.setLabel(nil)
+        } else {
+            node.keeper.phase = .failed(reason: problem)
+        }
+        return NodeCondition(.starting, because: problem)
+    }
+
+    /// A rewound server accepts no connections until it has received enough WAL, which may be gone by now. Only the
+    /// title of its startup process shows whether it is getting anywhere.
+    private func watchReplay(_ facts: ClusterFacts) throws {
+        guard facts.runningPrimary != nil else { return replayTitle = nil }
+        if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) { server.reload() }
+        let titles = server.processes.flatMap { procStrings("/proc/\($0.id)/cmdline").prefix(1) }
+        let title = titles.map { String(decoding: $0, as: UTF8.self) }.first {
+            $0.contains("startup recovering") || $0.contains("startup waiting")
+        }
+        guard let title, let known = replayTitle, known.text.suffix(24) == title.suffix(24) else {
+            return replayTitle = title.map { ($0, .now()) }
+        }
+        if Instant.now() - known.since > Self.replayLimit { copyReason = "it has not become consistent after a rewind" }
+    }
+
+    private func stopServer() throws {
+        node.keeper.phase = .preparing
+        (starter, hasStoppedServer, attempts) = (nil, true, nil)
+        try server.stop(within: .seconds(600))
+    }
+
+    // MARK: - Following
+
+    private func conninfo(_ facts: ClusterFacts) throws -> String {
+        try RemotePrimary.address(facts, node)?.adding([
+            "application_name": facts.node, "passfile": node.directory.passwordFile,
+        ]).text ?? ""
+    }
+
+    private func follow(_ primary: RemotePrimary, _ facts: ClusterFacts) throws {
+        let count = attempts?.term == primary.term ? attempts?.count ?? 0 : 0
+        attempts = (primary.term, count + 1)
+        try primary.reserveSlot(evicts: count == 0)
+        try node.directory.store(password: server.settings.password)
+        let values = ["primary_conninfo": try conninfo(facts), "primary_slot_name": PeerAccess.slot(of: facts.node)]
+        // A reload also ends the server's pause between two attempts.
+        if try node.directory.configure(values) || count < 20 { server.reload() }
+    }
+
+    // MARK: - Repairing
+
+    private func repair(from primary: RemotePrimary, copyingBecause cause: String?, _ facts: ClusterFacts) throws
+        -> NodeCondition
+    {
+        let cause = cause ?? (rewoundIn == primary.term ? "a rewind has not helped" : nil)
+        do {
+            if let cause {
+                // A copy that is refused must leave the server alone.
+                _ = try DataCopy(of: node.directory, tablespaces: try primary.tablespaces())
+                server.log("copying the data from \(primary.name), because \(cause)")
+                try stopServer()
+                job = try RepairJob(copying: node, from: primary, as: facts.node)
+            } else {
+                server.log("rewinding, because this node has WAL that \(primary.name) lacks")
+                try stopServer()
+                rewoundIn = primary.term
+                job = try RepairJob(rewinding: node, from: primary, as: facts.node)
+            }
+        } catch {
+            if cause == nil { copyReason = "it cannot be rewound: \(reason(for: error))" }
+            let isRefused = (error as? CommandFailure)?.code == .cannotCreate
+            return fail(NodeCondition(isRefused ? .blocked : .waiting, because: reason(for: error)))
+        }
+        return NodeCondition(job?.state ?? .waiting)
+    }
+
+    private func watch(_ job: RepairJob, _ facts: ClusterFacts) -> NodeCondition {
+        switch job.poll() {
+        case .running(let progress):
+            if facts.record?.term == job.term { return NodeCondition(job.state, because: progress) }
+            server.log("giving up \(job.state), because the primary has changed")
+        case .succeeded:
+            server.log("finished \(job.state)")
+            (copyReason, failure) = (nil, nil)
+            if job.state == .copying { (node.keeper.isRebuildRequested, rewoundIn) = (false, nil) }
+        case .failed(let reason):
+            self.job = nil
+            // A rewind that has only lost its connection is worth repeating, if it has changed nothing.
+            if job.state == .rewinding, reason.contains("connect") { rewoundIn = nil }
+            return fail(NodeCondition(.waiting, because: reason))
+        }
+        self.job = nil
+        return NodeCondition(.starting)
+    }
+
+    /// Delays the next attempt, by up to half a minute.
+    private func fail(_ condition: NodeCondition) -> NodeCondition {
+        if condition.report.state != .blocked || failure?.condition.report.state != .blocked {
+            server.log(condition.details.text ?? "")
+        }
+        let delay = min((failure?.delay ?? .milliseconds(250)) * 2, .seconds(30))
+        failure = (condition, delay, .now() + delay)
+        return condition
+    }
+}

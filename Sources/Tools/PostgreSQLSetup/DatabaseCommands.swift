@@ -1,0 +1,264 @@
+internal import APIMessages
+internal import CIBReading
+internal import ClusterCommands
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import JSONText
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `postgresql …`: the daily work with a database that `script run postgresql` has set up.
+package let postgreSQLLevel = CommandLevel(
+    "postgresql", [], "Manage a replicated PostgreSQL database",
+    [
+        Command(
+            "status", "Show the role, timeline, lag and synchronous state of each node", usage: ["[DATABASE] [--json]"],
+            options: [CommandOption("json", "Print one JSON object for each database")], words: [.resource],
+            run: showStatus),
+        Command(
+            "switchover", "Make a standby the primary", usage: ["DATABASE [NODE]"],
+            details: """
+                Shuts the primary down, promotes the standby, moves the address, and starts the former primary as a standby.
+                Clients must reconnect. A standby that is behind is refused. Without NODE, the one with the least lag is chosen.
+                """, words: [.resource, .node]
+        ) { session, arguments in
+            let (watch, node) = try target(of: "switchover", arguments, session)
+            try switchOver(watch, to: node, session)
+        },
+        Command(
+            "restart", "Restart one node at a time, for new settings or a minor upgrade", usage: ["DATABASE"],
+            details:
+                "Restarts each standby, and then switches over, which restarts the former primary. Clients must reconnect once.",
+            words: [.resource], run: restart),
+        Command(
+            "rebuild", "Replace a standby's data with a new copy", usage: ["DATABASE NODE"],
+            details: "The old data directory is moved aside once the copy is complete. It is never deleted.",
+            words: [.resource, .node], run: rebuild),
+        Command(
+            "promote", "Choose the primary when no node is safe to promote",
+            usage: ["DATABASE NODE --accept-data-loss"],
+            details: """
+                Declares that the data on NODE is the database from now on. Commits that only other nodes have are given up.
+                Those nodes move their data aside and get a new copy. Use this also after restoring a backup on NODE.
+                """,
+            options: [CommandOption("accept-data-loss", "Confirm that commits may be lost")],
+            words: [.resource, .node],
+            run: choosePrimary),
+    ], defaultCommand: "status")
+
+private func target(of command: String, _ arguments: Arguments, limit: Int = 2, _ session: Session)
+    throws(CommandFailure)
+    -> (watch: DatabaseWatch, node: String?)
+{
+    guard arguments.words.count <= limit else {
+        throw .usage("postgresql \(command): unexpected argument \"\(arguments.words[limit])\"")
+    }
+    let watch = try DatabaseWatch(arguments.word(0), session)
+    guard let node = arguments.word(1) else { return (watch, nil) }
+    return (watch, try session.currentDraft().requireNode(node)["uname"])
+}
+
+private func showStatus(_ session: Session, _ arguments: Arguments) throws {
+    var databases = try DatabaseOverview.all(session)
+    if databases.isEmpty || !arguments.words.isEmpty {
+        databases = [try target(of: "status", arguments, limit: 1, session).watch.read()]
+    }
+    let console = session.console
+    for database in databases {
+        if arguments.has("json") {
+            console.print(database.json(programName: session.programName).text)
+            continue
+        }
+        console.print(console.styled("\(database.id) (\(database.policy.mode))", .bold))
+        for line in database.lines { console.printLines("  " + line, hanging: 4) }
+        for problem in database.problems(programName: session.programName) { console.printLines(problem, hanging: 2) }
+        for node in database.nodes where !node.details.formerDirectories.isEmpty {
+            console.printLines(
+                "\(node.name) keeps former data until you delete it: \(node.details.formerDirectories.joined(separator: " "))",
+                hanging: 2)
+        }
+    }
+}
+
+/// Returns the primary's name, provided that the cluster would carry out a change now.
+private func requirePrimary(_ database: DatabaseOverview, _ session: Session) throws(CommandFailure) -> String {
+    let status = try session.status()
+    let isHeld = status.nodes.contains(where: \.isInMaintenance) || database.state.facts.isUnmanaged
+    guard let primary = database.primary, !isHeld else {
+        throw CommandFailure(
+            .unavailable,
+            isHeld
+                ? "\(database.id) is unmanaged, or it or a node is in maintenance mode"
+                : "\(database.id) has no primary",
+            advice: "Nothing was changed. For details, run: \(session.programName) status")
+    }
+    return primary.name
+}
+
+private func switchOver(_ watch: DatabaseWatch, to wanted: String?, _ session: Session) throws {
+    let (database, id) = (try watch.read(), watch.id)
+    let primary = try requirePrimary(database, session)
+    guard wanted != primary else { return session.console.note("\(primary) is already the primary of \(id)") }
+    let candidates = wanted.map { [$0] } ?? database.others.sorted { $0.lag ?? .max < $1.lag ?? .max }.map(\.name)
+    guard let node = candidates.first(where: { database.objection(toSwitchingTo: $0) == nil }) else {
+        throw CommandFailure(
+            .unsafe, "cannot switch over, because \(list(candidates.compactMap(database.objection), last: "and"))",
+            advice: "Nothing was changed. To follow the standbys, run: \(session.programName) postgresql status")
+    }
+    session.facilities.interruptions.hold()
+    defer { session.facilities.interruptions.release() }
+    // The ID is that of `resource move`, which this replaces, and `resource clear` removes it if the command is killed.
+    let constraint = XMLElement(
+        "rsc_location", ["id": "cli-prefer-\(id)", "rsc": id, "role": "Promoted", "node": node, "score": "INFINITY"])
+    func setConstraint(_ isPresent: Bool) throws(CommandFailure) {
+        session.invalidateCachedCIB()
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            draft.configuration.withChild("constraints") { constraints in
+                constraints.removeChildren { $0.id == constraint.id }
+                if isPresent { constraints.append(.element(constraint)) }
+            }
+        }
+    }
+    try requireNoPreference(against: node, database, session)
+    try setConstraint(true)
+    let result = Result { () throws(CommandFailure) in
+        try watch.wait(for: "\(node) to become the primary") { $0.primary?.name == node }
+    }
+    try setConstraint(false)
+    _ = try result.get()
+    session.console.note("\(node) is now the primary of \(id)")
+}
+
+/// The primary would move back as soon as the other node has caught up, so clients would be disconnected twice.
+private func requireNoPreference(against node: String, _ database: DatabaseOverview, _ session: Session)
+    throws(CommandFailure)
+{
+    let constraints = try session.currentDraft().configuration.child("constraints")?.children ?? []
+    let related = [database.id] + constraints.filter { $0["with-rsc"] == database.id }.compactMap { $0["rsc"] }
+    let preference = constraints.first { constraint in
+        guard constraint.name == "rsc_location", related.contains(constraint["rsc"] ?? ""),
+            let place = constraint["node"],
+            constraint.id != "cli-prefer-\(database.id)", let score = TextValue.score(constraint["score"])
+        else { return false }
+        return place == node ? score < .zero : score > .zero
+    }
+    guard let id = preference?.id else { return }
+    throw CommandFailure(
+        .failure, "the constraint \(id) keeps the primary of \(database.id) from staying on \(node)",
+        advice: "Nothing was changed. To remove it, run: \(session.programName) configure delete \(id)")
+}
+
+private func restart(_ session: Session, _ arguments: Arguments) throws {
+    let watch = try target(of: "restart", arguments, limit: 1, session).watch
+    let database = try watch.read()
+    let primary = try requirePrimary(database, session)
+    let standbys = database.others.filter { $0.state != nil && $0.state != .stopped }.map(\.name)
+    let objections = standbys.isEmpty ? ["no standby is running"] : standbys.compactMap(database.objection)
+    guard objections.isEmpty else {
+        throw CommandFailure(
+            .unsafe, "cannot restart one node at a time, because \(list(objections, last: "and"))",
+            advice:
+                "Nothing was changed. To restart all nodes at once, run: \(session.programName) resource restart \(watch.id)"
+        )
+    }
+    try requireNoPreference(against: standbys[0], database, session)
+    for node in standbys {
+        session.console.note("restarting the standby on \(node)")
+        let limit = session.options.waitLimit
+        session.options.waitLimit = max(limit, 600)
+        defer { session.options.waitLimit = limit }
+        session.invalidateCachedCIB()
+        try session.console.muted { try restartInstance(of: watch.id, on: node, session) }
+        try watch.awaitReplication(on: [node])
+    }
+    try switchOver(watch, to: nil, session)
+    let pending = try watch.awaitReplication(on: standbys + [primary]).nodes.flatMap(\.details.pendingSettings).uniqued
+    session.console.note("restarted \(watch.id) on all nodes")
+    guard !pending.isEmpty else { return }
+    session.console.warning(
+        "\(list(pending, last: "and")) can only be lowered by restarting the primary itself. To do that, run: "
+            + "\(session.programName) resource restart \(watch.id)")
+}
+
+private func rebuild(_ session: Session, _ arguments: Arguments) throws {
+    guard case (let watch, let node?) = try target(of: "rebuild", arguments, session) else {
+        throw CommandFailure.usage("postgresql rebuild: expected a database and a node")
+    }
+    let database = try watch.read()
+    let primary = try requirePrimary(database, session)
+    guard node != primary else {
+        throw CommandFailure(
+            .unsafe, "\(node) is the primary",
+            advice: "First run: \(session.programName) postgresql switchover \(watch.id)")
+    }
+    try confirm(session, "The data on \(node) will be moved aside, and copied again from \(primary).")
+    try DatabaseTask.rebuild.run(on: node, database.parameters, database.primitive, session)
+    if database.nodes.contains(where: { $0.name == node && $0.state == .stopped }) {
+        return session.console.note(
+            "the copy begins when \(watch.id) next starts on \(node). If it has failed there, run: \(session.programName) resource cleanup \(watch.id)"
+        )
+    }
+    func own(_ database: DatabaseOverview) -> DatabaseOverview.Node? { database.nodes.first { $0.name == node } }
+    try watch.wait(for: "the copy to begin") {
+        own($0)?.state == .copying || own($0)?.details.formerDirectories != own(database)?.details.formerDirectories
+    }
+    try watch.awaitReplication(on: [node])
+    session.console.note("\(node) has a new copy of \(watch.id)")
+}
+
+private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
+    guard case (let watch, let node?) = try target(of: "promote", arguments, session) else {
+        throw CommandFailure.usage("postgresql promote: expected a database and a node")
+    }
+    let (database, program) = (try watch.read(), session.programName)
+    let facts = database.state.facts
+    if let running = database.nodes.first(where: {
+        $0.state == .primary && $0.name != node || $0.name == facts.runningPrimary
+    }) {
+        throw CommandFailure(
+            .unsafe, "\(running.name) is running as the primary",
+            advice:
+                "To move it without loss, run: \(program) postgresql switchover \(watch.id). To discard its commits, stop \(watch.id) first."
+        )
+    }
+    if let safe = database.nodes.first(where: \.isPromotable), !facts.isUnmanaged {
+        throw CommandFailure(
+            .unsafe, "\(safe.name) has every commit, so nothing needs to be lost",
+            advice:
+                "To see why it is not promoted, run: \(program) explain \(watch.id). To discard its commits, stop \(watch.id) first."
+        )
+    }
+    guard facts.mayRecord else {
+        throw CommandFailure(
+            .unavailable, "a node that is missing may still be the primary",
+            advice: "To see what the cluster is waiting for, run: \(program) status")
+    }
+    guard let system = DatabaseSurvey(try DatabaseTask.survey.run(on: node, database.parameters, nil, session)).system
+    else {
+        throw CommandFailure(.noInput, "\(node) has no database in \(database.parameters["data_directory"] ?? "")")
+    }
+    let others = facts.record?.holders.filter { $0 != node } ?? []
+    let loss =
+        "Commits that \(node) lacks will be lost\(others.isEmpty ? "" : ", even if \(list(others, last: "or")) returns")."
+    guard arguments.has("accept-data-loss") else {
+        throw CommandFailure(
+            .unsafe, "nothing was changed", advice: loss + " To agree to that, add --accept-data-loss.")
+    }
+    try confirm(session, loss)
+    let latest = (facts.reports.values.compactMap(\.written) + [facts.record?.version].compactMap { $0 }).max()
+    let record = ReplicationRecord(choosing: node, system: system, after: latest, at: session.facilities.now().seconds)
+    try ClusterLink(resource: database.primitive, session).replace(facts.record, with: record)
+    guard database.isEnabled, !facts.isUnmanaged,
+        database.nodes.contains(where: { $0.name == node && $0.state != .stopped })
+    else {
+        return session.console.note("\(node) will be the primary when \(watch.id) next starts there")
+    }
+    try watch.awaitReplication(includingCopies: false)
+    session.console.note(
+        "\(node) is now the primary of \(watch.id). The other nodes will move their data aside and get a new copy")
+}

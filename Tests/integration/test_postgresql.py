@@ -1,0 +1,263 @@
+"""ocf:lockstep:PostgreSQL and its commands, with Debian's PostgreSQL. Tests/chaos/postgresql adds random faults, and postgresql.sh the guide."""
+import contextlib
+import glob
+import shutil
+import signal
+import tempfile
+
+import pytest
+
+from harness import postgresql, read_file, wait_until
+from harness.postgresql import ADDRESS, KEEPER, SERVER, VERSION, PostgreSQLCluster
+
+READERS = "10.77.0.101"
+CONFIGURATION = f"/etc/postgresql/{VERSION}/main"
+# Enough WAL for several files, without a large table.
+WRITE_WAL = "select pg_logical_emit_message(true, '', ''), pg_switch_wal();\n" * 6 + "checkpoint; checkpoint"
+
+
+@pytest.fixture
+def new_cluster(request):
+    if missing := [name for name in postgresql.NEEDED if not shutil.which(name) and not glob.glob(name)]:
+        pytest.skip(f"{missing[0]} is not installed; run: tools/packages test")
+    with contextlib.ExitStack() as cleanup:
+        def start(count=2):
+            cluster = cleanup.enter_context(PostgreSQLCluster(postgresql.build_layer(f"{tempfile.mkdtemp(prefix='pg.')}/layer"), count))
+            cleanup.callback(cluster.save_logs, request.node.log_directory)
+            return cluster
+        yield start
+
+
+def words(cluster, arguments, name=None, status=0):
+    result = cluster.crm(f"{arguments} 2>&1", name, check=False)
+    assert (result.returncode == 0) == (status == 0), result.stdout
+    return " ".join(result.stdout.split())
+
+
+def expect_status(cluster, text):
+    cluster.expect(f'"{text}" in the status', lambda: text in " ".join(cluster.crm("status", check=False).stdout.split()), 0.3)
+
+
+def expect_state(cluster, name, state):
+    cluster.expect(f"{name} to be {state}", lambda: cluster.status()["nodes"].get(name, {}).get("state") == state, 0.2)
+
+
+def record(cluster):
+    return cluster.sh(cluster.running()[0], "crm_attribute -Gq -n replication-record-db-server").stdout.strip()
+
+
+def former_directories(cluster, name):
+    return glob.glob(cluster.path(name, f"{cluster.data_directory}.old-*"))
+
+
+def lose_standby(cluster):
+    """Returns a commit that only n1 has."""
+    cluster.power_off("n2")
+    return cluster.write(limit=60)
+
+
+def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up(f"reader-ip:ip={READERS}")
+    cluster.start_writer()
+    assert "n2: standby, timeline 2, synchronous" in words(cluster, "status")
+    assert READERS in cluster.sh("n2", "ip -o address").stdout
+
+    assert "n2 is now the primary" in words(cluster, "postgresql switchover db")
+    assert "cli-prefer" not in words(cluster, "configure show")
+    cluster.wait_until_replicating()
+    cluster.expect("the readers' address on n1", lambda: READERS in cluster.sh("n1", "ip -o address").stdout)
+
+    cluster.kill("n2")
+    cluster.wait_for_commit(lambda commit: commit.node == "n1")
+    cluster.wait_until_replicating()
+    assert not cluster.fenced()
+
+    # This leaves n1 with WAL that n2 never gets.
+    with cluster.cut_off("n1"):
+        cluster.sql("n1", "set synchronous_commit = local; create table never_acknowledged as select 1")
+        cluster.power_off("n1")
+    cluster.wait_for_commit(lambda commit: commit.node == "n2")
+    cluster.start_nodes()
+    cluster.wait_until_replicating()
+    assert "finished rewinding" in cluster.log_tails(500)
+    assert not cluster.lost()
+    assert not former_directories(cluster, "n1")
+
+
+def test_old_record_cannot_be_brought_back(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.sh("n1", "cibadmin -Q -o configuration >/var/old.xml; crm configure show >/var/old.crm")
+    old = record(cluster)
+    assert lose_standby(cluster)
+    new = record(cluster)
+    assert "standbys=n2" in old and "standbys" not in new
+    for command in ("cibadmin --replace -o configuration -x /var/old.xml", "crm -F configure load replace /var/old.crm",
+                    "crm -F configure load update /var/old.crm", f"crm_attribute -n replication-record-db-server -v '{old}'",
+                    "crm_attribute -D -n replication-record-db-server", "crm configure property batch-limit=9; crm -F history undo"):
+        cluster.sh("n1", command, check=False)
+        assert record(cluster) == new, command
+    assert "restoring" not in cluster.log_tails(100)
+    assert "because n2 is offline" in words(cluster, "resource move db n2", status=1)
+    assert "db cannot fail over" in words(cluster, "status")
+
+
+def test_stale_node_that_starts_alone_is_promoted_only_on_request(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    commit = lose_standby(cluster)
+    cluster.power_off("n1")
+    cluster.start_nodes("n2")
+    cluster.expect("the confirmation", lambda: cluster.crm("-F node clearstate n1", check=False).returncode == 0, 0.5)
+    # n2's own copy of the record still lists it.
+    assert "standbys=n2" in record(cluster)
+    cluster.crm("-F configure location force db role=Promoted inf: n2")
+    expect_status(cluster, "run: lockstep postgresql promote db n2 --accept-data-loss")
+    assert cluster.role("n2") == "standby"
+    cluster.crm("configure delete force")
+
+    assert "add --accept-data-loss" in words(cluster, "postgresql promote db n2", status=1)
+    cluster.crm("postgresql promote db n2 --accept-data-loss")
+    cluster.start_nodes()
+    cluster.wait_until_replicating()
+    assert cluster.primary() == "n2"
+    assert cluster.lost() == [commit]
+    assert len(former_directories(cluster, "n1")) == 1
+
+
+def test_record_survives_when_an_older_cib_wins(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    assert lose_standby(cluster)
+    cluster.power_off("n1")
+    cluster.start_nodes("n2")
+    cluster.expect("the confirmation", lambda: cluster.crm("-F node clearstate n1", check=False).returncode == 0, 0.5)
+    cluster.sh("n2", "cibadmin --modify --xml-text '<cib admin_epoch=\"5\"/>'")
+    cluster.start_nodes()
+    cluster.wait_until_replicating()
+    assert cluster.primary() == "n1"
+    assert not cluster.lost()
+
+
+def test_strict_mode_waits_and_asynchronous_mode_does_not(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up("mode=strict")
+    cluster.crm("--wait node standby n2")
+    assert not cluster.write()
+    expect_status(cluster, "Commits on db are waiting for a standby")
+    cluster.crm("node online n2")
+    cluster.wait_until_replicating()
+
+    cluster.crm("--wait resource param db-server set max_lag 1MB")
+    cluster.crm("--wait resource param db-server set mode asynchronous")
+    cluster.expect("the new mode", lambda: "asynchronous" in record(cluster) and "standbys=n2" in record(cluster))
+    cluster.kill("n2", "walreceiver", signal.SIGSTOP)
+    assert cluster.write()
+    cluster.sql("n1", WRITE_WAL)
+    expect_status(cluster, "db cannot fail over")
+    words(cluster, "postgresql switchover db", status=1)
+    cluster.kill("n2", "walreceiver", signal.SIGCONT)
+    cluster.wait_until_replicating()
+    cluster.start_writer()
+    cluster.crm("postgresql switchover db")
+    cluster.wait_until_replicating()
+    assert not cluster.lost()
+
+
+def test_standby_is_copied_again_but_no_data_is_ever_deleted(new_cluster):
+    cluster = new_cluster()
+    cluster.form()
+    cluster.create_database()
+    for name in cluster.nodes:
+        cluster.sh(name, "install -d -o postgres /var/lib/space")
+    cluster.sql("n1", "create tablespace space location '/var/lib/space'; create table far tablespace space as select 7; "
+                      "alter system set wal_keep_size = '1MB'; select pg_reload_conf()")
+    cluster.crm(cluster.setup_command("slot_limit=32MB"))
+
+    cluster.crm("--wait node standby n2")
+    cluster.sql("n1", WRITE_WAL)
+    cluster.expect("the slot to be dropped", lambda: not cluster.sql("n1", "select 1 from pg_replication_slots"), 0.3)
+    cluster.sql("n1", WRITE_WAL)
+    cluster.crm("node online n2")
+    cluster.wait_until_replicating()
+    assert len(former_directories(cluster, "n2")) == 1
+    assert cluster.sql("n2", "table far") == "7"
+
+    cluster.crm("--wait node standby n2")
+    cluster.sh("n2", f"mv {cluster.data_directory} {cluster.data_directory}.mine; initdb --no-sync {cluster.data_directory}", user="postgres")
+    cluster.crm("node online n2")
+    expect_status(cluster, "the system identifier differs")
+    assert len(former_directories(cluster, "n2")) == 1
+
+    cluster.sh("n2", "mount -t tmpfs -o size=20m,uid=postgres tmpfs /var/lib/space")
+    assert "a new copy needs" in words(cluster, "postgresql rebuild db n2", status=1)
+    cluster.sh("n2", "umount /var/lib/space")
+    cluster.wait_until_replicating()
+    assert len(former_directories(cluster, "n2")) == 2
+
+
+def test_rolling_restart_applies_settings(new_cluster):
+    def set_connections(number):
+        cluster.sh("n1", f"echo max_connections = {number} >{CONFIGURATION}/conf.d/mine.conf; crm -F resource sync db")
+
+    def connections():
+        return [cluster.sql(name, "show max_connections") for name in cluster.nodes]
+
+    cluster = new_cluster(3)
+    cluster.set_up()
+    cluster.start_writer()
+    set_connections(120)
+    cluster.sql("n1", "select pg_reload_conf()")
+    expect_status(cluster, "db needs a restart to apply max_connections")
+    cluster.crm("postgresql restart db")
+    assert connections() == ["120"] * 3
+    set_connections(50)
+    cluster.crm("--wait resource restart db")
+    cluster.wait_until_replicating()
+    assert cluster.sql(cluster.primary(), "show max_connections") == "50"
+    assert not cluster.lost()
+
+
+def test_settings_and_processes_that_are_changed_by_hand(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.sql("n1", "alter system set synchronous_standby_names = ''; alter system set synchronous_commit = off; select pg_reload_conf()")
+    cluster.expect("the settings", lambda: cluster.sql("n1", "show synchronous_standby_names; show synchronous_commit") == 'FIRST 1 ("n2")\non')
+    cluster.kill("n1", KEEPER)
+    cluster.expect("a new keeper", lambda: cluster.processes("n1", KEEPER))
+    cluster.wait_until_replicating()
+
+    cluster.crm("--wait maintenance on")
+    cluster.sh("n2", f"pg_ctlcluster {VERSION} main stop")
+    assert cluster.write(limit=60)
+    assert not wait_until(2, lambda: cluster.processes("n2", SERVER), 0.2)
+    cluster.sh("n2", f"pg_ctlcluster {VERSION} main start")
+    cluster.wait_until_replicating()
+    # A switchover by hand.
+    cluster.sh("n1", f"pg_ctlcluster {VERSION} main stop")
+    cluster.sql("n2", "select pg_promote()")
+    assert cluster.write("n2", limit=60)
+    cluster.crm("maintenance off")
+    cluster.wait_until_replicating()
+    assert not cluster.lost() and not cluster.fenced()
+
+
+def test_setup_creates_a_database_but_never_replaces_one_with_data(new_cluster):
+    cluster = new_cluster()
+    cluster.form()
+    cluster.create_database("n2")
+    command = f"protect postgresql --address {ADDRESS}"
+    assert "holds another database, which has data" in words(cluster, f"-F {command}", status=1)
+    assert 'Did you mean "mode"' in words(cluster, cluster.setup_command("mdoe=strict"), status=1)
+    cluster.sql("n2", "drop database shop")
+    output = words(cluster, command, status=1)
+    assert "Create a PostgreSQL" in output and "Stop the empty database on n2" in output and "add --force" in output
+    assert cluster.processes("n2", SERVER)
+
+    assert "db is protected" in words(cluster, f"-F {command}")
+    assert cluster.sql("n2", "select pg_is_in_recovery()") == "t"
+    assert len(former_directories(cluster, "n2")) == 1
+    password = read_file(cluster.path("n2", f"{cluster.data_directory}/lockstep.pgpass")).split(":")[-1].strip()
+    assert password and password not in cluster.sh("n1", "cibadmin -Q").stdout + cluster.log_tails(1000)
+    assert "already has this data directory" in words(cluster, f"-F {command}", status=1)
