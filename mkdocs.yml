@@ -130,5 +130,6 @@ nav:
       - development/scenarios.md
       - development/protocol.md
       - development/holdings.md
+      - development/postgresql.md
       - development/ais-design.md
       - development/scheduler-speed.md

@@ -359,12 +359,13 @@ class PostgreSQLCluster(Databases):
     """Lockstep with the defaults of `crm cluster init`. A node that has been fenced stays off until `start_nodes`.
 
     `fencing` is "device" (it acts at once, and n1 of a pair has a head start of 2 s), "ipmi" (`crm fencing setup fence_ipmilan`; at most one
-    such cluster per sandbox) or "witness" (only for a pair).
+    such cluster per sandbox), "witness" (only for a pair), or "both" (a witness, and a device without a head start).
     """
 
     def __init__(self, layer, count=2, fencing="device", bin_directory=None):
-        settings = corosync_conf.ENCRYPTED | (witness.SETTINGS if fencing == "witness" else {"quorum.two_node": 1} if count == 2 else {})
-        super().__init__(layer, count, bin_directory, outsiders=["w"] * (fencing == "witness"), settings=settings)
+        self._has_witness = fencing in ("witness", "both")
+        settings = corosync_conf.ENCRYPTED | (witness.SETTINGS if self._has_witness else {"quorum.two_node": 1} if count == 2 else {})
+        super().__init__(layer, count, bin_directory, outsiders=["w"] * self._has_witness, settings=settings)
         self.fencing, self.witness, self.bmcs = fencing, None, {}
 
     def __exit__(self, *_):
@@ -381,17 +382,17 @@ class PostgreSQLCluster(Databases):
 
     def form(self):
         """Starts the daemons and sets up fencing."""
-        self.witness = witness.Witness(self, timeout=3) if self.fencing == "witness" else None
+        self.witness = witness.Witness(self, timeout=3) if self._has_witness else None
         self.start_nodes()
         self.expect("all nodes", lambda: f"Online: [ {' '.join(self.nodes)} ]" in self.crm("status", check=False).stdout)
         statements = ["rsc_defaults rsc-options: resource-stickiness=1 migration-threshold=3 failure-timeout=1h"]
         if self.fencing == "ipmi":
             self.bmcs = {name: bmc.BMC(_Machine(self, name), f"10.77.0.20{name[1]}", self.network.bridge()) for name in self.nodes}
             self.crm(f"fencing setup fence_ipmilan {bmc.PARAMETERS} {' '.join(f'{name}:ip={one.address}' for name, one in self.bmcs.items())} --yes")
-        elif self.witness:
+        if self.witness:
             statements += ["property stonith-watchdog-timeout=-1"]
-        else:
-            delays = {"n1": "pcmk_delay_base=2s"} if len(self.nodes) == 2 else {}
+        if self.fencing in ("device", "both"):
+            delays = {"n1": "pcmk_delay_base=2s"} if len(self.nodes) == 2 and not self.witness else {}
             statements += [f"primitive fence-{name} stonith:fence_lab params pcmk_host_list={name} {delays.get(name, '')} op monitor interval=60s"
                            for name in self.nodes]
         self.crm("-F configure load update -", text="\n".join(statements) + "\n")

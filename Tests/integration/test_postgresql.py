@@ -1,4 +1,7 @@
-"""ocf:lockstep:PostgreSQL and its commands, with Debian's PostgreSQL. Tests/chaos/postgresql adds random faults, and postgresql.sh the guide."""
+"""ocf:lockstep:PostgreSQL and its commands, with Debian's PostgreSQL.
+
+Tests/chaos/postgresql adds random faults, and test_postgresql_guide.py the guide.
+"""
 import contextlib
 import glob
 import shutil
@@ -224,6 +227,11 @@ def test_settings_and_processes_that_are_changed_by_hand(new_cluster):
     cluster.set_up()
     cluster.sql("n1", "alter system set synchronous_standby_names = ''; alter system set synchronous_commit = off; select pg_reload_conf()")
     cluster.expect("the settings", lambda: cluster.sql("n1", "show synchronous_standby_names; show synchronous_commit") == 'FIRST 1 ("n2")\non')
+    cluster.crm("-F --wait resource param db-server set standby_timeout soon")
+    expect_status(cluster, 'invalid value "soon" for standby_timeout')
+    cluster.sh("n1", f"sed -i '1i local all all reject' {CONFIGURATION}/pg_hba.conf; pg_ctlcluster {VERSION} main reload")
+    expect_status(cluster, "the agent cannot connect")
+    cluster.sh("n1", f"sed -i '/reject/d' {CONFIGURATION}/pg_hba.conf; pg_ctlcluster {VERSION} main reload")
     cluster.kill("n1", KEEPER)
     cluster.expect("a new keeper", lambda: cluster.processes("n1", KEEPER))
     cluster.wait_until_replicating()

@@ -57,7 +57,9 @@ private struct AgentActions {
         case "demote": try shutDown(restartsAsStandby: true)
         case "promote": try promote()
         case "reload-agent": try node.keeper.launch(server.postmaster == nil ? .preparing : .serving)
-        case "validate-all": try validate()
+        case "validate-all":
+            try server.settings.requireValid()
+            try validate()
         case "keeper": Keeper(node).run()
         default: return .unimplemented
         }

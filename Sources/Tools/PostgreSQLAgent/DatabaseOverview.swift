@@ -109,7 +109,13 @@ package struct DatabaseOverview {
 
     /// Returns sentences for the status, each with the command to run.
     package func problems(programName: String) -> [String] {
-        guard isEnabled else { return [] }
+        let invalid = ((try? DatabaseSettings(parameters))?.problems ?? []).map {
+            "\(primitive) has an \($0), so the default applies. To correct it, run: \(programName) configure edit \(primitive)"
+        }
+        return invalid + (isEnabled ? replicationProblems(programName) : [])
+    }
+
+    private func replicationProblems(_ programName: String) -> [String] {
         let command = "\(programName) postgresql"
         guard let primary else { return missingPrimary(command).map { [$0] } ?? [] }
         var lines: [String] = []
@@ -141,7 +147,8 @@ package struct DatabaseOverview {
 
     private func missingPrimary(_ command: String) -> String? {
         let (holders, online) = (state.facts.record?.holders ?? [], nodes.filter { $0.state != nil })
-        guard isSettled, !state.facts.isUnmanaged, !nodes.contains(where: \.isPromotable), !online.isEmpty else {
+        guard isSettled, !state.facts.isUnmanaged, !nodes.contains(where: \.isPromotable), !state.facts.reports.isEmpty
+        else {
             return nil
         }
         let known = nodes.filter { holders.contains($0.name) }

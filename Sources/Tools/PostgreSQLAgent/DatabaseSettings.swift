@@ -26,32 +26,45 @@ package struct DatabaseSettings: Sendable {
     /// The most WAL, in bytes, that is kept for one standby, however much space is free.
     let slotLimit: UInt64
 
-    /// - Throws: `.configuration` for a missing or invalid value.
+    /// The values of the policy that are invalid, and have been replaced by the defaults. A typo in one of them must not
+    /// stop a running database.
+    package let problems: [String]
+
+    /// - Throws: `.configuration` for a missing or invalid path.
     package init(_ parameters: [String: String]) throws(CommandFailure) {
-        func value<Value>(_ name: String, _ expected: String, _ parse: (String) -> Value?, or fallback: Value? = nil)
-            throws(CommandFailure) -> Value
+        var problems: [String] = []
+        func value<Value>(_ name: String, _ expected: String, _ parse: (String) -> Value?, or fallback: Value) -> Value
         {
-            let text = parameters[name] ?? ""
-            if let value = text.isEmpty ? fallback : parse(text) { return value }
-            throw CommandFailure(.configuration, "invalid value \"\(text)\" for \(name), expected \(expected)")
+            guard let text = parameters[name], !text.isEmpty else { return fallback }
+            if parse(text) == nil { problems.append("invalid value \"\(text)\" for \(name), expected \(expected)") }
+            return parse(text) ?? fallback
         }
-        func path(_ name: String, or fallback: String? = nil) throws(CommandFailure) -> String {
-            let isPath = { (text: String) in text.hasPrefix("/") && text.contains { $0 != "/" } }
-            return try value(name, "an absolute path", { isPath($0) ? normalizedPath($0) : nil }, or: fallback)
+        func path(_ name: String, or fallback: String = "") throws(CommandFailure) -> String {
+            let text = parameters[name].flatMap { $0.isEmpty ? nil : $0 } ?? fallback
+            guard text.hasPrefix("/"), normalizedPath(text) != "/" else {
+                throw CommandFailure(.configuration, "invalid value \"\(text)\" for \(name), expected an absolute path")
+            }
+            return normalizedPath(text)
         }
         (dataDirectory, binDirectory) = (try path("data_directory"), try path("bin_directory"))
         configFile = try path("config_file", or: dataDirectory + "/postgresql.conf")
         logFile = try path("log_file", or: dataDirectory + ".log")
-        user = try value("user", "a user name", { $0 }, or: "postgres")
+        user = value("user", "a user name", { $0 }, or: "postgres")
         password = parameters["password"] ?? ""
         let (size, usual) = ("a size such as 16MB", ReplicationPolicy())
         policy = ReplicationPolicy(
-            mode: try value("mode", "synchronous, strict or asynchronous", { .init(rawValue: $0) }, or: usual.mode),
-            lagLimit: try value("max_lag", size, UInt64.init(sizeText:), or: usual.lagLimit),
-            standbyTimeout: try value(
+            mode: value("mode", "synchronous, strict or asynchronous", { .init(rawValue: $0) }, or: usual.mode),
+            lagLimit: value("max_lag", size, UInt64.init(sizeText:), or: usual.lagLimit),
+            standbyTimeout: value(
                 "standby_timeout", "a time of at least 1s",
                 { Duration(timeText: $0).flatMap { $0 >= .seconds(1) ? $0 : nil } }, or: usual.standbyTimeout))
-        slotLimit = try value("slot_limit", size, UInt64.init(sizeText:), or: .max)
+        slotLimit = value("slot_limit", size, UInt64.init(sizeText:), or: .max)
+        self.problems = problems
+    }
+
+    /// - Throws: `.configuration` if there are `problems`.
+    package func requireValid() throws(CommandFailure) {
+        guard problems.isEmpty else { throw CommandFailure(.configuration, problems.joined(separator: "; ")) }
     }
 
     /// The directory of the configuration if that is outside the data directory, as on Debian, so that copies lack it.

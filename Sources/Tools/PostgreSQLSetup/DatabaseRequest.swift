@@ -55,8 +55,9 @@ package struct DatabaseRequest {
                 "script postgresql: a valid id and virtual-ip:ip are required", advice: "For example: \(Self.example)")
         }
         self.id = id
-        _ = try DatabaseSettings(
-            parameters.merging(["data_directory": "/data", "bin_directory": "/bin"]) { given, _ in given })
+        try DatabaseSettings(
+            parameters.merging(["data_directory": "/data", "bin_directory": "/bin"]) { given, _ in given }
+        ).requireValid()
         for (kind, values) in addresses {
             do { _ = try VirtualAddress(parameters: values) } catch {
                 throw .usage("script postgresql: \(kind): \(error.reason)")
@@ -118,11 +119,12 @@ package struct DatabaseRequest {
                     "location \(name)-on-a-standby \(name) rule -inf: not_defined \(score) rule \(score): defined \(score)"
                 )
             } else {
-                // Clients are served until the last moment of a demotion.
+                // Clients are served until the last moment of a demotion. If that order were mandatory, the address could not
+                // stop once the server has.
                 others += [
                     "colocation \(name)-with-\(id) inf: \(name) \(id):Promoted",
                     "order \(id)-promote-before-\(name) Mandatory: \(id):promote \(name):start symmetrical=false",
-                    "order \(id)-demote-before-\(name) Mandatory: \(id):demote \(name):stop symmetrical=false",
+                    "order \(id)-demote-before-\(name) Optional: \(id):demote \(name):stop symmetrical=false",
                 ]
             }
         }

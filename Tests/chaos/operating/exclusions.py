@@ -23,6 +23,7 @@ REASONS = {
         "maintenance: action", "crm_node", "corosync-quorumtool corosync-cmapctl"],
     "It changes one node's key behind the cluster's back. The operator uses `cluster key`.": ["keygen corosync-keygen"],
     "The checks know each service by its ID, and the repair knows its group.": ["configure: rename modgroup"],
+    "It needs a database. Tests/chaos/postgresql types these commands.": ["postgresql: switchover restart rebuild promote"],
     "The hosts have fixed addresses. The other chaos tests change them.": ["cluster: address"],
     "It needs what these clusters lack: Pacemaker, containers, other sites, a second fence device, or an application for SAM or AMF.": [
         "cluster: migrate", "configure: bundle rsc_ticket fencing_topology", "site: ticket", "crm_ticket supervise", "amf: load"],

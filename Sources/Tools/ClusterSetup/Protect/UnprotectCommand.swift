@@ -6,6 +6,7 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
+internal import PostgreSQLSetup
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -16,12 +17,14 @@ package let unprotectCommand = Command(
     details: """
         Stops the application and its addresses, and deletes their resources and constraints. A unit that was running is
         then enabled and started in systemd on the same nodes, so it is down for the length of one restart.
+        A PostgreSQL database is handed back to systemd on the node of its primary.
         """, words: [.resource]
 ) { session, arguments in
     guard let name = arguments.word(0), arguments.words.count == 1 else {
         throw CommandFailure.usage("unprotect: expected one name")
     }
     _ = try requireWorkingCluster(for: "removing an application", session)
+    if try removeDatabase(name, session) { return }
     let draft = try session.currentDraft()
     let owner = ConfigurationReader(draft.configuration).primitives {
         $0["class"] == "systemd" && AgentReference(of: $0)?.unitName == AgentReference(.systemd, name).unitName

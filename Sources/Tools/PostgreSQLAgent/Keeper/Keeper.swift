@@ -1,3 +1,4 @@
+internal import CLibPQ
 internal import ClusterClient
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -20,6 +21,10 @@ final class Keeper {
     private var pause = pauses.lowerBound
     private var lastReport: NodeReport?
     private var lastProblem: String?
+    /// Why a server that is up has not let the agent in.
+    private var refusal: String?
+    private var configurationTime: String?
+    private var hasSeenCrash = false
     private var nextDetails = Instant.origin
     private var nextAdmission = Instant.origin
 
@@ -41,6 +46,7 @@ final class Keeper {
             }
             // The exit makes the daemon run the monitor at once.
             if case .failed = node.keeper.phase { exit(1) }
+            if hasSeenCrash { exit(1) }
             awaitEvent()
         }
     }
@@ -52,6 +58,7 @@ final class Keeper {
         do {
             guard let found = try look(state, data) else { return }
             condition = found
+            if let refusal { condition.details.text = refusal }
             lastProblem = nil
         } catch {
             complain(reason(for: error))
@@ -66,7 +73,8 @@ final class Keeper {
         let isNews = condition.report != lastReport
         if isNews || primary?.isBusy == true { pause = Self.pauses.lowerBound }
         lastReport = condition.report
-        let includesDetails = isNews || nextDetails <= .now()
+        let hasOtherStandbys = Set(condition.details.lag.keys) != Set(state.details(of: state.facts.node).lag.keys)
+        let includesDetails = isNews || hasOtherStandbys || nextDetails <= .now()
         if includesDetails {
             nextDetails = .now() + .milliseconds(900)
             condition.details.formerDirectories = node.directory.formerDirectories
@@ -77,7 +85,7 @@ final class Keeper {
     /// Does what is due, and returns the node's condition, or `nil` if the published one should stay.
     private func look(_ state: DatabaseState, _ data: LocalData) throws -> NodeCondition? {
         let isRunning = node.server.postmaster != nil
-        if !isRunning { connection = nil } else if connection == nil { connection = try? node.server.connect() }
+        if !isRunning { connection = nil } else if connection == nil { connection = connect() }
         guard let connection else {
             primary = nil
             if isRunning, !node.directory.isStandby {
@@ -85,6 +93,10 @@ final class Keeper {
                 let timeline = state.facts.reports[state.facts.node]?.timeline
                 return node.primaryCondition(state, data, timeline: timeline)
             }
+            // The daemon may not be watching a server that this process has started.
+            hasSeenCrash =
+                !isRunning && node.keeper.phase == .serving && !state.facts.isUnmanaged
+                && node.directory.contains("postmaster.pid")
             // Someone may be restarting it by hand. If not, the cluster is about to stop it, which withdraws the score.
             let wasPrimary = state.facts.reports[state.facts.node]?.state == .primary
             if !isRunning, node.keeper.phase == .serving, wasPrimary, !state.facts.isUnmanaged { return nil }
@@ -92,6 +104,11 @@ final class Keeper {
         }
         node.keeper.noteServing()
         if nextAdmission <= .now() { try admitPeers(connection) }
+        // This connection would hide a change to pg_hba.conf until the next restart, which would then be an outage.
+        if case let loaded = try connection.row("SELECT pg_conf_load_time()")[0], loaded != configurationTime {
+            if configurationTime != nil { _ = connect() }
+            configurationTime = loaded
+        }
         guard let timeline = try connection.primaryTimeline() else {
             primary = nil
             let condition = try standby.look(connection, state, data)
@@ -101,6 +118,18 @@ final class Keeper {
         let duty = primary ?? PrimaryDuty(node)
         primary = duty
         return try duty.look(connection, timeline: timeline, state, data)
+    }
+
+    private func connect() -> SQLConnection? {
+        refusal = nil
+        do { return try node.server.connect() } catch {
+            let user = node.server.settings.user
+            if node.server.ping() == PQPING_OK, (try? node.server.connect()) == nil {
+                refusal =
+                    "the agent cannot connect, and needs \"local all \(user) peer\" in pg_hba.conf: \(reason(for: error))"
+            }
+            return nil
+        }
     }
 
     /// Nodes and links come and go, and someone may replace `pg_hba.conf`.

@@ -43,7 +43,8 @@ final class BackgroundProgram {
         var status: Int32 = 0
         if termination == nil, waitpid(id, &status, WNOHANG) == id { termination = .init(waitStatus: status) }
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
-        let text = String(decoding: buffer.prefix(max(0, read(pipe, &buffer, 64 << 10))), as: UTF8.self)
+        let count = read(pipe, &buffer, buffer.count)
+        let text = String(decoding: buffer.prefix(max(0, count)), as: UTF8.self)
         lines = lines.suffix(50) + text.split(whereSeparator: \.isNewline).map(String.init)
         return termination.map { $0 == .exited(0) }
     }

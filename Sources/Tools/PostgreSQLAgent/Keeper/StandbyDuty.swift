@@ -101,7 +101,7 @@ final class StandbyDuty {
             timeline == facts.reports[primary]?.timeline
         {
             if previous?.follows != facts.record?.term { try settleIn(connection, facts, data) }
-            streaming.report.timeline = timeline
+            (streaming.report.timeline, attempts) = (timeline, facts.record.map { ($0.term, 1) })
             return streaming
         }
         // Changing the report during a switchover would only make the scheduler run again.

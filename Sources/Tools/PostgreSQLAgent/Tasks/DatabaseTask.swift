@@ -24,6 +24,8 @@ package enum DatabaseTask: String {
     case enlist
     /// Has the keeper of the primitive in the argument replace the data with a new copy.
     case rebuild
+    /// Turns the stopped primary into a database of its own, and has systemd start it.
+    case release
 
     /// Runs the task on a member.
     ///
@@ -78,6 +80,7 @@ package enum DatabaseTask: String {
             return JSON.object(["former": try enlist(server, record, as: try session.localNodeName()).map(JSON.string)])
                 .text
         case .rebuild: KeeperProcess(resource: argument, session).isRebuildRequested = true
+        case .release: try release(server, systemd)
         }
         return "{}"
     }
@@ -87,15 +90,14 @@ package enum DatabaseTask: String {
         var process = server.user.process(
             settings.binDirectory + "/initdb",
             ["--pgdata=" + directory.path, "--locale=C.UTF-8", "--auth-local=peer", "--auth-host=scram-sha-256"])
-        let place = settings.configFile.split(separator: "/").map(String.init)
-        if let release = Installation.debianRelease(of: settings.binDirectory),
-            settings.configFile.hasPrefix("/etc/postgresql/"), place.count == 5
+        if let (release, name) = settings.debianInstance,
+            Installation.debianRelease(of: settings.binDirectory) == release
         {
             process = Subprocess(
                 "/usr/bin/pg_createcluster",
                 [
                     "--start-conf=manual", "--locale=C.UTF-8", "--user=" + settings.user, "--datadir=" + directory.path,
-                    release, place[3],
+                    release, name,
                 ],
                 environment: ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"])
         } else {
@@ -118,13 +120,39 @@ package enum DatabaseTask: String {
     }
 
     private static func disableAtBoot(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
+        if server.settings.debianInstance != nil {
+            try setDebianStart("manual", server, systemd)
+        } else {
+            for unit in try server.usualUnits() { systemd(["disable", unit]) }
+        }
+    }
+
+    /// Debian's unit `postgresql` starts all databases of the host whose `start.conf` says so.
+    private static func setDebianStart(_ mode: String, _ server: LocalServer, _ systemd: ([String]) -> Void) throws {
         let file = parentDirectory(of: server.settings.configFile) + "/start.conf"
-        if server.settings.configFile.hasPrefix("/etc/postgresql/") {
-            // Debian's unit also starts the other databases of the host, and reads this file to know which.
-            if fileExists(file) { try server.user.acting { try File.replace(file, with: Array("manual\n".utf8)) } }
-            systemd(["daemon-reload"])
-        } else if !fileExists("/etc/postgresql") {
-            for unit in ["postgresql", "postgresql-\(try server.release())"] { systemd(["disable", unit]) }
+        if fileExists(file) { try server.user.acting { try File.replace(file, with: Array("\(mode)\n".utf8)) } }
+        systemd(["daemon-reload"])
+    }
+
+    private static func release(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
+        guard server.postmaster == nil else { throw databaseFailure("PostgreSQL is still running") }
+        let directory = server.directory
+        try directory.configure(["synchronous_standby_names": "", "primary_conninfo": "", "primary_slot_name": ""])
+        try directory.setLabel(nil)
+        try directory.setStandby(false)
+        try server.user.acting {
+            // Nothing would limit the WAL that the slots keep.
+            let slots = directory.path + "/pg_replslot"
+            for name in Directory.names(in: slots) where name.hasPrefix("lockstep_") {
+                Directory.removeTree("\(slots)/\(name)")
+            }
+            unlink(directory.passwordFile)
+        }
+        if let instance = server.settings.debianInstance {
+            try setDebianStart("auto", server, systemd)
+            systemd(["start", "postgresql@\(instance.release)-\(instance.name)"])
+        } else {
+            for unit in try server.usualUnits() { systemd(["enable", "--now", unit]) }
         }
     }
 
@@ -135,5 +163,22 @@ package enum DatabaseTask: String {
         guard directory.data.system == record.system, directory.isStandby else { return try directory.moveAside() }
         try directory.setLabel(DataLabel(node: node, era: record.version.era))
         return nil
+    }
+}
+
+extension DatabaseSettings {
+    /// The names by which Debian's tools know the database, if its configuration is in their place.
+    fileprivate var debianInstance: (release: String, name: String)? {
+        let parts = configFile.split(separator: "/").map(String.init)
+        return configFile.hasPrefix("/etc/postgresql/") && parts.count == 5 ? (parts[2], parts[3]) : nil
+    }
+}
+
+extension LocalServer {
+    /// Returns the units that start this database on Red Hat's and SUSE's systems, if it is in their default place.
+    fileprivate func usualUnits() throws(CommandFailure) -> [String] {
+        let release = try release()
+        return ["/var/lib/pgsql/data": ["postgresql"], "/var/lib/pgsql/\(release)/data": ["postgresql-\(release)"]][
+            directory.path] ?? []
     }
 }

@@ -37,7 +37,7 @@ import Testing
             "cluster: enable disable"
         ],
         "It runs programs on the nodes. The operator of real clusters gives it.": [
-            "protect unprotect", "resource: sync",
+            "protect unprotect", "resource: sync", "postgresql: switchover restart rebuild promote",
         ],
         "It uses the AIS services, which --ais simulates.": ["lock", "ais: put delete unlink"],
     ]

@@ -1,0 +1,72 @@
+internal import APIMessages
+internal import CIB
+internal import CIBReading
+package import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import JSONText
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
+internal import ToolReports
+internal import XMLTree
+
+/// Undoes `DatabaseSetup`: deletes the resources, and hands the primary back to systemd.
+///
+/// - Returns: `false`, without doing anything, if `name` is not a database.
+package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
+    guard let database = try DatabaseOverview.all(session).first(where: { $0.answers(to: name) }) else { return false }
+    let (id, program, watch) = (database.id, session.programName, try DatabaseWatch(name, session))
+    guard let primary = database.primary?.name, !database.state.facts.isUnmanaged else {
+        throw CommandFailure(
+            .unavailable, "\(id) must be running and managed, so that it is certain which node has the data",
+            advice: "Nothing was changed. For details, run: \(program) postgresql status")
+    }
+    let draft = try session.currentDraft()
+    let constraints = draft.configuration.child("constraints")?.children ?? []
+    let addresses = constraints.filter {
+        $0.id == "\($0["rsc"] ?? "")-with-\(id)" || $0.placesReaders(of: database.primitive)
+    }
+    .compactMap { $0["rsc"] }.filter { draft.resource($0)?["type"] == "VirtualIP" }
+    let partners = constraints.filter { constraint in
+        let named = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
+        return named.contains(where: ([id] + addresses).contains) && !named.allSatisfy(([id] + addresses).contains)
+    }
+    guard partners.isEmpty else {
+        throw CommandFailure(
+            .failure, "other resources depend on \(id) through \(list(partners.compactMap(\.id), last: "and"))",
+            advice: "Nothing was changed. Delete those constraints first.")
+    }
+    try confirm(
+        session,
+        "\(list([id] + addresses, last: "and")) will be stopped and deleted. The database will then run on \(primary) only."
+    )
+    try session.run(["resource", "stop", id] + addresses)
+    let stopped = try watch.wait(for: "\(id) to stop") {
+        $0.nodes.allSatisfy { $0.state == nil || $0.state == .stopped }
+    }
+    try session.waitUntilIdle(advice: "Nothing was deleted. To find out why, run: \(program) status")
+    // A failover may have come in between.
+    let last = stopped.state.facts.record?.primary ?? primary
+    session.invalidateCachedCIB()
+    try session.edit(checks: false) { draft throws(CommandFailure) in
+        for resource in addresses + [database.primitive] { _ = try draft.delete(resource) }
+    }
+    let record = XMLElement("cluster_property_set", ["id": ReplicationRecord.prefix + database.primitive])
+    _ = try session.connection().change([.delete(record, in: .section(.clusterOptions))], expecting: nil)
+    try session.connection().perform(.setSecret(resource: database.primitive, parameter: "password", value: nil))
+    session.console.note("stopped and deleted \(list([id] + addresses, last: "and"))")
+    try DatabaseTask.release.run(on: last, database.parameters, nil, session)
+    if DatabaseSurvey(try DatabaseTask.survey.run(on: last, database.parameters, nil, session)).isRunning {
+        session.console.note("systemd now runs PostgreSQL on \(last), without its virtual address")
+    } else {
+        session.console.warning("PostgreSQL is stopped. Start it on \(last), which has the latest commits")
+    }
+    return true
+}
+
+extension XMLElement {
+    /// Whether this is the constraint that places the readers' address of a primitive.
+    fileprivate func placesReaders(of primitive: String) -> Bool {
+        children.contains { $0["score-attribute"] == DatabaseState.readersAttribute(of: primitive) }
+    }
+}

@@ -1,0 +1,104 @@
+"""Types the commands of docs/how-to/postgresql.md on real systemd, with Debian's PostgreSQL and PAF."""
+import os
+
+import pytest
+
+from harness import guides, run
+from harness.lab import SERVICE_ADDRESS, eventually
+from harness.postgresql import DEBIAN_PROGRAMS, VERSION
+from harness.sandbox import inside_network
+
+GUIDE = "docs/how-to/postgresql.md"
+DATA, CONFIGURATION, UNIT = f"/var/lib/postgresql/{VERSION}/main", f"/etc/postgresql/{VERSION}/main", f"postgresql@{VERSION}-main"
+PAF = f"""primitive postgres ocf:heartbeat:pgsqlms params bindir={DEBIAN_PROGRAMS} pghost=/run/postgresql pgdata={CONFIGURATION} datadir={DATA} \\
+    op start timeout=60s op stop timeout=60s op notify timeout=60s op promote timeout=30s op demote timeout=120s \\
+    op monitor role=Promoted interval=2s timeout=20s op monitor role=Unpromoted interval=3s timeout=20s
+clone db postgres meta promotable=true notify=true
+primitive db-ip IPaddr2 params ip={SERVICE_ADDRESS} op monitor interval=10s
+colocation ip-with-primary inf: db-ip db:Promoted
+order promote-before-ip Mandatory: db:promote db-ip:start symmetrical=false
+order demote-before-ip Mandatory: db:demote db-ip:stop symmetrical=false
+"""
+
+
+@pytest.fixture
+def lab(pair):
+    """Both hosts have what `apt install postgresql` leaves, and n1 has an application's data."""
+    if not os.path.exists("/usr/lib/ocf/resource.d/heartbeat/pgsqlms") or not VERSION:
+        pytest.skip("PostgreSQL or PAF is not installed; run: tools/packages test")
+    for host in pair.hosts:
+        host.sh(f"rm -rf /etc/postgresql/* /var/lib/postgresql/*; pg_createcluster -p 5432 {VERSION} main -- --no-sync; systemctl start {UNIT}")
+    sql(pair.hosts[0], "create user shop password 'shop'; create database shop owner shop;\n\\connect shop\nset role shop; create table rows as select 1")
+    return pair
+
+
+def sql(host, statements):
+    return host.sh("cd /; runuser -u postgres -- psql -XAtq -v ON_ERROR_STOP=1", statements).strip()
+
+
+def client(lab, statement, address=SERVICE_ADDRESS):
+    target = f"host={address} user=shop password=shop connect_timeout=2"
+    with inside_network(lab.network.namespace_path("client")):
+        return run("timeout", "20", f"{DEBIAN_PROGRAMS}/psql", "-XAtq", "-c", statement, target, check=False).stdout.strip()
+
+
+def follow(lab, heading):
+    """A user would answer the questions that `--force` skips."""
+    for names, command in guides.commands(GUIDE, heading):
+        for old, new in (("15", VERSION), ("10.0.0.10", SERVICE_ADDRESS), ("10.0.0.11", "10.77.1.51"), ("10.0.0.0", "10.77.1.0"),
+                         ("alpha", "n1"), ("beta", "n2"), ("crm script", "crm -F script"), ("crm resource sync", "crm -F resource sync")):
+            command = command.replace(old, new)
+        for name in names:
+            lab.hosts[name == "beta"].sh(f"cd /; {command}")
+
+
+def wait_until_replicating(lab):
+    eventually(lambda: "synchronous, " in lab.hosts[0].run("crm", "postgresql", "status").stdout, "a synchronous standby")
+
+
+def test_existing_database_is_protected_restored_and_handed_back(lab):
+    first, second = lab.hosts
+    follow(lab, "Setting it up")
+    assert client(lab, "insert into rows values (2) returning pg_is_in_recovery()") == "f"
+    assert client(lab, "select pg_is_in_recovery()", "10.77.1.51") == "t"
+    assert not first.is_active(UNIT) and not second.is_active(UNIT)
+    follow(lab, "Daily work")
+    follow(lab, "What happens in a failure")
+
+    first.sh("systemctl reboot")
+    eventually(lambda: client(lab, "insert into rows values (3) returning inet_server_port()") and not lab.locations("db-server").count("n1"), "n2")
+    wait_until_replicating(lab)
+    assert not lab.fenced()
+
+    rows = client(lab, "select count(*) from rows")
+    follow(lab, "Backups")
+    wait_until_replicating(lab)
+    assert client(lab, "select count(*) from rows") == rows
+
+    follow(lab, "Removing it")
+    assert first.is_active(UNIT)
+    assert sql(first, "create table alone (); select count(*) from pg_replication_slots") == "0"
+    assert "db" not in first.sh("crm configure show").split()
+
+
+def test_paf_still_switches_over_and_its_standby_is_kept(lab):
+    first, second = lab.hosts
+    for host, other in ((first, 2), (second, 1)):
+        host.sh(f"""systemctl stop {UNIT}; cd {CONFIGURATION}; echo manual >start.conf
+            printf '%s\\n' "listen_addresses = '*'" "wal_keep_size = 128MB" \\
+                "primary_conninfo = 'host={SERVICE_ADDRESS} user=postgres application_name={host.name}'" >conf.d/paf.conf
+            printf '%s\\n' "host replication postgres 10.77.1.{other}/32 trust" "host shop shop 10.77.1.0/24 scram-sha-256" >>pg_hba.conf""")
+    first.sh(f"systemctl start {UNIT}")
+    second.sh(f"cd /; rm -r {DATA}; runuser -u postgres -- sh -c 'pg_basebackup -h 10.77.1.1 -c fast -D {DATA}; touch {DATA}/standby.signal'")
+    first.sh(f"systemctl stop {UNIT}")
+    lab.configure(PAF)
+    for target in ("n2", "n1"):
+        eventually(lambda: first.sh("cibadmin -Q | grep -c 'name=\"master-postgres\" value=\"100[01]\"' || :").strip() == "2", "PAF's scores")
+        first.sh(f"crm --wait resource move db {target}; crm resource clear db")
+        assert client(lab, "insert into rows values (2) returning 1") == "1"
+        assert lab.locations("db-ip") == [target]
+
+    follow(lab, "Moving from PAF")
+    first.sh("crm postgresql switchover db")
+    assert client(lab, "select count(*) from rows") == "3"
+    assert "old" not in second.sh(f"ls {os.path.dirname(DATA)}")
