@@ -117,8 +117,8 @@ package enum PrimaryStep: Sendable, Hashable {
     case record(ReplicationRecord)
     /// Change `synchronous_standby_names`. The server's processes notice that some time later.
     case await(AwaitedStandbys)
-    /// Begin to prove that all of the server's processes have noticed; see `PrimaryView.isAwaitedProven`.
-    case proveAwaited
+    /// Begin to verify that all of the server's processes have noticed; see `PrimaryView.isAwaitedVerified`.
+    case verifyAwaited
     /// End the connection of a standby, which would otherwise delay the server's shutdown.
     case disconnect(String)
     case promote

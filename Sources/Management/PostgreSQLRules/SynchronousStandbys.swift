@@ -19,13 +19,13 @@ package struct PrimaryView: Sendable, Hashable {
     /// What commits wait for, or `nil` if someone else has changed the settings.
     package var awaited: AwaitedStandbys?
     /// Whether every commit after `position` is certain to wait for `awaited`.
-    package var isAwaitedProven: Bool
+    package var isAwaitedVerified: Bool
     /// By node name.
     package var senders: [String: Sender]
 
-    package init(position: WALPosition, awaited: AwaitedStandbys?, isAwaitedProven: Bool, senders: [String: Sender]) {
+    package init(position: WALPosition, awaited: AwaitedStandbys?, isAwaitedVerified: Bool, senders: [String: Sender]) {
         (self.position, self.awaited) = (position, awaited)
-        (self.isAwaitedProven, self.senders) = (isAwaitedProven, senders)
+        (self.isAwaitedVerified, self.senders) = (isAwaitedVerified, senders)
     }
 }
 
@@ -62,7 +62,7 @@ package struct SynchronousStandbys: Sendable, Hashable {
     /// Returns what to do next. Call it about once a second, and whenever something has changed.
     package mutating func steps(_ view: PrimaryView, _ cluster: ClusterFacts, at now: Instant) -> [PrimaryStep] {
         defer { previousPosition = view.position }
-        barrier = view.isAwaitedProven ? barrier ?? view.position : nil
+        barrier = view.isAwaitedVerified ? barrier ?? view.position : nil
         progress = view.senders.reduce(into: [:]) { result, sender in
             let (old, flushed) = (progress[sender.key], sender.value.flushed)
             let since = old?.flushed == flushed ? old?.stalledSince ?? now : now
@@ -122,7 +122,7 @@ package struct SynchronousStandbys: Sendable, Hashable {
         }
         let joining = awaited.filter { !recorded.contains($0) }
         guard !joining.isEmpty else { return [] }
-        guard let barrier else { return [.proveAwaited] }
+        guard let barrier else { return [.verifyAwaited] }
         let confirmed = joining.filter { node in
             cluster.reports[node]?.follows == record.term && view.senders[node]?.flushed ?? 0 >= barrier
         }

@@ -151,7 +151,7 @@ private struct AgentActions {
             case .promote where row[2] != "0" && state.facts.record?.primary == state.facts.node:
                 current = try restartWithLowerLimits()
             case .promote: if row[0] == "t" { try connection.query("SELECT pg_promote(false)") }
-            case .proveAwaited, .disconnect: break
+            case .verifyAwaited, .disconnect: break
             }
         }
         var timeline: UInt32?

@@ -132,6 +132,7 @@ private func switchOver(_ watch: DatabaseWatch, to wanted: String?, _ session: S
     try setConstraint(false)
     _ = try result.get()
     session.console.note("\(node) is now the primary of \(id)")
+    try watch.awaitReplication(on: [primary])
 }
 
 /// The primary would move back as soon as the other node has caught up, so clients would be disconnected twice.

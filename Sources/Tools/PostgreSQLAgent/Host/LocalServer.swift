@@ -7,7 +7,7 @@ internal import PostgreSQLRules
 internal import SystemAccess
 internal import ToolReports
 
-/// The PostgreSQL server of a data directory on this node, whoever has started it.
+/// The PostgreSQL server of a data directory on this node, even if it was started by hand.
 struct LocalServer {
     /// The server's main process, from `postmaster.pid`.
     struct Postmaster {

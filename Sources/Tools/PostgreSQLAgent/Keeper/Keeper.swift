@@ -171,6 +171,6 @@ final class Keeper {
 }
 
 extension KeeperProcess {
-    /// Notes that the server is up, whoever has started it.
+    /// Notes that the server is up, even if it was started by hand.
     func noteServing() { if phase == .preparing { phase = .serving } }
 }

@@ -12,14 +12,14 @@ final class PrimaryDuty {
         case none
         /// The checkpoints that are running on this connection.
         case running(SQLConnection)
-        /// Every process has been told of the setting, and the checkpointer has read it.
+        /// Every process has been signaled, and the checkpointer has read it.
         case checkpointerKnows
     }
 
     private let node: DatabaseNode
     private var standbys: SynchronousStandbys
     private var proof = Proof.none
-    private var provenSetting: AwaitedStandbys?
+    private var verifiedSetting: AwaitedStandbys?
     private var isPrepared = false
     private var pending = PendingSettings()
     /// Whether the last look has changed something, so that the next one should follow soon.
@@ -75,23 +75,23 @@ final class PrimaryDuty {
             SELECT application_name, state, flush_lsn, sync_priority, replay_lsn FROM pg_stat_replication
             JOIN pg_replication_slots ON active_pid = pid AND slot_name LIKE 'lockstep\\_%'
             """)
-        // Reading the position last makes it a barrier for whatever has been proven up to here.
+        // Reading the position last makes it a barrier for whatever has been verified up to here.
         let row = try connection.row(
             "SELECT pg_current_wal_flush_lsn(), current_setting('synchronous_standby_names'), \(Self.commitsWait)")
         guard let position = WALPosition(walText: row[0]) else {
             throw databaseFailure("PostgreSQL has no WAL position")
         }
         let awaited = row[2] == "t" || node.policy.mode == .asynchronous ? AwaitedStandbys(setting: row[1]) : nil
-        if awaited != provenSetting { proof = .none }
-        var (senders, isProven) = ([String: PrimaryView.Sender](), false)
-        if case .checkpointerKnows = proof { isProven = true }
+        if awaited != verifiedSetting { proof = .none }
+        var (senders, isVerified) = ([String: PrimaryView.Sender](), false)
+        if case .checkpointerKnows = proof { isVerified = true }
         for row in rows {
             guard let name = state.nodes.first(where: { $0.prefix(63) == row[0] }) else { continue }
             senders[name] = .init(isStreaming: row[1] == "streaming", flushed: WALPosition(walText: row[2]) ?? 0)
             lag[name] = WALPosition(walText: row[4]).map(position.lead)
-            if Int(row[3]) != awaited?.nodes.firstIndex(of: name).map({ $0 + 1 }) ?? 0 { isProven = false }
+            if Int(row[3]) != awaited?.nodes.firstIndex(of: name).map({ $0 + 1 }) ?? 0 { isVerified = false }
         }
-        return PrimaryView(position: position, awaited: awaited, isAwaitedProven: isProven, senders: senders)
+        return PrimaryView(position: position, awaited: awaited, isAwaitedVerified: isVerified, senders: senders)
     }
 
     private static let harmlessWrite = "ALTER ROLE \(DatabaseSettings.replicationRole) SET statement_timeout = 0"
@@ -123,12 +123,12 @@ final class PrimaryDuty {
                 }
                 // Waiting commits are released by a standby's next reply, which takes 10 s unless there is new WAL.
                 try connection.query("BEGIN; SET LOCAL synchronous_commit = local; \(Self.harmlessWrite); COMMIT")
-            case .proveAwaited:
+            case .verifyAwaited:
                 guard case .none = proof else { continue }
                 // A new session has the postmaster's values, which it reads and signals to its children in one go. Commits
                 // wait once the checkpointer has read them. It may begin one checkpoint first, but not two.
                 let other = try node.server.connect()
-                provenSetting = AwaitedStandbys(setting: try other.row("SHOW synchronous_standby_names")[0])
+                verifiedSetting = AwaitedStandbys(setting: try other.row("SHOW synchronous_standby_names")[0])
                 try other.send("CHECKPOINT; CHECKPOINT")
                 proof = .running(other)
             case .disconnect(let name):

@@ -7,7 +7,7 @@ internal import PostgreSQLRules
 internal import SystemAccess
 internal import ToolReports
 
-/// One of PostgreSQL's programs that runs while the keeper goes on looking at the cluster.
+/// One of PostgreSQL's programs that runs while the keeper keeps looking at the cluster.
 final class BackgroundProgram {
     private let id: Int32
     private let pipe: Int32
@@ -138,7 +138,7 @@ struct RepairJob {
     }
 }
 
-/// The directories of a new copy. It is made beside the old data, which is moved aside only once the copy is complete.
+/// The directories of a new copy. It is made next to the old data, which is moved aside only once the copy is complete.
 struct DataCopy {
     /// Room for the WAL that arrives during a short copy.
     static let reserve: UInt64 = 128 << 20

@@ -31,7 +31,7 @@ struct PromotionModel {
         var follows: ReplicationRecord.Version?
         var configured = AwaitedStandbys.blocked
         var effective = AwaitedStandbys.blocked
-        var isProven = false
+        var isVerified = false
         var keeper: SynchronousStandbys
         var steps: [PrimaryStep] = []
         /// The record that `steps` were derived from.
@@ -172,7 +172,7 @@ struct PromotionModel {
         switch step {
         case .record: "writes the record"
         case .await(let awaited): awaited == .none ? "stops waiting" : "changes what it waits for"
-        case .proveAwaited: "tries to prove that commits wait"
+        case .verifyAwaited: "tries to verify that commits wait"
         case .promote: "is promoted"
         case .disconnect: "disconnects a standby"
         }
@@ -183,7 +183,7 @@ struct PromotionModel {
             if case .record(let new) = node.steps.first, let old = node.basis {
                 state.nodes[index].lateWrite = Write(old: old, new: new)
             }
-            (state.nodes[index].steps, state.nodes[index].basis, state.nodes[index].isProven) = ([], nil, false)
+            (state.nodes[index].steps, state.nodes[index].basis, state.nodes[index].isVerified) = ([], nil, false)
             state.nodes[index].keeper = SynchronousStandbys(policy: policy)
             state.faults += 1
         }
@@ -222,7 +222,7 @@ struct PromotionModel {
                 }
                 let view = PrimaryView(
                     position: UInt64(node.log.count), awaited: node.configured,
-                    isAwaitedProven: node.isProven || mutation == .recordsBeforeCommitsWait,
+                    isAwaitedVerified: node.isVerified || mutation == .recordsBeforeCommitsWait,
                     senders: Dictionary(uniqueKeysWithValues: senders))
                 var steps = next.nodes[index].keeper.steps(view, facts(index, state), at: .origin)
                 steps.removeAll { if case .disconnect = $0 { true } else { false } }
@@ -307,8 +307,8 @@ struct PromotionModel {
             } else {
                 state.nodes[index].steps = []
             }
-        case .await(let awaited): (state.nodes[index].configured, state.nodes[index].isProven) = (awaited, false)
-        case .proveAwaited: state.nodes[index].isProven = node.effective == node.configured
+        case .await(let awaited): (state.nodes[index].configured, state.nodes[index].isVerified) = (awaited, false)
+        case .verifyAwaited: state.nodes[index].isVerified = node.effective == node.configured
         case .promote: (state.nodes[index].isPrimary, state.nodes[index].follows) = (true, nil)
         case .disconnect: break
         }

@@ -8,8 +8,10 @@ import Testing
 
     @Test(arguments: [ReplicationPolicy.Mode.synchronous, .strict])
     func pairLosesNoAcknowledgedCommit(mode: ReplicationPolicy.Mode) {
-        let result = PromotionModel(nodeCount: 2, mode: mode, commitLimit: isLarge ? 2 : 1, recordLimit: isLarge ? 3 : 2)
-            .explore()
+        let result = PromotionModel(
+            nodeCount: 2, mode: mode, commitLimit: isLarge ? 2 : 1, recordLimit: isLarge ? 3 : 2
+        )
+        .explore()
         print("pair, \(mode): \(result.states) states")
         #expect(result.counterexample == nil)
         #expect(result.states > 1000)

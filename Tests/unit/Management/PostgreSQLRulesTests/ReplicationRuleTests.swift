@@ -79,7 +79,7 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
 @Suite struct SynchronousStandbysTests {
     private func view(_ position: WALPosition, flushed: WALPosition, awaiting nodes: [String] = ["b"]) -> PrimaryView {
         PrimaryView(
-            position: position, awaited: AwaitedStandbys(nodes), isAwaitedProven: false,
+            position: position, awaited: AwaitedStandbys(nodes), isAwaitedVerified: false,
             senders: ["b": .init(isStreaming: true, flushed: flushed)])
     }
 
