@@ -7,6 +7,7 @@ import glob
 import shutil
 import signal
 import tempfile
+import time
 
 import pytest
 
@@ -39,10 +40,6 @@ def words(cluster, arguments, name=None, status=0):
 
 def expect_status(cluster, text):
     cluster.expect(f'"{text}" in the status', lambda: text in " ".join(cluster.crm("status", check=False).stdout.split()), 0.3)
-
-
-def expect_state(cluster, name, state):
-    cluster.expect(f"{name} to be {state}", lambda: cluster.status()["nodes"].get(name, {}).get("state") == state, 0.2)
 
 
 def record(cluster):
@@ -164,7 +161,13 @@ def test_strict_mode_waits_and_asynchronous_mode_does_not(new_cluster):
     cluster.wait_until_replicating()
     cluster.start_writer()
     cluster.crm("postgresql switchover db")
+    # The cluster reloads no instance whose last operation was a demotion.
+    cluster.crm("--wait resource param db-server set mode synchronous")
+    cluster.crm("resource secret db-server set password other")
+    cluster.expect("the new password", lambda: all("=other\0" in read_file(f"{path}/environ")
+                                                   for name in cluster.nodes for path in cluster.processes(name, KEEPER)), 0.5)
     cluster.wait_until_replicating()
+    assert "asynchronous" not in record(cluster) and not cluster.status()["problems"]
     assert not cluster.lost()
 
 
@@ -241,7 +244,10 @@ def test_settings_and_processes_that_are_changed_by_hand(new_cluster):
     assert cluster.write(limit=60)
     assert not wait_until(2, lambda: cluster.processes("n2", SERVER), 0.2)
     cluster.sh("n2", f"pg_ctlcluster {VERSION} main start")
+    expect_status(cluster, "it was started by hand")
+    cluster.crm("maintenance off")
     cluster.wait_until_replicating()
+    cluster.crm("--wait maintenance on")
     # A switchover by hand.
     cluster.sh("n1", f"pg_ctlcluster {VERSION} main stop")
     cluster.sql("n2", "select pg_promote()")
@@ -269,3 +275,89 @@ def test_setup_creates_a_database_but_never_replaces_one_with_data(new_cluster):
     password = read_file(cluster.path("n2", f"{cluster.data_directory}/lockstep.pgpass")).split(":")[-1].strip()
     assert password and password not in cluster.sh("n1", "cibadmin -Q").stdout + cluster.log_tails(1000)
     assert "already has this data directory" in words(cluster, f"-F {command}", status=1)
+
+
+def test_restored_backups_do_not_pass_for_a_node(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up("mode=strict")
+    for name in cluster.nodes:
+        cluster.sh(name, "cd; pg_basebackup -c fast -D backup; touch backup/postgresql.conf; echo local all all peer >backup/pg_hba.conf", user="postgres")
+    cluster.crm("--wait node standby n2")
+    cluster.sh("n2", "cd; pg_ctl -D backup -o '-p 5433' -l backup.log start", user="postgres")
+    cluster.expect("the copy to stream", lambda: cluster.sql("n1", "select 1 from pg_stat_replication where state = 'streaming'"), 0.3)
+    assert not cluster.write()
+    cluster.crm("node online n2")
+    cluster.wait_until_replicating()
+
+    # A point-in-time recovery by hand, after which the administrator forgets to tell the cluster.
+    cluster.crm("--wait resource stop db")
+    cluster.sh("n1", f"""cd; mv {cluster.data_directory} lost; mv backup {cluster.data_directory}; touch {cluster.data_directory}/recovery.signal
+                         pg_ctlcluster -o '-c restore_command=false' {VERSION} main start""", user="postgres")
+    cluster.expect("the recovery", lambda: cluster.role("n1") == "primary")
+    cluster.sh("n1", f"pg_ctlcluster {VERSION} main stop; crm resource start db")
+    cluster.wait_until_replicating()
+    assert cluster.primary() == "n2" and not cluster.lost()
+
+
+def test_readers_and_an_archive_do_not_hold_up_a_recovery(new_cluster):
+    cluster = new_cluster()
+    cluster.form()
+    cluster.create_database()
+    cluster.sh("n1", f"""install -d -m 777 /run/lab/archive
+        printf '%s\\n' "max_standby_streaming_delay = -1" "archive_mode = on" "archive_command = 'cp %p /run/lab/archive/%f'" \\
+            "restore_command = 'cp /run/lab/archive/%f %p'" >{CONFIGURATION}/conf.d/mine.conf""")
+    cluster.crm(cluster.setup_command())
+    cluster.nodes["n2"].start("runuser", "-u", "postgres", "--", "psql", "shop", "-c", "begin; lock commits in access share mode; select pg_sleep(900)")
+    cluster.expect("the reader", lambda: cluster.sql("n2", "select 1 from pg_stat_activity where wait_event = 'PgSleep'"), 0.2)
+    cluster.sql("n1", "alter table commits add note text", "shop")
+    with cluster.cut_off("n1"):
+        cluster.sql("n1", "set synchronous_commit = local; create table never_acknowledged (); checkpoint")
+        cluster.power_off("n1")
+    cluster.expect("the history in the archive", lambda: glob.glob(f"{cluster.shared}/archive/00000003.history"))
+    cluster.start_nodes()
+    cluster.wait_until_replicating()
+    assert not former_directories(cluster, "n1")
+    assert cluster.sql("n1", "show restore_command").startswith("cp ")
+
+
+def test_full_disks_and_exhausted_connections(new_cluster):
+    def fill(name):
+        cluster.sh(name, "cat /dev/zero >/var/lib/postgresql/filler", check=False)
+
+    cluster = new_cluster()
+    cluster.form()
+    for name in cluster.nodes:
+        cluster.sh(name, "mount -t tmpfs -o size=300m,uid=postgres,mode=755 tmpfs /var/lib/postgresql")
+    cluster.create_database()
+    cluster.sql("n1", "alter system set max_connections = 8")
+    cluster.crm(cluster.setup_command())
+    fill("n2")
+    expect_status(cluster, "its disk is full")
+    words(cluster, "postgresql switchover db", status=1)
+    cluster.sh("n2", "rm /var/lib/postgresql/filler")
+    cluster.wait_until_replicating()
+
+    with contextlib.closing(postgresql.Connection(cluster, ADDRESS)) as connection:
+        cluster.kill("n1", KEEPER, signal.SIGSTOP)
+        cluster.sql("n1", "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'lockstep agent'")
+        cluster.nodes["n1"].start("runuser", "-u", "postgres", "--", "sh", "-c", "for i in $(seq 9); do psql -c 'select pg_sleep(900)' & sleep 0.1; done; wait")
+        cluster.expect("no connection to be left", lambda: cluster.sh("n1", "psql -c ''", user="postgres", check=False).returncode and not time.sleep(1), 0.5)
+        cluster.kill("n1", KEEPER, signal.SIGCONT)
+        fill("n1")
+        cluster.power_off("n2")
+        assert cluster.commit(connection, limit=60)
+
+
+def test_setup_refuses_a_stale_node_and_sync_a_link_of_the_database_user(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.sh("n2", "mkdir /etc/innocent")
+    cluster.sh("n2", f"mv {CONFIGURATION} {CONFIGURATION}.real; ln -s /etc/innocent {CONFIGURATION}; chown -h postgres {CONFIGURATION}")
+    assert "does not belong to root" in words(cluster, "-F resource sync db", status=1)
+    assert cluster.sh("n2", "stat -c %U /etc/innocent; ls /etc/innocent").stdout == "root\n"
+    cluster.sh("n2", f"rm {CONFIGURATION}; mv {CONFIGURATION}.real {CONFIGURATION}")
+
+    cluster.crm("--wait node standby n2")
+    assert cluster.write()
+    cluster.sh("n1", "crm --wait resource stop db; crm configure delete db-vip db-server; crm --wait node online n2")
+    assert "n1 has commits that n2 may lack" in words(cluster, cluster.setup_command(), "n2", status=1)

@@ -66,10 +66,18 @@ package struct ClusterFacts: Sendable, Hashable {
     /// The recorded primary, if it is running as the primary.
     package var runningPrimary: String? { record.flatMap { reports[$0.primary]?.state == .primary ? $0.primary : nil } }
 
+    /// Returns the latest record that this node has written, provided that its data is still that of the same database.
+    package func written(given data: LocalData) -> ReplicationRecord? {
+        guard let label = data.label, label.node == node, let written = label.written, !data.isBackup else {
+            return nil
+        }
+        return written.system == data.system && written.system == record?.system ?? written.system ? written : nil
+    }
+
     /// Returns the record that this node has written and the cluster has lost, which it must put back before anything
     /// else.
     package func lostRecord(given data: LocalData) -> ReplicationRecord? {
-        guard let written = data.written(by: node), written != record else { return nil }
+        guard let written = written(given: data), written != record else { return nil }
         guard let record, record.version >= written.version else { return written }
         // Two records can have the same version if a write was applied to a CIB that has lost the other.
         return record.version == written.version ? written.next(standbys: [], isAsynchronous: false) : nil

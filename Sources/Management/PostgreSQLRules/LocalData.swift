@@ -12,6 +12,10 @@ package struct DataLabel: Sendable, Hashable {
     package var written: ReplicationRecord?
     /// How the agent has repaired the data, until the server has first accepted connections on it.
     package var repair: Repair?
+    /// The timeline on which the cluster has promoted the data. A later one is someone else's work.
+    package var timeline: UInt32?
+    /// Whether this is a standby from before the setup that has yet to stream. Nothing is known of commits that only it has.
+    package var isAdopted = false
 
     package init(node: String, era: UInt64, repair: Repair? = nil) {
         (self.node, self.era, self.repair) = (node, era, repair)
@@ -25,7 +29,10 @@ package struct DataLabel: Sendable, Hashable {
 
 extension DataLabel: LosslessStringConvertible {
     package var description: String {
-        NamedWords(["node": node, "era": era.description, "repair": repair?.rawValue]).text + "\n"
+        NamedWords([
+            "node": node, "era": era.description, "repair": repair?.rawValue, "timeline": timeline?.description,
+            "adopted": isAdopted ? "true" : nil,
+        ]).text + "\n"
             + (written.map { "\($0)\n" } ?? "")
     }
 
@@ -34,6 +41,7 @@ extension DataLabel: LosslessStringConvertible {
         let words = NamedWords(text: lines.first ?? "")
         guard let node = words["node"], let era = words["era"].flatMap({ UInt64($0) }) else { return nil }
         self.init(node: node, era: era, repair: words["repair"].flatMap(Repair.init))
+        (timeline, isAdopted) = (words["timeline"].flatMap { UInt32($0) }, words["adopted"] != nil)
         written = lines.count > 1 ? ReplicationRecord(lines[1]) : nil
     }
 }
@@ -73,10 +81,5 @@ package struct LocalData: Sendable, Hashable {
         guard let label, label.node == node else { return .unlabeled }
         if isBackup, label.repair == nil, label.written?.isChoice != true { return .restored }
         return label.era == record.version.era ? nil : .overruled
-    }
-
-    /// Returns the latest record that the node has written about this data.
-    package func written(by node: String) -> ReplicationRecord? {
-        label?.node == node && label?.written?.system == system && !isBackup ? label?.written : nil
     }
 }

@@ -87,7 +87,8 @@ package struct StandbyView: Sendable {
             guard source.history.sharedPosition(with: point) >= source.oldestPosition else {
                 return .copy(reason: "the primary no longer has the WAL that it needs")
             }
-            return source.history.contains(point) ? .follow : .rewind
+            if source.history.contains(point) { return .follow }
+            return data.label?.isAdopted == true ? .copy(reason: "it had other commits before the setup") : .rewind
         }
     }
 }

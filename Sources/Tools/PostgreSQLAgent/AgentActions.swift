@@ -18,7 +18,9 @@ package let postgreSQLAgentCommand = Command("__postgresql", "Run an action of t
     var result: ResultCode
     do {
         let node: DatabaseNode
-        do throws(CommandFailure) { node = try DatabaseNode(session) } catch {
+        do throws(CommandFailure) {
+            node = try DatabaseNode(session, isStopping: ["stop", "demote"].contains(action))
+        } catch {
             // Without valid parameters or the user, no server can have been started. A failed stop would fence the node.
             if action == "stop" { return }
             throw isProbe ? ProgramExit(status: ResultCode.notRunning.rawValue) : error
@@ -97,7 +99,10 @@ private struct AgentActions {
         let phase = node.keeper.phase
         guard server.postmaster != nil else {
             // The keeper changes the phase before it stops the server.
-            if node.keeper.isRunning, phase == .preparing || node.keeper.phase == .preparing { return .ok }
+            if node.keeper.isRunning, phase == .preparing || node.keeper.phase == .preparing {
+                if node.keeper.hasOtherParameters { try node.keeper.launch(.preparing) }
+                return .ok
+            }
             if server.postmaster != nil { return try monitor(isProbe: isProbe) }
             if case .failed(let reason) = phase { throw databaseFailure(reason) }
             guard !isProbe || phase == nil else { throw databaseFailure("PostgreSQL is not running") }
@@ -111,15 +116,15 @@ private struct AgentActions {
         if connection == nil, Instant.now() - began > timeout / 2 {
             throw databaseFailure("PostgreSQL does not answer")
         }
-        let answer = connection.flatMap { connection in
-            try? Result { try connection.primaryTimeline() }.map { [$0] }.get()
-        }
-        let isPrimary = answer.map { $0[0] != nil } ?? !node.directory.isStandby
+        let timeline = try? connection?.primaryTimeline()
+        let isPrimary = timeline != nil || !node.directory.isStandby
         if isProbe, isPrimary, let (state, data) = try? node.read() {
             // The scheduler would otherwise demote it before the keeper has set the score.
-            try? node.publish(node.primaryCondition(state, data, timeline: answer?[0]), state)
+            try? node.publish(node.primaryCondition(state, data, timeline: timeline), state)
         }
-        if !node.keeper.isRunning || node.keeper.isOutdated && phase == .serving { try node.keeper.launch(.serving) }
+        if !node.keeper.isRunning || node.keeper.hasOtherParameters || node.keeper.isOutdated && phase == .serving {
+            try node.keeper.launch(.serving)
+        }
         return isPrimary ? .runningPromoted : .ok
     }
 
@@ -128,11 +133,16 @@ private struct AgentActions {
     private func promote() throws {
         var connection: SQLConnection?
         _ = waitUntil(within: timeout / 2) {
+            // A server that is up and refuses the agent will not change its mind, and another node may be able to take over.
             connection = try? server.connect()
+            if connection == nil, server.ping() == PQPING_OK {
+                connection = try? server.connect()
+                return true
+            }
             return connection != nil || server.postmaster == nil && node.keeper.phase != .preparing
                 || (try? node.cluster.read()).map { $0.facts.record?.holders.contains($0.facts.node) } != true
         }
-        guard let connection else { throw databaseFailure("PostgreSQL does not accept connections") }
+        guard let connection else { throw databaseFailure("the agent cannot connect to PostgreSQL") }
         node.keeper.kill()
         defer { try? node.keeper.launch(.serving) }
         let row = try connection.row(
@@ -155,9 +165,11 @@ private struct AgentActions {
             }
         }
         var timeline: UInt32?
+        let began = Instant.now()
         // The server first replays all the WAL that it has, however long that takes.
         _ = try waitUntil(within: timeout) {
             timeline = try current.primaryTimeline()
+            if timeline == nil, Instant.now() - began > .milliseconds(250) { try current.query(Self.endOfConflicts) }
             return timeline != nil
         }
         guard timeline != nil else { throw databaseFailure("PostgreSQL is still replaying WAL") }
@@ -165,16 +177,27 @@ private struct AgentActions {
         try node.publish(node.primaryCondition(promoted, data, timeline: timeline), promoted, includesDetails: false)
     }
 
+    /// Ends the sessions of readers while one of them holds up the replay, which it may do for ever.
+    private static let endOfConflicts = """
+        SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
+        AND state <> 'idle' AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+            AND (lower(wait_event_type) IN ('lock', 'bufferpin', 'buffer') OR wait_event LIKE 'RecoveryConflict%'))
+        """
+
     private func stateForPromotion(position: WALPosition) throws -> DatabaseState {
         var (state, data) = try node.read()
-        // The news that another node was fenced may reach this one a moment after the order to promote.
+        var hasRival: Bool {
+            !state.facts.mayRecord
+                || state.facts.reports.contains { $0.key != state.facts.node && $0.value.state == .primary }
+        }
+        // The news that another node was fenced or demoted may reach this one a moment after the order to promote.
         _ = try waitUntil(within: .seconds(10)) {
-            if state.facts.mayRecord { return true }
+            if !hasRival { return true }
             (state, data) = try node.read()
             return false
         }
         var problem = state.facts.obstacle(data: data, position: position, policy: node.policy)?.reason
-        if !state.facts.mayRecord { problem = problem ?? "another node may still be the primary" }
+        if hasRival { problem = problem ?? "another node may still be the primary" }
         guard let problem else { return state }
         try node.publish(NodeCondition(.waiting, because: problem), state)
         throw databaseFailure("\(state.facts.node) must not be promoted, because \(problem)")
@@ -195,7 +218,9 @@ private struct AgentActions {
     /// Stops the server, which succeeds however it has failed. A primary can become a standby only by a restart.
     private func shutDown(restartsAsStandby: Bool) throws {
         var connection = try? server.connect()
-        let (isResponsive, isPrimary) = (connection != nil, (try? connection?.primaryTimeline()) != nil)
+        let (isResponsive, isPrimary) = (
+            connection != nil || server.ping() == PQPING_OK, (try? connection?.primaryTimeline()) != nil
+        )
         // Clients are still being served, and the checkpoint of the shutdown then has little to write.
         if isPrimary { _ = try? connection?.query("CHECKPOINT", within: timeout / 3) }
         node.keeper.kill()

@@ -35,8 +35,15 @@ package final class ClusterLink {
             timeout: .seconds(20))
     }
 
+    private var primitive: ConfiguredPrimitive? {
+        configuration?.reader.primitives { [resource] in $0.id == resource }.first
+    }
+
     /// Whether the resource was in the configuration when that was last read.
-    var isConfigured: Bool { configuration?.reader.primitives { [resource] in $0.id == resource }.isEmpty != true }
+    var isConfigured: Bool { configuration == nil || primitive != nil }
+
+    /// The nodes from which constraints keep the resource, such as one that only provides a vote.
+    var bannedNodes: [String] { primitive.flatMap { configuration?.reader.bannedNodes(of: $0).sorted() } ?? [] }
 
     package func read() throws -> DatabaseState {
         let status = try client.status()

@@ -16,13 +16,18 @@ struct DatabaseNode {
     var policy: ReplicationPolicy { server.settings.policy }
 
     /// Reads the OCF variables.
-    init(_ session: Session) throws(CommandFailure) {
-        let parameters = DatabaseSettings.names.map { ($0, session.environment["OCF_RESKEY_" + $0] ?? "") }
+    ///
+    /// - Parameter isStopping: Whether the action is for the server that was started, whatever the parameters say now.
+    init(_ session: Session, isStopping: Bool) throws(CommandFailure) {
+        var parameters = DatabaseSettings.names.reduce(into: [String: String]()) {
+            $0[$1] = session.environment["OCF_RESKEY_" + $1]
+        }
         let resource = baseName(session.environment["OCF_RESOURCE_INSTANCE"] ?? "")
-        self.session = session
-        server = try LocalServer(try DatabaseSettings(Dictionary(uniqueKeysWithValues: parameters)))
-        cluster = ClusterLink(resource: resource, session)
-        keeper = KeeperProcess(resource: resource, session)
+        (self.session, cluster, keeper) = (
+            session, ClusterLink(resource: resource, session), KeeperProcess(resource: resource, session)
+        )
+        if isStopping, let started = keeper.dataDirectory { parameters["data_directory"] = started }
+        server = try LocalServer(try DatabaseSettings(parameters))
     }
 
     /// The variables that the server needs to be recognized as a process of the resource.
@@ -50,7 +55,7 @@ struct DatabaseNode {
 
     func publish(_ condition: NodeCondition, _ state: DatabaseState, includesDetails: Bool = true) throws {
         var condition = condition
-        condition.report.written = directory.data.written(by: state.facts.node)?.version
+        condition.report.written = state.facts.written(given: directory.data)?.version
         condition.report.hasLatestRecord = state.facts.hasLatestRecord
         try cluster.publish(condition, over: state, includesDetails: includesDetails)
     }
@@ -63,7 +68,9 @@ struct DatabaseNode {
             throw databaseFailure(
                 "the cluster cannot record which nodes have every commit until the missing nodes are known to be down")
         }
-        try directory.setLabel(DataLabel(node: state.facts.node, written: new))
+        var label = DataLabel(node: state.facts.node, written: new)
+        if new.term == old?.term { label.timeline = directory.data.label?.timeline }
+        try directory.setLabel(label)
         server.log("recorded \(new)")
     }
 
@@ -71,7 +78,10 @@ struct DatabaseNode {
     func markAsStandby(node: String?) throws {
         let data = directory.data
         guard data.system != nil, !directory.isStandby else { return }
-        if let node, !data.isBackup, data.label?.written?.primary != node {
+        let timeline = (try? server.controlData())?["Latest checkpoint's TimeLineID"].flatMap { UInt32($0) }
+        if let node, !data.isBackup,
+            data.label?.written?.primary != node || timeline ?? 0 > data.label?.timeline ?? .max
+        {
             // It has been a primary without the cluster's knowledge, so it may have commits that a rewind would erase.
             try directory.setLabel(nil)
         }
@@ -86,7 +96,9 @@ struct DatabaseNode {
         condition.score = facts.score(isPrimary: true, obstacle: obstacle)
         (condition.report.timeline, condition.report.port) = (timeline, server.postmaster?.port)
         condition.readersScore = condition.score.map { _ in 1 }
-        condition.details.text = obstacle?.reason
+        condition.details.text =
+            obstacle?.reason
+            ?? server.unit.map { "systemd is running it as \($0), and may stop it. A restart hands it to the cluster" }
         return condition
     }
 }

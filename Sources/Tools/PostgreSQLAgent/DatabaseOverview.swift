@@ -27,6 +27,7 @@ package struct DatabaseOverview {
         package var condition: String {
             let text = details.text ?? ""
             return switch state {
+            case .standby where !text.isEmpty: "\(name) reports that \(text)"
             case .standby: "\(name) is \(lag.map { "\($0.sizeText) behind" } ?? "not connected")"
             case .waiting, .blocked: "\(name) is \(stateText)\(text.isEmpty ? "" : ", because \(text)")"
             case .primary: "\(name) is running as a primary"
@@ -100,9 +101,16 @@ package struct DatabaseOverview {
     /// Returns why the primary should not move to a node now, or `nil` if it can. The text can follow the word "because".
     package func objection(toSwitchingTo name: String) -> String? {
         guard let node = nodes.first(where: { $0.name == name }) else { return "\(name) is not a cluster node" }
-        guard node.state == .standby, let lag = node.lag else { return node.condition }
+        guard node.state == .standby, node.details.text == nil, let lag = node.lag else { return node.condition }
+        if let port = otherPort(of: name) { return "\(name) listens on port \(port), where clients would not find it" }
         guard node.isPromotable else { return "\(name) has not caught up yet, and may lack acknowledged commits" }
         return lag > policy.lagLimit ? "\(node.condition), and clients would have to wait until it has caught up" : nil
+    }
+
+    /// Returns a standby's port if it is not that of the primary.
+    private func otherPort(of node: String) -> UInt16? {
+        guard let usual = primary.flatMap({ state.facts.reports[$0.name]?.port }) else { return nil }
+        return state.facts.reports[node]?.port.flatMap { $0 == usual ? nil : $0 }
     }
 
     // MARK: - Problems
@@ -117,19 +125,24 @@ package struct DatabaseOverview {
 
     private func replicationProblems(_ programName: String) -> [String] {
         let command = "\(programName) postgresql"
-        guard let primary else { return missingPrimary(command).map { [$0] } ?? [] }
+        guard let primary else { return missingPrimary(programName).map { [$0] } ?? [] }
         var lines: [String] = []
         let conditions = list(others.map(\.condition), last: "and")
         let absent = state.facts.record?.standbys.filter { !state.facts.members.contains($0) } ?? []
         if policy.mode == .strict, !others.contains(where: { $0.state == .standby }) {
             lines.append("Commits on \(id) are waiting for a standby, because its mode is strict: \(conditions)")
-        } else if policy.mode != .asynchronous, !absent.isEmpty {
+        } else if policy.mode != .asynchronous, !absent.isEmpty, !state.facts.mayRecord {
             lines.append(
                 "Commits on \(id) are waiting until \(list(absent, last: "and")) has returned or is known to be down")
         } else if !others.isEmpty, !others.contains(where: \.isPromotable) {
             lines.append("\(id) cannot fail over, because no standby has every commit: \(conditions)")
         } else {
-            lines += others.filter { $0.state == .blocked }.map { "\(id) lacks a standby: \($0.condition)" }
+            lines += others.filter { $0.state == .blocked || $0.state == .standby && $0.details.text != nil }.map {
+                "A standby of \(id) needs attention: \($0.condition)"
+            }
+        }
+        lines += others.compactMap { node in
+            otherPort(of: node.name).map { "\(id) listens on port \($0) on \(node.name), unlike its primary" }
         }
         for node in others where node.state == .blocked {
             lines.append(
@@ -145,7 +158,7 @@ package struct DatabaseOverview {
         return lines + (primary.details.text.map { ["The primary of \(id) on \(primary.name) reports: \($0)"] } ?? [])
     }
 
-    private func missingPrimary(_ command: String) -> String? {
+    private func missingPrimary(_ programName: String) -> String? {
         let (holders, online) = (state.facts.record?.holders ?? [], nodes.filter { $0.state != nil })
         guard isSettled, !state.facts.isUnmanaged, !nodes.contains(where: \.isPromotable), !state.facts.reports.isEmpty
         else {
@@ -155,6 +168,11 @@ package struct DatabaseOverview {
         if let node = known.first(where: { $0.state == .starting }) {
             return "\(id) has no primary yet: \(node.name) is starting, and may have to replay WAL first"
         }
+        // Nothing has to be lost if a node with the data is merely kept from starting it.
+        if let node = known.first(where: { $0.state == .stopped }) {
+            return
+                "\(id) has no primary, because it is stopped on \(node.name), which has the latest commits. To see why, run: \(programName) explain \(id)"
+        }
         let cause =
             known.isEmpty
             ? "the cluster has no record of which nodes have every commit"
@@ -163,7 +181,7 @@ package struct DatabaseOverview {
         let choice = candidates.count == 1 ? candidates[0].name : "NODE"
         return "\(id) has no primary, and no node is safe to promote: \(cause). "
             + (known.isEmpty ? "To choose the primary" : "Bring that data back. Or, to continue without it")
-            + ", run: \(command) promote \(id) \(choice) --accept-data-loss"
+            + ", run: \(programName) postgresql promote \(id) \(choice) --accept-data-loss"
     }
 
     // MARK: - Output

@@ -219,7 +219,7 @@ private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
     let (database, program) = (try watch.read(), session.programName)
     let facts = database.state.facts
     if let running = database.nodes.first(where: {
-        $0.state == .primary && $0.name != node || $0.name == facts.runningPrimary
+        $0.state == .primary && ($0.name != node || $0.isPromotable)
     }) {
         throw CommandFailure(
             .unsafe, "\(running.name) is running as the primary",
@@ -239,8 +239,8 @@ private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
             .unavailable, "a node that is missing may still be the primary",
             advice: "To see what the cluster is waiting for, run: \(program) status")
     }
-    guard let system = DatabaseSurvey(try DatabaseTask.survey.run(on: node, database.parameters, nil, session)).system
-    else {
+    let survey = DatabaseSurvey(try DatabaseTask.survey.run(on: node, database.parameters, nil, session))
+    guard let system = survey.system else {
         throw CommandFailure(.noInput, "\(node) has no database in \(database.parameters["data_directory"] ?? "")")
     }
     let others = facts.record?.holders.filter { $0 != node } ?? []
@@ -249,6 +249,14 @@ private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
     guard arguments.has("accept-data-loss") else {
         throw CommandFailure(
             .unsafe, "nothing was changed", advice: loss + " To agree to that, add --accept-data-loss.")
+    }
+    if survey.replaysArchive {
+        session.console.warning(
+            "restore_command is set, so this backup will be rolled forward to the end of the archive, including any mistakes in it. "
+                + "To stop earlier, first do a point-in-time recovery by hand")
+        guard session.options.forces || session.console.isTerminal else {
+            throw CommandFailure(.unsafe, "nothing was changed", advice: "To agree to that, add --force.")
+        }
     }
     try confirm(session, loss)
     let latest = (facts.reports.values.compactMap(\.written) + [facts.record?.version].compactMap { $0 }).max()

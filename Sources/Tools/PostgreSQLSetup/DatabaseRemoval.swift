@@ -21,6 +21,8 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
             .unavailable, "\(id) must be running and managed, so that it is certain which node has the data",
             advice: "Nothing was changed. For details, run: \(program) postgresql status")
     }
+    // This fails for a user who could delete the resources, but not hand the database back.
+    try DatabaseTask.survey.run(on: primary, database.parameters, nil, session)
     let draft = try session.currentDraft()
     let constraints = draft.configuration.child("constraints")?.children ?? []
     let addresses = constraints.filter {
@@ -51,11 +53,15 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     try session.edit(checks: false) { draft throws(CommandFailure) in
         for resource in addresses + [database.primitive] { _ = try draft.delete(resource) }
     }
+    do { try DatabaseTask.release.run(on: last, database.parameters, nil, session) } catch {
+        throw CommandFailure(
+            error.code, error.message,
+            advice: "The resources were deleted, and PostgreSQL is stopped. \(last) has the latest commits.")
+    }
     let record = XMLElement("cluster_property_set", ["id": ReplicationRecord.prefix + database.primitive])
     _ = try session.connection().change([.delete(record, in: .section(.clusterOptions))], expecting: nil)
     try session.connection().perform(.setSecret(resource: database.primitive, parameter: "password", value: nil))
     session.console.note("stopped and deleted \(list([id] + addresses, last: "and"))")
-    try DatabaseTask.release.run(on: last, database.parameters, nil, session)
     if DatabaseSurvey(try DatabaseTask.survey.run(on: last, database.parameters, nil, session)).isRunning {
         session.console.note("systemd now runs PostgreSQL on \(last), without its virtual address")
     } else {

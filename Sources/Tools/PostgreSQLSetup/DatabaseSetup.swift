@@ -58,7 +58,7 @@ package struct DatabaseSetup {
         } catch {
             throw CommandFailure(error.code, error.message, advice: error.advice ?? "Nothing was changed.")
         }
-        let problems = try addressProblems(activity.members) + problems
+        let problems = try addressProblems(activity.members) + (staleness(draft.configuration).map { [$0] } ?? problems)
         guard problems.isEmpty else {
             throw CommandFailure(.failure, problems.joined(separator: "\n"), advice: "Nothing was changed.")
         }
@@ -104,6 +104,19 @@ package struct DatabaseSetup {
             default: return nil
             }
         }.uniqued
+    }
+
+    /// Returns a problem if an earlier setup has recorded that this node lacks commits which another still has.
+    private func staleness(_ configuration: XMLElement) -> String? {
+        let recorded = configuration.child("crm_config")?.children.compactMap(ReplicationRecord.init(set:)) ?? []
+        let records = (recorded + ([own] + others.map(\.survey)).compactMap(\.written)).filter {
+            $0.system == own.system
+        }
+        guard let latest = records.max(by: { $0.version < $1.version }), !latest.holders.contains(source),
+            let holder = others.first(where: { latest.holders.contains($0.node) && $0.survey.system == own.system })
+        else { return nil }
+        return
+            "\(holder.node) has commits that \(source) may lack. Run this command there, or move its data directory away to give them up"
     }
 
     /// What rules the setup out. Above all, it must never take an older or an empty database for the real one.
@@ -191,7 +204,7 @@ package struct DatabaseSetup {
                 "nothing was changed, because PostgreSQL would have to be \(own.needsRestart ? "restarted" : "stopped on another node")",
                 advice: "To agree to that, add --force.")
         }
-        try confirm(session, "")
+        try confirm(session, own.needsRestart ? "PostgreSQL will be restarted." : "")
         let waits = session.options.waits
         session.options.waits = false
         defer { session.options.waits = waits }
@@ -200,7 +213,14 @@ package struct DatabaseSetup {
         let password = request.parameters["password"] ?? HexText.text(randomBytes(24))
         try session.connection().perform(
             .setSecret(resource: request.primitive, parameter: "password", value: password))
-        // The primary is stopped last, so that nothing else can go wrong while it is down.
+        try addResources()
+        try report(try DatabaseWatch(request.id, session).awaitReplication(includingCopies: request.waitsForCopies))
+    }
+
+    /// The primary is stopped last, and no lost terminal may come between that and its start by the cluster.
+    private func addResources() throws {
+        session.facilities.interruptions.hold()
+        defer { session.facilities.interruptions.release() }
         if own.needsRestart { try stopServer(on: source) }
         session.invalidateCachedCIB()
         do throws(CommandFailure) {
@@ -212,7 +232,6 @@ package struct DatabaseSetup {
                 error.code, error.message,
                 advice: own.needsRestart ? "PostgreSQL is stopped. Repeat the command." : error.advice)
         }
-        try report(try DatabaseWatch(request.id, session).awaitReplication(includingCopies: request.waitsForCopies))
     }
 
     private func prepareNodes() throws -> (old: ReplicationRecord?, new: ReplicationRecord) {

@@ -25,7 +25,8 @@ struct DatabaseWatch {
         let matching = all.filter { name.map($0.answers) ?? true }
         guard matching.count == 1 else {
             throw .noSuchObject(
-                name.map { "\($0) is not a resource of ocf:lockstep:PostgreSQL" } ?? "expected the name of a database",
+                name.map { "\($0) is not a resource of ocf:lockstep:PostgreSQL" }
+                    ?? (all.isEmpty ? "the cluster has no PostgreSQL database" : "expected the name of a database"),
                 advice: all.isEmpty
                     ? "To set one up, run: \(session.programName) script run postgresql \(DatabaseRequest.example)"
                     : "The databases are: \(list(all.map(\.id), last: "and"))")
@@ -53,7 +54,9 @@ struct DatabaseWatch {
             let (database, isSettled) = (try read(), try session.connection().activity()?.isSettled == true)
             if isReached(database), isSettled || poll > 50 { return database }
             let pending = database.nodes.filter { $0.state != nil && $0.state != .primary && !$0.isPromotable }
-            let text = pending.isEmpty ? "Waiting for \(goal)" : list(pending.map(\.condition), last: "and")
+            // Other states are part of every start, and only worth showing if they last.
+            let notable = pending.filter { [.copying, .rewinding].contains($0.state) || quiet > 30 }
+            let text = notable.isEmpty ? "Waiting for \(goal)" : list(notable.map(\.condition), last: "and")
             session.console.progress(text)
             let isRepairing = pending.contains { [.copying, .rewinding].contains($0.state) }
             if !session.console.isTerminal, isRepairing, shown != pending.map(\.state) || poll.isMultiple(of: 100) {

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 internal import CIBReading
 package import ClusterSession
 internal import ClusterTypes
@@ -57,8 +58,10 @@ package let resourceSyncCommand = Command(
     try sync.copy()
     // The status would otherwise name the files until the next regular check.
     _ = readinessFindings(of: activity.members, session)
+    let level = owners.contains { AgentReference(of: $0.element) == .postgreSQL } ? "postgresql" : "resource"
     session.console.hint(
-        "A running service may not have noticed. To restart it, run: \(session.programName) resource restart \(id)")
+        "A running service may not have noticed. Reload it or, to restart it, run: \(session.programName) \(level) restart \(id)"
+    )
 }
 
 /// The differences between some files on one node and on others.

@@ -66,15 +66,17 @@ struct RequiredFile: Equatable {
         return NodeFinding(subject: resource, kind: .file, detail: "\(printable(path))\t\(summary)")
     }
 
-    static func content(of path: String, limit: Int = copyLimit) throws(SystemCallFailure) -> [UInt8] {
-        try File(path, flags: O_RDONLY | O_NOFOLLOW | O_NONBLOCK).readAll(limit: limit)
+    static func content(of path: String, limit: Int = copyLimit) throws -> [UInt8] {
+        let parent = try PinnedDirectory(containing: path)
+        defer { withExtendedLifetime(parent) {} }
+        return try File(parent.entry(path), flags: O_RDONLY | O_NOFOLLOW | O_NONBLOCK).readAll(limit: limit)
     }
 
     /// Creates or replaces the file on this node.
     ///
     /// - Parameters:
-    ///   - top: The declared path that contains the file. No link below it is followed, because the application's user may
-    ///     have made it.
+    ///   - top: The declared path that contains the file. No link below it is followed, and only root's links
+    ///     above it, because the application's user may have made them.
     ///   - backups: The directory under which the previous content is kept.
     func install(_ bytes: [UInt8], under top: String, backups: String) throws {
         guard let user = Account(name: owner)?.number ?? UInt32(owner),
@@ -85,8 +87,12 @@ struct RequiredFile: Equatable {
         guard isPath(path, within: top), !names.contains(".."), let parent = parents.last,
             !parents.contains(where: { $0.count > top.count && linkTarget($0) != nil })
         else { throw CommandFailure(.failure, "one of its directories is a symbolic link there") }
-        try Directory.create(parent, mode: 0o755)
-        let old = RequiredFile(path: path, followsLink: path == top && Directory.exists(path))
+        // A link at the top stands for its directory.
+        let isLinkedTop = path == top && kind == .directory && Directory.exists(path)
+        let pinned = try PinnedDirectory(isLinkedTop ? path : parent, creates: true)
+        defer { withExtendedLifetime(pinned) {} }
+        let (declared, path) = (path, isLinkedTop ? pinned.entry(".") : pinned.entry(path))
+        let old = RequiredFile(path: path, followsLink: false)
         if let old, old.kind != kind {
             throw CommandFailure(
                 .failure, "it is a \(old.kind.rawValue) there, not a \(kind.rawValue). Remove it first")
@@ -96,21 +102,21 @@ struct RequiredFile: Equatable {
         case .link:
             unlink(path)
             guard symlink(content, path) == 0, lchown(path, user, groupID) == 0 else {
-                throw SystemCallFailure.latest(path)
+                throw SystemCallFailure.latest(declared)
             }
             return
         case .file where old?.content != content:
             if old != nil {
                 try Directory.create(backups + parent, mode: 0o700, parentMode: 0o700)
                 try File.replace(
-                    backups + path, with: try Self.content(of: path, limit: .max), permissions: .exactly(0o600))
+                    backups + declared, with: try Self.content(of: declared, limit: .max), permissions: .exactly(0o600))
             }
             try File.replace(path, with: bytes, via: .perProcess)
         case .file: break
         }
-        let file = try File(path, flags: O_RDONLY | O_NONBLOCK | (path == top && kind == .directory ? 0 : O_NOFOLLOW))
+        let file = try File(path, flags: O_RDONLY | O_NONBLOCK | O_NOFOLLOW)
         guard fchown(file.descriptor, user, groupID) == 0 else {
-            throw SystemCallFailure.latest("cannot change the owner of \(path)")
+            throw SystemCallFailure.latest("cannot change the owner of \(declared)")
         }
         try file.setMode(mode)
     }
@@ -133,6 +139,52 @@ extension RequiredFile {
         (self.path, self.kind, self.mode, self.owner, self.group, self.content) = (
             path, kind, mode, owner, group, content
         )
+    }
+}
+
+/// An open directory that root may write to on a user's behalf. Its path contains no symbolic link of another user, and
+/// cannot be given one later.
+private final class PinnedDirectory {
+    /// `O_PATH`, which Glibc's module does not export.
+    private static let pathOnly: Int32 = 0o10_000_000
+
+    private let file: File
+
+    convenience init(containing path: String) throws {
+        try self.init("/" + path.split(separator: "/").dropLast().joined(separator: "/"))
+    }
+
+    /// - Parameter creates: Whether to create the directories that are missing.
+    init(_ path: String, creates: Bool = false) throws {
+        var current = try File("/", flags: Self.pathOnly)
+        var (names, links) = (Array(path.split(separator: "/").map(String.init).reversed()), 0)
+        while let name = names.popLast() {
+            let entry = "/proc/self/fd/\(current.descriptor)/\(name)"
+            if creates { mkdir(entry, 0o755) }
+            var (status, target) = (stat(), [UInt8](repeating: 0, count: Int(PATH_MAX)))
+            guard let next = try? File(entry, flags: Self.pathOnly | O_NOFOLLOW), fstat(next.descriptor, &status) == 0
+            else {
+                throw SystemCallFailure.latest("cannot open \(path)")
+            }
+            guard status.st_mode & S_IFMT == S_IFLNK else {
+                current = next
+                continue
+            }
+            let length = readlinkat(next.descriptor, "", &target, target.count)
+            links += 1
+            guard [0, geteuid()].contains(status.st_uid), length > 0, links <= 40 else {
+                throw CommandFailure(.failure, "\(path) leads through a symbolic link that does not belong to root")
+            }
+            if target[0] == UInt8(ascii: "/") { current = try File("/", flags: Self.pathOnly) }
+            names += String(decoding: target[..<length], as: UTF8.self).split(separator: "/").map(String.init)
+                .reversed()
+        }
+        file = current
+    }
+
+    /// Returns a path for the entry that has the last name in `path`. It is valid for as long as this object exists.
+    func entry(_ path: String) -> String {
+        "/proc/self/fd/\(file.descriptor)/\(path.split(separator: "/").last ?? ".")"
     }
 }
 

@@ -1,4 +1,5 @@
 internal import CIB
+internal import CIBReading
 internal import ClusterClient
 internal import ClusterSession
 internal import CommandLineSupport
@@ -26,6 +27,11 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
                 + (isAdopted ? "synchronized from another node; last changed by \(author)" : author),
             hanging: 4)
         let difference = ObjectDifference(from: change.old, to: change.new)
+        // An agent's records would bury the administrator's changes.
+        if wanted.isEmpty, (difference.removed + difference.added).allSatisfy({ $0.contains(ReplicationRecord.prefix) })
+        {
+            continue
+        }
         for line in difference.removed {
             session.console.printLines(session.console.styled("  - " + line, .red), hanging: 4)
         }

@@ -13,11 +13,20 @@ struct DataDirectory {
 
     func contains(_ name: String) -> Bool { (try? user.acting { fileExists("\(path)/\(name)") }) == true }
 
-    func text(of name: String) -> String? { try? user.acting { try File.readText("\(path)/\(name)", limit: 1 << 20) } }
+    /// Does not block on a named pipe, with which the user could make a stop time out, and so have the node fenced.
+    func text(of name: String) -> String? {
+        try? user.acting {
+            String(
+                decoding: try File("\(path)/\(name)", flags: O_RDONLY | O_NONBLOCK).readAll(limit: 1 << 20),
+                as: UTF8.self)
+        }
+    }
 
     var data: LocalData {
         // The system identifier is the first field of the control file in every release.
-        let start = try? user.acting { try File(path + "/global/pg_control", flags: O_RDONLY).read(upTo: 8) }
+        let start = try? user.acting {
+            try File(path + "/global/pg_control", flags: O_RDONLY | O_NONBLOCK).read(upTo: 8)
+        }
         let system = start?.count == 8 ? start?.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) } : nil
         return LocalData(
             system: system.flatMap { $0 == 0 ? nil : String($0) },
@@ -27,7 +36,7 @@ struct DataDirectory {
     /// Durably writes the label, or removes it.
     func setLabel(_ label: DataLabel?) throws {
         try user.acting {
-            if let label { return try File.replace(labelFile, with: Array(label.description.utf8)) }
+            if let label { return try Self.replace(labelFile, with: label.description) }
             if unlink(labelFile) == 0 {
                 try Directory.sync(containing: labelFile)
             } else if errno != ENOENT {
@@ -35,6 +44,21 @@ struct DataDirectory {
             }
         }
     }
+
+    /// Replaces a small text file. PostgreSQL can commit on a full disk, but not while it waits for a lost standby, so the
+    /// file is then overwritten in the space that it has.
+    private static func replace(_ path: String, with text: String) throws(SystemCallFailure) {
+        do { try File.replace(path, with: Array(text.utf8)) } catch {
+            guard [ENOSPC, EDQUOT].contains(error.code), let old = try? File.read(path) else { throw error }
+            let file = try File(path, flags: O_WRONLY)
+            try file.write(
+                Array(text.utf8) + repeatElement(UInt8(ascii: "\n"), count: max(0, old.count - text.utf8.count)))
+            try file.sync()
+        }
+    }
+
+    /// The free bytes for the data or the WAL, whichever are fewer.
+    var room: UInt64 { [path, path + "/pg_wal"].compactMap(freeSpace).min() ?? .max }
 
     /// Whether a server would start as a standby.
     var isStandby: Bool { contains("standby.signal") }
@@ -56,9 +80,23 @@ struct DataDirectory {
             let own = values.map { "\($0.key) = \(settingLiteral($0.value))" }.sorted()
             let others = old.filter { values[trimmed($0).prefix { $0 != "=" && !$0.isWhitespace }.lowercased()] == nil }
             guard (others + own).sorted() != old.sorted() else { return false }
-            try File.replace(file, with: Array((others + own).map { $0 + "\n" }.joined().utf8))
+            try Self.replace(file, with: (others + own).map { $0 + "\n" }.joined())
             return true
         }
+    }
+
+    /// Overrides `restore_command` with a last line, or removes that line. A diverged server would refuse to start if it
+    /// found the primary's timeline in the archive, but a promotion needs the archive to choose an unused timeline.
+    ///
+    /// - Returns: Whether the file has changed.
+    @discardableResult
+    func setArchiveHidden(_ isHidden: Bool) throws -> Bool {
+        let (name, line) = ("postgresql.auto.conf", "restore_command = '' # until Lockstep has checked this standby\n")
+        guard let old = text(of: name), old.contains(line) != isHidden else { return false }
+        try user.acting {
+            try Self.replace("\(path)/\(name)", with: isHidden ? old + line : old.replacing(line, with: ""))
+        }
+        return true
     }
 
     /// Stores the password for the server's own connections, which keeps it out of `primary_conninfo`.

@@ -80,13 +80,15 @@ struct LocalServer {
     /// Appends a line to the server's log, where an administrator sees it next to its effects.
     func log(_ message: String) {
         let line = "\(CivilTime(epoch: WallTime.now().seconds).text()) [\(getpid())] lockstep: \(message)\n"
-        try? user.acting { try File(settings.logFile, flags: O_WRONLY | O_CREAT | O_APPEND).write(Array(line.utf8)) }
+        try? user.acting {
+            try File(settings.logFile, flags: O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK).write(Array(line.utf8))
+        }
     }
 
     /// The last error in the server's log.
     var lastError: String? {
         let tail = try? user.acting {
-            let file = try File(settings.logFile, flags: O_RDONLY)
+            let file = try File(settings.logFile, flags: O_RDONLY | O_NONBLOCK)
             lseek(file.descriptor, -2048, SEEK_END)
             return String(decoding: try file.read(upTo: 4096), as: UTF8.self)
         }
@@ -140,7 +142,14 @@ struct LocalServer {
     /// - Parameter isReplication: Whether the connection also takes replication commands.
     func connect(isReplication: Bool = false, timeout: Duration = .seconds(2)) throws -> SQLConnection {
         let address = try address(timeout: timeout).adding(["replication": isReplication ? "database" : "false"])
-        return try user.acting { try SQLConnection(address) }
+        let began = Instant.now()
+        do { return try user.acting { try SQLConnection(address) } } catch {
+            // Applications can use up all ordinary connections, but not those for replication.
+            guard !isReplication, Instant.now() - began < .seconds(1), ping() == PQPING_OK,
+                let spare = try? connect(isReplication: true)
+            else { throw error }
+            return spare
+        }
     }
 
     func ping(timeout: Duration = .seconds(2)) -> PGPing {
@@ -161,8 +170,10 @@ struct LocalServer {
 
     /// Returns the `pg_ctl` that starts the server. It exits when the server accepts connections or has failed.
     ///
-    /// - Parameter variables: Additions to the server's environment.
-    func starter(variables: [String]) throws -> Subprocess {
+    /// - Parameters:
+    ///   - overrides: Settings as `NAME=VALUE`, which stay out of the files, and so out of backups.
+    ///   - variables: Additions to the server's environment.
+    func starter(overrides: [String] = [], variables: [String]) throws -> Subprocess {
         try stop(within: .zero)
         try user.createDirectory(parentDirectory(of: settings.logFile))
         for path in try configured("unix_socket_directories").split(separator: ",").map({ trimmed(String($0)) })
@@ -172,7 +183,10 @@ struct LocalServer {
         }
         // A recovery target that was left in the configuration must not end in a promotion, or in one that skips WAL.
         let options =
-            ["config_file=" + settings.configFile, "hot_standby=on", "recovery_target_action=shutdown"]
+            [
+                "config_file=" + settings.configFile, "data_directory=" + directory.path, "hot_standby=on",
+                "recovery_target_action=shutdown",
+            ] + overrides
             + (directory.isStandby ? try raisedLimits().map { "\($0.key)=\($0.value)" }.sorted() : [])
         let arguments = [
             "start", "--silent", "--timeout=1000000", "--pgdata=" + directory.path, "--log=" + settings.logFile,
@@ -187,6 +201,9 @@ struct LocalServer {
     ///
     /// - Throws: If a process survives that for a minute, as when it waits for a dead disk.
     func stop(within limit: Duration) throws {
+        let unit = unit
+        // The unit's stop command would otherwise run late, and hit the next server.
+        defer { _ = unit.map { runShellLine("timeout 60 systemctl stop \"$1\" >/dev/null 2>&1", $0) } }
         if let id = postmaster?.id {
             let hasExited = { ProcessStatus(id)?.hasExited ?? true }
             var (deadline, nextLook) = (Instant.now() + limit, Instant.now() + .seconds(1))
@@ -221,6 +238,7 @@ struct LocalServer {
         let lines = directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
         try user.acting {
             if lines.count > 4, case let lock = "\(lines[4])/.s.PGSQL.\(lines[3]).lock",
+                File.isRegular(lock),
                 (try? File.readText(lock, limit: 4096))?.hasPrefix("\(lines[0])\n\(lines[1])\n") == true
             {
                 unlink(lock)

@@ -23,6 +23,9 @@ final class Keeper {
     private var lastProblem: String?
     /// Why a server that is up has not let the agent in.
     private var refusal: String?
+    /// What is wrong with the configuration files, which the next start would read.
+    private var mistake: String?
+    private var nextInspection = Instant.now() + .seconds(2)
     private var configurationTime: String?
     private var hasSeenCrash = false
     private var nextDetails = Instant.origin
@@ -58,7 +61,11 @@ final class Keeper {
         do {
             guard let found = try look(state, data) else { return }
             condition = found
-            if let refusal { condition.details.text = refusal }
+            condition.details.text = mistake ?? condition.details.text
+            if let refusal {
+                condition.details.text = refusal
+                if condition.report.state != .primary { condition.score = nil }
+            }
             lastProblem = nil
         } catch {
             complain(reason(for: error))
@@ -87,7 +94,7 @@ final class Keeper {
         let isRunning = node.server.postmaster != nil
         if !isRunning { connection = nil } else if connection == nil { connection = connect() }
         guard let connection else {
-            primary = nil
+            (primary, mistake) = (nil, nil)
             if isRunning, !node.directory.isStandby {
                 // A primary is recovering from the crash of one of its processes, or was started by hand.
                 let timeline = state.facts.reports[state.facts.node]?.timeline
@@ -104,11 +111,10 @@ final class Keeper {
         }
         node.keeper.noteServing()
         if nextAdmission <= .now() { try admitPeers(connection) }
-        // This connection would hide a change to pg_hba.conf until the next restart, which would then be an outage.
-        if case let loaded = try connection.row("SELECT pg_conf_load_time()")[0], loaded != configurationTime {
-            if configurationTime != nil { _ = connect() }
-            configurationTime = loaded
-        }
+        let loaded = try connection.row("SELECT pg_conf_load_time()")[0]
+        if loaded != configurationTime { nextInspection = min(nextInspection, .now() + .seconds(2)) }
+        configurationTime = loaded
+        if nextInspection <= .now() { inspectConfiguration() }
         guard let timeline = try connection.primaryTimeline() else {
             primary = nil
             let condition = try standby.look(connection, state, data)
@@ -120,13 +126,22 @@ final class Keeper {
         return try duty.look(connection, timeline: timeline, state, data)
     }
 
+    /// A running server and an open connection hide mistakes until the next restart, which would then be an outage.
+    private func inspectConfiguration() {
+        _ = connect()
+        mistake =
+            (try? node.server.configured("port")) == nil
+            ? "its configuration has an error, so it would not start again" : nil
+        nextInspection = .now() + .seconds(mistake ?? refusal == nil ? 60 : 2)
+    }
+
     private func connect() -> SQLConnection? {
         refusal = nil
         do { return try node.server.connect() } catch {
             let user = node.server.settings.user
             if node.server.ping() == PQPING_OK, (try? node.server.connect()) == nil {
                 refusal =
-                    "the agent cannot connect, and needs \"local all \(user) peer\" in pg_hba.conf: \(reason(for: error))"
+                    "the agent cannot connect as \(user), which needs peer authentication in pg_hba.conf: \(reason(for: error).split(separator: "FATAL: ").last ?? "")"
             }
             return nil
         }

@@ -2,6 +2,7 @@ internal import ClusterSession
 internal import CommandLineSupport
 internal import Glibc
 internal import SystemAccess
+internal import XMLTree
 
 /// The keeper's process, and the files through which the agent's actions share its state. A reboot removes them.
 struct KeeperProcess {
@@ -47,6 +48,9 @@ struct KeeperProcess {
         nonmutating set { write("rebuild", newValue ? "" : nil) }
     }
 
+    /// The data directory that the last keeper was given. The parameter may have changed since.
+    var dataDirectory: String? { phase == nil ? nil : read("directory") }
+
     private var id: Int32? {
         let words = read("keeper")?.split(separator: " ") ?? []
         guard words.count == 2, let process = Int32(words[0]).flatMap(ProcessStatus.init) else { return nil }
@@ -55,13 +59,25 @@ struct KeeperProcess {
 
     var isRunning: Bool { id != nil }
 
+    /// Whether it has other parameters than the caller. The cluster does not reload an instance after a demotion, a
+    /// refresh or the change of a secret.
+    var hasOtherParameters: Bool { read("parameters") != parameters }
+
     /// Whether its program has been replaced by an upgrade.
     var isOutdated: Bool { id.flatMap { linkTarget("/proc/\($0)/exe") }?.hasSuffix(" (deleted)") == true }
+
+    private var parameters: String {
+        md5Digest(
+            of: Array(DatabaseSettings.names.map { environment["OCF_RESKEY_" + $0] ?? "" }.joined(separator: "\n").utf8)
+        )
+    }
 
     /// Starts a keeper in place of any that is running.
     func launch(_ phase: Phase) throws {
         kill()
         self.phase = phase
+        write("directory", environment["OCF_RESKEY_data_directory"])
+        write("parameters", parameters)
         var process = Subprocess(
             linkTarget("/proc/self/exe") ?? "lockstep", ["__postgresql", "keeper"],
             environment: environment.map { "\($0.key)=\($0.value)" }, mode: .detached)

@@ -49,6 +49,13 @@ final class PrimaryDuty {
             try carryOut(facts.promotion(policy: node.policy), connection, state)
             return condition
         }
+        if var label = data.label, label.timeline != timeline {
+            // A primary on another timeline than the cluster gave it was restored by hand.
+            let isOurs = label.timeline == nil
+            label.timeline = timeline
+            try node.directory.setLabel(isOurs ? label : nil)
+            guard isOurs else { return condition }
+        }
         if !isPrepared { try prepare(connection, state, record) }
         let view = try view(connection, state, lag: &condition.details.lag)
         condition.details.pendingSettings = try pending.names(connection)
@@ -77,7 +84,8 @@ final class PrimaryDuty {
             """)
         // Reading the position last makes it a barrier for whatever has been verified up to here.
         let row = try connection.row(
-            "SELECT pg_current_wal_flush_lsn(), current_setting('synchronous_standby_names'), \(Self.commitsWait)")
+            "SELECT pg_current_wal_flush_lsn(), current_setting('synchronous_standby_names'), \(Self.commitsWait), current_setting('synchronous_commit')"
+        )
         guard let position = WALPosition(walText: row[0]) else {
             throw databaseFailure("PostgreSQL has no WAL position")
         }
@@ -85,9 +93,11 @@ final class PrimaryDuty {
         if awaited != verifiedSetting { proof = .none }
         var (senders, isVerified) = ([String: PrimaryView.Sender](), false)
         if case .checkpointerKnows = proof { isVerified = true }
+        // With remote_apply, a standby whose replay is stuck holds up commits too.
+        let progress = row[3] == "remote_apply" ? 4 : 2
         for row in rows {
             guard let name = state.nodes.first(where: { $0.prefix(63) == row[0] }) else { continue }
-            senders[name] = .init(isStreaming: row[1] == "streaming", flushed: WALPosition(walText: row[2]) ?? 0)
+            senders[name] = .init(isStreaming: row[1] == "streaming", flushed: WALPosition(walText: row[progress]) ?? 0)
             lag[name] = WALPosition(walText: row[4]).map(position.lead)
             if Int(row[3]) != awaited?.nodes.firstIndex(of: name).map({ $0 + 1 }) ?? 0 { isVerified = false }
         }
@@ -144,7 +154,9 @@ final class PrimaryDuty {
     private func prepare(_ connection: SQLConnection, _ state: DatabaseState, _ record: ReplicationRecord) throws {
         if record.version == record.term {
             // The slots keep the WAL that the other nodes will need, from before the promotion.
-            for name in state.nodes where name != state.facts.node { try connection.createSlot(of: name) }
+            for name in Set(state.nodes).subtracting(node.cluster.bannedNodes + [state.facts.node]) {
+                try connection.createSlot(of: name)
+            }
         }
         let role = DatabaseSettings.replicationRole
         let exists = try connection.row("SELECT count(*) FROM pg_roles WHERE rolname = '\(role)'")[0] == "1"
@@ -164,6 +176,9 @@ final class PrimaryDuty {
         isPrepared = true
     }
 
+    /// Dropping a slot that keeps less would free no file.
+    private static let smallSlot: UInt64 = 64 << 20
+
     /// Drops a slot once its WAL takes more space than is left. `max_slot_wal_keep_size` would also invalidate the
     /// administrator's own slots.
     private func limitSlots(_ connection: SQLConnection, _ state: DatabaseState, _ record: ReplicationRecord) throws {
@@ -175,7 +190,7 @@ final class PrimaryDuty {
             """)
         for slot in slots where !record.standbys.map(PeerAccess.slot).contains(slot[0]) {
             let (kept, isNeeded) = (UInt64(slot[1]) ?? 0, state.nodes.map(PeerAccess.slot).contains(slot[0]))
-            guard !isNeeded || kept > min(free, node.server.settings.slotLimit) else { continue }
+            guard !isNeeded || kept > min(max(free, Self.smallSlot), node.server.settings.slotLimit) else { continue }
             node.server.log(
                 "dropping the slot \(slot[0]), which keeps \(kept.sizeText) of WAL; \(free.sizeText) are free")
             // A connected slot is dropped at the next look.

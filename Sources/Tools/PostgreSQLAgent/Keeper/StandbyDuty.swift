@@ -17,18 +17,23 @@ final class StandbyDuty {
         let streamedTimeline: UInt32?
         let isIdle: Bool
         let isPaused: Bool
+        /// Whether it has the slot and the name that only the keeper gives it.
+        let isOurs: Bool
 
-        init(_ connection: SQLConnection) throws {
+        init(_ connection: SQLConnection, on node: String) throws {
             let row = try connection.row(
                 """
                 SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), pg_last_wal_replay_lsn(),
                 (SELECT receive_start_tli FROM pg_stat_wal_receiver WHERE status = 'streaming'),
-                (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup')
+                (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'), current_setting('primary_slot_name'),
+                (SELECT conninfo FROM pg_stat_wal_receiver WHERE status = 'streaming')
                 """)
             (position, replayed) = (WALPosition(walText: row[0]) ?? 0, WALPosition(walText: row[1]) ?? 0)
             streamedTimeline = UInt32(row[2])
             isIdle = ["RecoveryRetrieveRetryInterval", "RecoveryWalStream"].contains(row[3])
             isPaused = row[3] == "RecoveryPause"
+            isOurs =
+                row[4] == PeerAccess.slot(of: node) && (row[5].isEmpty || row[5].contains(" application_name=\(node) "))
         }
     }
 
@@ -36,6 +41,8 @@ final class StandbyDuty {
     private static let courtesy = Duration.seconds(1)
     /// How long a rewound server may replay nothing before it is given up.
     private static let replayLimit = Duration.seconds(60)
+    /// A promotion writes a new WAL file or two, and fails without room for them.
+    private static let roomForPromotion: UInt64 = 48 << 20
 
     private let node: DatabaseNode
     private let began = Instant.now()
@@ -58,7 +65,7 @@ final class StandbyDuty {
         let facts = state.facts
         hasStoppedServer = false
         if let job { return watch(job, facts) }
-        if let condition = watchStart(data) { return condition }
+        if let condition = watchStart(facts, data) { return condition }
         guard let connection else {
             guard server.postmaster != nil || node.keeper.phase == .preparing else { return NodeCondition(.stopped) }
             if server.postmaster != nil, data.label?.repair == .rewound { try watchReplay(facts) }
@@ -70,9 +77,14 @@ final class StandbyDuty {
             try node.directory.setLabel(label)
             data = node.directory.data
         }
-        let replay = try Replay(connection)
+        let replay = try Replay(connection, on: facts.node)
         var condition = try condition(of: replay, connection, facts, data)
         guard !hasStoppedServer else { return condition }
+        if facts.record?.holders.contains(facts.node) == true, try node.directory.setArchiveHidden(false) {
+            // The score follows at the next look, when the server has read the file.
+            server.reload()
+            return condition
+        }
         let obstacle = facts.obstacle(data: data, position: replay.position, policy: node.policy)
         condition.score = condition.report.needsRepair ? nil : facts.score(isPrimary: false, obstacle: obstacle)
         condition.details.pendingSettings = try pending.names(connection)
@@ -80,6 +92,9 @@ final class StandbyDuty {
             condition.readersScore = facts.record?.standbys.contains(facts.node) == true ? 1000 : nil
         }
         if facts.runningPrimary == nil, let obstacle { condition.details.text = obstacle.reason }
+        if case let room = node.directory.room, room < Self.roomForPromotion {
+            (condition.score, condition.details.text) = (nil, "its disk is full (\(room.sizeText) are free)")
+        }
         return condition
     }
 
@@ -91,9 +106,19 @@ final class StandbyDuty {
             try stopServer()
             return NodeCondition(.starting)
         }
+        guard replay.isOurs else {
+            if facts.isUnmanaged {
+                return NodeCondition(
+                    .waiting, because: "it was started by hand, and is restarted when the maintenance ends")
+            }
+            server.log("restarting the server, which was started by hand")
+            try stopServer()
+            return NodeCondition(.starting)
+        }
         let previous = facts.reports[facts.node]
         var streaming = NodeCondition(.standby)
         (streaming.report.follows, streaming.report.timeline) = (facts.record?.term, previous?.timeline)
+        streaming.report.port = server.postmaster?.port
         let isSound =
             facts.record.map { data.defect(on: facts.node, for: $0) == nil } == true && !node.keeper.isRebuildRequested
         // PostgreSQL streams a timeline only after it has checked that its own history leads there.
@@ -117,7 +142,10 @@ final class StandbyDuty {
         var condition = try advance(point.map { .idle($0) } ?? .recovering, facts, data)
         if condition.report.state == .starting, !hasStoppedServer, replay.isIdle || replay.isPaused {
             condition = NodeCondition(
-                .waiting, because: replay.isPaused ? "its replay is paused" : "there is no primary")
+                .waiting,
+                because: replay.isPaused
+                    ? "its replay is paused"
+                    : facts.runningPrimary.map { "it is not streaming from \($0) yet" } ?? "there is no primary")
         }
         return condition
     }
@@ -129,8 +157,8 @@ final class StandbyDuty {
         try connection.query(
             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name LIKE 'lockstep\\_%' AND NOT active"
         )
-        guard var label = data.label, label.written != nil else { return }
-        label.written = nil
+        guard var label = data.label, label.written != nil || label.isAdopted else { return }
+        (label.written, label.timeline, label.isAdopted) = (nil, nil, false)
         try node.directory.setLabel(label)
     }
 
@@ -180,12 +208,18 @@ final class StandbyDuty {
         do {
             try node.markAsStandby(node: facts.node)
             try node.directory.store(password: server.settings.password)
+            try node.directory.configure(try DatabaseSurvey.missingSettings(server.configured))
             try node.directory.configure([
                 "synchronous_standby_names": AwaitedStandbys.blocked.setting, "wal_log_hints": "on",
-                "recovery_target_timeline": "latest", "primary_slot_name": PeerAccess.slot(of: facts.node),
+                "recovery_target_timeline": "latest",
                 "primary_conninfo": data.label?.repair == nil ? "" : try conninfo(facts),
             ])
-            starter = try BackgroundProgram(try server.starter(variables: node.serverVariables))
+            // The primary knows a standby by its application name. If that were in a file, a restored backup could confirm commits
+            // in this node's name.
+            let overrides = ["primary_slot_name=" + PeerAccess.slot(of: facts.node)]
+            try node.directory.setArchiveHidden(facts.record?.holders.contains(facts.node) != true)
+            starter = try BackgroundProgram(
+                try server.starter(overrides: overrides, variables: node.serverVariables + ["PGAPPNAME=" + facts.node]))
         } catch {
             node.keeper.phase = .failed(reason: reason(for: error))
             throw error
@@ -193,7 +227,7 @@ final class StandbyDuty {
     }
 
     /// Returns a condition if the start has failed.
-    private func watchStart(_ data: LocalData) -> NodeCondition? {
+    private func watchStart(_ facts: ClusterFacts, _ data: LocalData) -> NodeCondition? {
         guard let starter, let isSuccess = starter.poll() else { return nil }
         self.starter = nil
         guard !isSuccess, server.postmaster == nil else {
@@ -201,9 +235,13 @@ final class StandbyDuty {
             return nil
         }
         let problem = "PostgreSQL did not start: \(server.lastError ?? starter.failure)"
+        // A new copy would not help against a mistake in the configuration.
+        let isDamage = ["timeline", "checkpoint record", "control file", "WAL ends"].contains { problem.contains($0) }
         if data.label?.repair == .rewound {
             server.log(problem)
             try? node.directory.setLabel(nil)
+        } else if isDamage, data.label?.repair == nil, facts.runningPrimary.map({ $0 != facts.node }) == true {
+            copyReason = problem
         } else {
             node.keeper.phase = .failed(reason: problem)
         }
@@ -234,9 +272,7 @@ final class StandbyDuty {
     // MARK: - Following
 
     private func conninfo(_ facts: ClusterFacts) throws -> String {
-        try RemotePrimary.address(facts, node)?.adding([
-            "application_name": facts.node, "passfile": node.directory.passwordFile,
-        ]).text ?? ""
+        try RemotePrimary.address(facts, node)?.adding(["passfile": node.directory.passwordFile]).text ?? ""
     }
 
     private func follow(_ primary: RemotePrimary, _ facts: ClusterFacts) throws {
@@ -244,9 +280,8 @@ final class StandbyDuty {
         attempts = (primary.term, count + 1)
         try primary.reserveSlot(evicts: count == 0)
         try node.directory.store(password: server.settings.password)
-        let values = ["primary_conninfo": try conninfo(facts), "primary_slot_name": PeerAccess.slot(of: facts.node)]
         // A reload also ends the server's pause between two attempts.
-        if try node.directory.configure(values) || count < 20 { server.reload() }
+        if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) || count < 20 { server.reload() }
     }
 
     // MARK: - Repairing

@@ -1,3 +1,4 @@
+package import CIBReading
 internal import CommandLineSupport
 internal import Glibc
 package import JSONText
@@ -15,6 +16,10 @@ package struct DatabaseSurvey {
     package private(set) var hasUserData = false
     /// The systemd service that has started the server.
     package private(set) var unit: String?
+    /// The latest record that the node has written under an earlier setup.
+    package private(set) var written: ReplicationRecord?
+    /// Whether this is a restored backup whose first start would replay the WAL archive.
+    package private(set) var replaysArchive = false
     /// The position of the latest checkpoint.
     package private(set) var checkpoint: UInt64 = 0
     /// The bytes that a copy of this database needs, and those that are free here.
@@ -53,6 +58,8 @@ package struct DatabaseSurvey {
         }
         (isStandby, hasUserData, isRunning) = (directory.isStandby, directory.hasUserData, server.postmaster != nil)
         unit = server.unit
+        written = directory.data.label?.written
+        replaysArchive = directory.data.isBackup && (try? server.configured("restore_command"))?.isEmpty == false
         let control = try server.controlData()
         checkpoint = control["Latest checkpoint location"].flatMap { WALPosition(walText: $0) } ?? 0
         guard let nodeCount else { return }
@@ -68,6 +75,12 @@ package struct DatabaseSurvey {
         try examineSettings(hasChecksums: control["Data page checksum version"] != "0", nodeCount: nodeCount) {
             try connection?.row("SHOW \($0)")[0] ?? server.configured($0)
         }
+        let slots = (try? server.user.acting { Directory.names(in: directory.path + "/pg_replslot") }) ?? []
+        if case let foreign = slots.filter({ !$0.hasPrefix("lockstep_") }), !foreign.isEmpty {
+            warnings.append(
+                "the cluster uses slots of its own. Drop any of these that only served a node, or they will keep WAL for ever: \(foreign.joined(separator: ", "))"
+            )
+        }
         if (try? server.user.acting { linkTarget(directory.path + "/pg_wal") }) != nil {
             warnings.append(
                 "pg_wal is a link. The other nodes keep their WAL in the data directory, unless you make a link there too"
@@ -75,17 +88,29 @@ package struct DatabaseSurvey {
         }
     }
 
+    /// Returns the settings that must change before a server can be a primary with standbys.
+    ///
+    /// - Parameter value: Returns the present value of a setting.
+    static func missingSettings(_ value: (String) throws -> String) rethrows -> [String: String] {
+        var wanted: [String: String] = [:]
+        if case let addresses = try value("listen_addresses"), !addresses.contains("*"), !addresses.contains("0.0.0.0")
+        {
+            wanted["listen_addresses"] = "*"
+        }
+        if try value("wal_level") == "minimal" { wanted["wal_level"] = "replica" }
+        if try value("full_page_writes") != "on" { wanted["full_page_writes"] = "on" }
+        // A rewind reads the WAL since the last checkpoint that both nodes have.
+        if try value("wal_keep_size") == "0" { wanted["wal_keep_size"] = "128MB" }
+        return wanted
+    }
+
     private mutating func examineSettings(hasChecksums: Bool, nodeCount: Int, _ value: (String) throws -> String) throws
     {
         func require(_ name: String, _ wanted: String, unless isFine: (String) -> Bool) throws {
             if !isFine(try value(name)) { changes.append("\(name) = \(wanted)") }
         }
-        try require("listen_addresses", "*") { $0.contains("*") || $0.contains("0.0.0.0") }
-        try require("wal_level", "replica") { $0 != "minimal" }
+        changes = try Self.missingSettings(value).map { "\($0.key) = \($0.value)" }.sorted()
         try require("wal_log_hints", "on") { $0 == "on" || hasChecksums }
-        try require("full_page_writes", "on") { $0 == "on" }
-        // A rewind reads the WAL since the last checkpoint that both nodes have.
-        try require("wal_keep_size", "128MB") { $0 != "0" }
         // A copy takes two connections, and its keeper a third.
         let senders = max(10, 3 * nodeCount + 1)
         try require("max_wal_senders", String(senders)) { Int($0) ?? 0 >= 3 * (nodeCount - 1) + 1 }
@@ -109,6 +134,7 @@ extension DatabaseSurvey {
         return .object([
             "system": system.map(JSON.string), "release": .integer(Int64(release)), "running": .bool(isRunning),
             "standby": .bool(isStandby), "user_data": .bool(hasUserData), "unit": unit.map(JSON.string),
+            "written": written.map { .string($0.description) }, "replays_archive": .bool(replaysArchive),
             "checkpoint": number(checkpoint), "needed": number(neededSpace), "free": number(freeSpace),
             "changes": .array(changes.map(JSON.string)), "warnings": .array(warnings.map(JSON.string)),
         ])
@@ -119,6 +145,9 @@ extension DatabaseSurvey {
         (system, unit, release) = (json["system"]?.string, json["unit"]?.string, Int(clamping: number("release")))
         (isRunning, isStandby) = (json["running"]?.bool == true, json["standby"]?.bool == true)
         hasUserData = json["user_data"]?.bool == true
+        (written, replaysArchive) = (
+            json["written"]?.string.flatMap(ReplicationRecord.init), json["replays_archive"]?.bool == true
+        )
         (checkpoint, neededSpace, freeSpace) = (number("checkpoint"), number("needed"), number("free"))
         changes = json["changes"]?.array?.compactMap(\.string) ?? []
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []

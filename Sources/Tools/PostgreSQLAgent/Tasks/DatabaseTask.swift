@@ -161,7 +161,9 @@ package enum DatabaseTask: String {
         guard server.postmaster == nil else { throw databaseFailure("PostgreSQL is still running") }
         let directory = server.directory
         guard directory.data.system == record.system, directory.isStandby else { return try directory.moveAside() }
-        try directory.setLabel(DataLabel(node: node, era: record.version.era))
+        var label = DataLabel(node: node, era: record.version.era)
+        label.isAdopted = true
+        try directory.setLabel(label)
         return nil
     }
 }

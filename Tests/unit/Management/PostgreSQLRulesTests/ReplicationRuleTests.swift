@@ -64,6 +64,17 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
         #expect(obstacle(facts, LocalData(system: "7", label: DataLabel(node: "b", era: 99))) == .data(.overruled))
     }
 
+    @Test func labelRestoresALostRecordButNotThatOfAnotherDatabase() {
+        let later = record.next(promoting: "b")
+        #expect(
+            facts(on: "b").lostRecord(given: LocalData(system: "7", label: DataLabel(node: "b", written: later)))
+                == later)
+        let other = ReplicationRecord(choosing: "b", system: "8", after: nil, at: 200)
+        #expect(
+            facts(on: "b").lostRecord(given: LocalData(system: "8", label: DataLabel(node: "b", written: other))) == nil
+        )
+    }
+
     @Test func nodeThatStartedAloneWaitsForTheOtherHolder() {
         #expect(obstacle(facts(on: "b", members: ["b"]), data(on: "b")) == .unconfirmed(["a"]))
     }
@@ -139,6 +150,12 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
         #expect(
             view(timeline: 1, at: 0x1F).action(in: alone)
                 == .copy(reason: "the primary no longer has the WAL that it needs"))
+    }
+
+    @Test func standbyFromBeforeTheSetupIsNeverRewound() {
+        var adopted = view(timeline: 1, at: 0x51)
+        adopted.data.label?.isAdopted = true
+        #expect(adopted.action(in: alone) == .copy(reason: "it had other commits before the setup"))
     }
 
     @Test func dataIsNotTouchedInTheRecordInMaintenanceOrWithoutAPrimary() {
