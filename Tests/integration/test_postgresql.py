@@ -80,7 +80,7 @@ def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluste
     cluster.wait_for_commit(lambda commit: commit.node == "n2")
     cluster.start_nodes()
     cluster.wait_until_replicating()
-    assert "finished rewinding" in cluster.log_tails(500)
+    assert "finished rewinding" in cluster.log_tails(500) and "started by hand" not in cluster.log_tails(500)
     assert not cluster.lost()
     assert not former_directories(cluster, "n1")
 
@@ -361,3 +361,27 @@ def test_setup_refuses_a_stale_node_and_sync_a_link_of_the_database_user(new_clu
     assert cluster.write()
     cluster.sh("n1", "crm --wait resource stop db; crm configure delete db-vip db-server; crm --wait node online n2")
     assert "n1 has commits that n2 may lack" in words(cluster, cluster.setup_command(), "n2", status=1)
+
+
+def test_servers_that_cannot_admit_readers_without_more_wal(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.crm("postgresql switchover db n2")
+    # This is what a standby has if it stops just after it has begun to stream a new timeline.
+    cluster.crm("--wait node standby n2")
+    newest = sorted(glob.glob(cluster.path("n1", f"{cluster.data_directory}/pg_wal/*.history")))[-1]
+    cluster.sh("n2", f"""cd {cluster.data_directory}/pg_wal; cat >{newest[-16:]}; last=$(pg_controldata .. | sed -n 's/.*REDO WAL file: *........//p')
+                         head -c 8192 $(ls ????????$last | tail -n 1) >{newest[-16:-8]}$last; truncate -s 16M {newest[-16:-8]}$last""",
+               read_file(newest), user="postgres")
+    cluster.crm("node online n2")
+    cluster.wait_until_replicating()
+    assert not former_directories(cluster, "n2")
+
+    assert lose_standby(cluster)
+    savepoints = "".join(f"savepoint s; insert into commits values (-{number});" for number in range(1, 100))
+    cluster.nodes["n1"].start("runuser", "-u", "postgres", "--", "psql", "shop", "-c", f"begin; {savepoints} select pg_sleep(900)")
+    cluster.expect("the transaction", lambda: cluster.sql("n1", "select 1 from pg_stat_activity where wait_event = 'PgSleep'"), 0.2)
+    cluster.sql("n1", "checkpoint")
+    cluster.kill("n1")
+    cluster.expect("a commit", cluster.write, 0.5)
+    assert not cluster.lost()

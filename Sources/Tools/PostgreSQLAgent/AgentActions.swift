@@ -131,50 +131,60 @@ private struct AgentActions {
     // MARK: - Promoting
 
     private func promote() throws {
-        var connection: SQLConnection?
-        _ = waitUntil(within: timeout / 2) {
-            // A server that is up and refuses the agent will not change its mind, and another node may be able to take over.
-            connection = try? server.connect()
-            if connection == nil, server.ping() == PQPING_OK {
-                connection = try? server.connect()
-                return true
-            }
-            return connection != nil || server.postmaster == nil && node.keeper.phase != .preparing
-                || (try? node.cluster.read()).map { $0.facts.record?.holders.contains($0.facts.node) } != true
-        }
-        guard let connection else { throw databaseFailure("the agent cannot connect to PostgreSQL") }
+        // A server that rejects everyone is still recovering, and can be promoted all the same.
+        var connection = try? server.connect()
+        if connection == nil, server.ping() != PQPING_REJECT { connection = try server.connect() }
         node.keeper.kill()
         defer { try? node.keeper.launch(.serving) }
-        let row = try connection.row(
+        let row = try connection?.row(
             """
-            SELECT pg_is_in_recovery(), greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), count(*) FROM pg_settings
+            SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), count(*) FROM pg_settings
             WHERE source = 'command line' AND name IN (\(LocalServer.limits.keys.map(sqlLiteral).joined(separator: ", ")))
             """)
-        let state = try stateForPromotion(position: row[0] == "t" ? WALPosition(walText: row[1]) ?? 0 : .max)
-        var current = connection
+        let state = try stateForPromotion(position: row.flatMap { WALPosition(walText: $0[0]) } ?? 0)
+        var timeline: UInt32?
         for step in state.facts.promotion(policy: node.policy) {
             switch step {
             case .record(let record): try node.record(record, over: state)
             case .await(let awaited):
                 try node.directory.configure(["synchronous_standby_names": awaited.setting, "primary_conninfo": ""])
                 server.reload()
-            case .promote where row[2] != "0" && state.facts.record?.primary == state.facts.node:
-                current = try restartWithLowerLimits()
-            case .promote: if row[0] == "t" { try connection.query("SELECT pg_promote(false)") }
+            case .promote where row?[1] ?? "0" != "0" && state.facts.record?.primary == state.facts.node:
+                timeline = try restartWithLowerLimits().primaryTimeline()
+            case .promote: timeline = try endRecovery(connection)
             case .verifyAwaited, .disconnect: break
             }
         }
-        var timeline: UInt32?
-        let began = Instant.now()
-        // The server first replays all the WAL that it has, however long that takes.
-        _ = try waitUntil(within: timeout) {
-            timeline = try current.primaryTimeline()
-            if timeline == nil, Instant.now() - began > .milliseconds(250) { try current.query(Self.endOfConflicts) }
-            return timeline != nil
-        }
-        guard timeline != nil else { throw databaseFailure("PostgreSQL is still replaying WAL") }
         let (promoted, data) = try node.read()
         try node.publish(node.primaryCondition(promoted, data, timeline: timeline), promoted, includesDetails: false)
+    }
+
+    /// Promotes the server, which first replays all the WAL that it has. Returns its new timeline.
+    private func endRecovery(_ known: SQLConnection?) throws -> UInt32 {
+        var (connection, timeline, isRequested) = (known, UInt32?.none, false)
+        let began = Instant.now()
+        _ = try waitUntil(within: timeout) {
+            connection = connection ?? (try? server.connect())
+            guard let connection else {
+                guard server.postmaster != nil else {
+                    throw databaseFailure("PostgreSQL has exited: \(server.lastError ?? "")")
+                }
+                // pg_ctl refuses for as long as crash recovery lasts.
+                isRequested =
+                    isRequested
+                    || (try? server.output(of: "pg_ctl", ["promote", "--no-wait", "--pgdata=" + node.directory.path]))
+                        != nil
+                usleep(100_000)
+                return false
+            }
+            timeline = try connection.primaryTimeline()
+            guard timeline == nil else { return true }
+            if !isRequested { isRequested = try connection.row("SELECT pg_promote(false)")[0] == "t" }
+            if Instant.now() - began > .milliseconds(250) { try connection.query(Self.endOfConflicts) }
+            return false
+        }
+        guard let timeline else { throw databaseFailure("PostgreSQL is still replaying WAL") }
+        return timeline
     }
 
     /// Ends the sessions of readers while one of them holds up the replay, which it may do for ever.

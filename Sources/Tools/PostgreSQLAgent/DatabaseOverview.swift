@@ -1,4 +1,4 @@
-package import APIMessages
+internal import APIMessages
 internal import Agents
 internal import CIBReading
 package import ClusterSession
@@ -48,13 +48,13 @@ package struct DatabaseOverview {
     private let isSettled: Bool
 
     /// Returns the databases in a `cib` element. It asks the daemon only if there are any.
-    package static func all(in root: XMLElement, _ status: NodeStatus, _ session: Session) throws(CommandFailure)
+    package static func all(in root: XMLElement, _ session: Session) throws(CommandFailure)
         -> [DatabaseOverview]
     {
         guard let configuration = root.child("configuration") else { return [] }
         let reader = ConfigurationReader(configuration, in: root)
         let primitives = reader.primitives { $0["type"] == "PostgreSQL" && AgentReference(of: $0) == .postgreSQL }
-        guard !primitives.isEmpty else { return [] }
+        guard !primitives.isEmpty, let status = try session.connection().activity() else { return [] }
         let states = try session.connection().transientAttributes()
         return primitives.map {
             DatabaseOverview($0, reader, DatabaseState(of: $0.id, reader, states: states, status), status)
@@ -63,8 +63,7 @@ package struct DatabaseOverview {
 
     /// Returns the databases of the running cluster.
     package static func all(_ session: Session) throws(CommandFailure) -> [DatabaseOverview] {
-        guard let status = try session.connection().activity() else { return [] }
-        return try all(in: try session.connection().root(), status, session)
+        try all(in: try session.connection().root(), session)
     }
 
     private init(

@@ -199,13 +199,12 @@ final class ClusterWebBackend: WebBackend {
             let session = session(for: nil, CapturedOutput())
             let document = try session.connection().document()
             let snapshot = try session.clusterSnapshot(of: document, withDetails: true)
-            let activity = try session.connection().activity()
             let text = try ClusterMetrics(
                 status: snapshot.status, messaging: messaging(),
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? [],
-                fencing: session.fencingReadiness(snapshot), activity: activity,
-                databases: activity.map { try DatabaseOverview.all(in: document.root, $0, session) } ?? []
+                fencing: session.fencingReadiness(snapshot), activity: session.connection().activity(),
+                databases: DatabaseOverview.all(in: document.root, session)
             ).text
             let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")

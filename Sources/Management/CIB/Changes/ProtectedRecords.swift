@@ -7,6 +7,9 @@ package import XMLTree
 /// the record of a resource that was deleted earlier. Their other edits of records are reverted as part of the same
 /// change, so that a saved configuration can still be pushed. An edit of nothing but a record is refused.
 package struct ProtectedRecords {
+    /// Bounds the work of comparing the records.
+    private static let countLimit = 256
+
     private let records: [XMLElement]
     private let original: XMLElement
 
@@ -47,6 +50,9 @@ package struct ProtectedRecords {
     func enforce(in document: inout CIBDocument, after change: CIBChange) throws(CIBFailure) {
         let edited = Self.records(in: document.configuration)
         guard edited != records else { return }
+        guard edited.count <= Self.countLimit else {
+            throw CIBFailure(.malformed, "the CIB can have at most \(Self.countLimit) replication records")
+        }
         guard change.origin.client == ReplicationRecord.writer else {
             document.root.withChild("configuration") { restore(in: &$0) }
             guard document.configuration == original, !change.operations.contains(where: \.replacesElements) else {

@@ -15,6 +15,10 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
     let events = (try? SavedTimeline(root: session.root).events) ?? []
     let adoptions = events.filter { $0.name == "configuration-adopted" }.map(\.seconds)
     for change in changes where wanted.isEmpty || wanted.contains(change.number) {
+        let difference = ObjectDifference(from: change.old, to: change.new)
+        // An agent's records would bury the administrator's changes.
+        let lines = difference.removed + difference.added
+        if wanted.isEmpty, !lines.isEmpty, lines.allSatisfy({ $0.contains(ReplicationRecord.prefix) }) { continue }
         let root = change.new.root
         let program = root["update-client"].map { " using \($0)" } ?? ""
         let node = root["update-origin"].map { " on \($0)" } ?? ""
@@ -26,12 +30,6 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
             session.console.styled("\(change.number)", .bold) + "  \(root["cib-last-written"] ?? "?")  "
                 + (isAdopted ? "synchronized from another node; last changed by \(author)" : author),
             hanging: 4)
-        let difference = ObjectDifference(from: change.old, to: change.new)
-        // An agent's records would bury the administrator's changes.
-        if wanted.isEmpty, (difference.removed + difference.added).allSatisfy({ $0.contains(ReplicationRecord.prefix) })
-        {
-            continue
-        }
         for line in difference.removed {
             session.console.printLines(session.console.styled("  - " + line, .red), hanging: 4)
         }

@@ -50,7 +50,9 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
         try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: nil, from: status)
         return session.confirmToScript("Move constraint created for \(request.resource)")
     }
-    let database = try DatabaseOverview.all(session).first { $0.answers(to: request.resource) }
+    let database = try DatabaseOverview.all(in: try session.currentDraft().base.root, session).first {
+        $0.answers(to: request.resource)
+    }
     if let database, !request.forces { try requireCaughtUp(node, in: database) }
     let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
     if moveSources == [node], !request.forces {

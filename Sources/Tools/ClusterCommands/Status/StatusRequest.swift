@@ -53,7 +53,7 @@ package struct StatusRequest {
         let showsWarnings = format == .text && view.wording == .exact
         var (obstacles, databases) = ([String](), [DatabaseOverview]())
         if showsWarnings || format == .json, let activity {
-            databases = try DatabaseOverview.all(in: document.root, activity, session)
+            databases = try DatabaseOverview.all(in: document.root, session)
             obstacles = try StatusWarnings(session).attention(present, activity, databases: databases)
         }
         if format == .json {

@@ -17,29 +17,24 @@ final class StandbyDuty {
         let streamedTimeline: UInt32?
         let isIdle: Bool
         let isPaused: Bool
-        /// Whether it has the slot and the name that only the keeper gives it.
-        let isOurs: Bool
 
-        init(_ connection: SQLConnection, on node: String) throws {
+        init(_ connection: SQLConnection) throws {
             let row = try connection.row(
                 """
                 SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), pg_last_wal_replay_lsn(),
                 (SELECT receive_start_tli FROM pg_stat_wal_receiver WHERE status = 'streaming'),
-                (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'), current_setting('primary_slot_name'),
-                (SELECT conninfo FROM pg_stat_wal_receiver WHERE status = 'streaming')
+                (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup')
                 """)
             (position, replayed) = (WALPosition(walText: row[0]) ?? 0, WALPosition(walText: row[1]) ?? 0)
             streamedTimeline = UInt32(row[2])
             isIdle = ["RecoveryRetrieveRetryInterval", "RecoveryWalStream"].contains(row[3])
             isPaused = row[3] == "RecoveryPause"
-            isOurs =
-                row[4] == PeerAccess.slot(of: node) && (row[5].isEmpty || row[5].contains(" application_name=\(node) "))
         }
     }
 
     /// How long a former primary leaves the processors and the promotion to a standby.
     private static let courtesy = Duration.seconds(1)
-    /// How long a rewound server may replay nothing before it is given up.
+    /// How long a starting server may replay nothing before it is given up.
     private static let replayLimit = Duration.seconds(60)
     /// A promotion writes a new WAL file or two, and fails without room for them.
     private static let roomForPromotion: UInt64 = 48 << 20
@@ -53,6 +48,8 @@ final class StandbyDuty {
     private var failure: (condition: NodeCondition, delay: Duration, retry: Instant)?
     private var attempts: (term: ReplicationRecord.Version, count: Int)?
     private var replayTitle: (text: String, since: Instant)?
+    /// Since when the server has been running without accepting connections.
+    private var closedSince: Instant?
     private var pending = PendingSettings()
     /// Whether the last look has stopped the server.
     private(set) var hasStoppedServer = false
@@ -68,16 +65,28 @@ final class StandbyDuty {
         if let condition = watchStart(facts, data) { return condition }
         guard let connection else {
             guard server.postmaster != nil || node.keeper.phase == .preparing else { return NodeCondition(.stopped) }
-            if server.postmaster != nil, data.label?.repair == .rewound { try watchReplay(facts) }
-            return try advance(server.postmaster == nil && starter == nil ? .stopped : .recovering, facts, data)
+            closedSince = server.postmaster == nil ? nil : closedSince ?? .now()
+            let closedFor = closedSince.map { Instant.now() - $0 } ?? .zero
+            if closedFor > .seconds(1) { try watchReplay(facts) }
+            var condition = try advance(
+                server.postmaster == nil && starter == nil ? .stopped : .recovering, facts, data)
+            // After a transaction with many savepoints, a standby may admit no readers until a primary has written more WAL.
+            // It can still be promoted, but any node that is ready comes first.
+            if closedFor > .seconds(5), condition.report.state == .starting, facts.runningPrimary == nil,
+                facts.obstacle(data: data, position: 0, policy: node.policy) == nil
+            {
+                condition.score = 1
+            }
+            return condition
         }
+        (closedSince, replayTitle) = (nil, nil)
         var data = data
         if var label = data.label, label.repair != nil, label.node == facts.node {
             label.repair = nil
             try node.directory.setLabel(label)
             data = node.directory.data
         }
-        let replay = try Replay(connection, on: facts.node)
+        let replay = try Replay(connection)
         var condition = try condition(of: replay, connection, facts, data)
         guard !hasStoppedServer else { return condition }
         if facts.record?.holders.contains(facts.node) == true, try node.directory.setArchiveHidden(false) {
@@ -106,7 +115,7 @@ final class StandbyDuty {
             try stopServer()
             return NodeCondition(.starting)
         }
-        guard replay.isOurs else {
+        guard server.postmaster.map({ ProcessEnvironment(of: $0.id)["PGAPPNAME"] == facts.node }) ?? true else {
             if facts.isUnmanaged {
                 return NodeCondition(
                     .waiting, because: "it was started by hand, and is restarted when the maintenance ends")
@@ -248,11 +257,14 @@ final class StandbyDuty {
         return NodeCondition(.starting, because: problem)
     }
 
-    /// A rewound server accepts no connections until it has received enough WAL, which may be gone by now. Only the
-    /// title of its startup process shows whether it is getting anywhere.
+    /// A server may need WAL from the primary before it accepts connections: after a rewind, or if it was stopped just after
+    /// changing to a new timeline. That WAL may be gone, and only the title of its startup process shows any progress.
     private func watchReplay(_ facts: ClusterFacts) throws {
         guard facts.runningPrimary != nil else { return replayTitle = nil }
-        if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) { server.reload() }
+        if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) {
+            try? RemotePrimary(facts, node)?.reserveSlot(evicts: true)
+            server.reload()
+        }
         let titles = server.processes.flatMap { procStrings("/proc/\($0.id)/cmdline").prefix(1) }
         let title = titles.map { String(decoding: $0, as: UTF8.self) }.first {
             $0.contains("startup recovering") || $0.contains("startup waiting")
@@ -260,7 +272,7 @@ final class StandbyDuty {
         guard let title, let known = replayTitle, known.text.suffix(24) == title.suffix(24) else {
             return replayTitle = title.map { ($0, .now()) }
         }
-        if Instant.now() - known.since > Self.replayLimit { copyReason = "it has not become consistent after a rewind" }
+        if Instant.now() - known.since > Self.replayLimit { copyReason = "its server has made no progress in starting" }
     }
 
     private func stopServer() throws {

@@ -63,6 +63,11 @@ package struct DatabaseSurvey {
         let control = try server.controlData()
         checkpoint = control["Latest checkpoint location"].flatMap { WALPosition(walText: $0) } ?? 0
         guard let nodeCount else { return }
+        guard control["wal_level setting"] != "minimal" else {
+            throw databaseFailure(
+                "a standby cannot start from data with wal_level = minimal. Set it to replica, and restart PostgreSQL first"
+            )
+        }
         let connection: SQLConnection?
         do { connection = isRunning ? try server.connect() : nil } catch {
             throw databaseFailure(
@@ -97,7 +102,6 @@ package struct DatabaseSurvey {
         {
             wanted["listen_addresses"] = "*"
         }
-        if try value("wal_level") == "minimal" { wanted["wal_level"] = "replica" }
         if try value("full_page_writes") != "on" { wanted["full_page_writes"] = "on" }
         // A rewind reads the WAL since the last checkpoint that both nodes have.
         if try value("wal_keep_size") == "0" { wanted["wal_keep_size"] = "128MB" }
