@@ -131,7 +131,7 @@ private struct AgentActions {
     // MARK: - Promoting
 
     private func promote() throws {
-        // A server that rejects everyone is still recovering, and can be promoted all the same.
+        // A server that rejects everyone is still recovering, and can be promoted anyway.
         var connection = try? server.connect()
         if connection == nil, server.ping() != PQPING_REJECT { connection = try server.connect() }
         node.keeper.kill()
@@ -187,7 +187,7 @@ private struct AgentActions {
         return timeline
     }
 
-    /// Ends the sessions of readers while one of them holds up the replay, which it may do for ever.
+    /// Ends the sessions of readers while one of them holds up the replay, which it may do forever.
     private static let endOfConflicts = """
         SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
         AND state <> 'idle' AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'

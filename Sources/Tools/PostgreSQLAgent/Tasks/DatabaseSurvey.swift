@@ -83,7 +83,7 @@ package struct DatabaseSurvey {
         let slots = (try? server.user.acting { Directory.names(in: directory.path + "/pg_replslot") }) ?? []
         if case let foreign = slots.filter({ !$0.hasPrefix("lockstep_") }), !foreign.isEmpty {
             warnings.append(
-                "the cluster uses slots of its own. Drop any of these that only served a node, or they will keep WAL for ever: \(foreign.joined(separator: ", "))"
+                "the cluster uses slots of its own. Drop any of these that only served a node, or they will keep WAL forever: \(foreign.joined(separator: ", "))"
             )
         }
         if (try? server.user.acting { linkTarget(directory.path + "/pg_wal") }) != nil {
