@@ -26,7 +26,8 @@ def query(expression):
 
 
 def problems(directory, metrics):
-    for metric in metrics:
+    # This cluster has no database.
+    for metric in (metric for metric in metrics if not metric["name"].startswith("lockstep_postgresql_")):
         found = query(metric["name"] + ("_count" if metric["type"] == "histogram" else ""))
         labels = set().union(*found) - {"__name__", "job", "instance"}
         if metric["name"] != ABSENT and (not found or labels != set(metric["labels"])):
