@@ -72,10 +72,17 @@ class Pair(Cluster):
         return [pid for pid in self.nodes[node].pids() if re.match("lockstep|corosync|pacemaker", read_file(f"/proc/{pid}/comm"))]
 
     def memory(self, node):
-        """Returns the proportional set size of the node's processes in MB, without those of the harness."""
-        pids = [pid for pid in self.nodes[node].pids()
-                if read_file(f"/proc/{pid}/comm").strip() not in ("boot-overlay", "sleep", "unshare", "nsenter")]
-        return sum(int(size) for pid in pids for size in re.findall(r"(?m)^Pss: +(\d+)", read_file(f"/proc/{pid}/smaps_rollup"))) / 1024
+        return megabytes(processes(self.nodes[node]))
+
+
+def processes(node):
+    """Returns the PIDs of the node's processes, without those of the harness."""
+    return [pid for pid in node.pids() if read_file(f"/proc/{pid}/comm").strip() not in ("boot-overlay", "sleep", "unshare", "nsenter")]
+
+
+def megabytes(pids, kind="Pss"):
+    """Returns the sum of the processes' proportional set sizes, or of another line of smaps_rollup."""
+    return sum(int(size) for pid in pids for size in re.findall(rf"(?m)^{kind}: +(\d+)", read_file(f"/proc/{pid}/smaps_rollup"))) / 1024
 
 
 def add_options(parser):

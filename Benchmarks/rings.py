@@ -1,5 +1,6 @@
 """Clusters of lockstepd or corosync for the benchmarks of the messaging layer."""
 import os
+import re
 import tempfile
 
 from harness import BINARIES, REPOSITORY, corosync_conf, read_file, require, wait_until
@@ -24,6 +25,12 @@ def run_benchmark(arguments, benchmark):
         for name in ("groups", "rings"):
             layer.compile(f"{REPOSITORY}/Benchmarks/messaging/{name}.c", f"/usr/sbin/bench-{name}", "-lcpg")
         return run_in_sandbox(lambda: benchmark(arguments, stacks, layer))
+
+
+def moment(line):
+    """Returns the time of a log line in seconds since midnight. This needs `timestamp: hires` in corosync.conf."""
+    hour, minute, second, fraction = re.search(r"(\d\d):(\d\d):(\d\d)[.,](\d+)", line).groups()
+    return int(hour) * 3600 + int(minute) * 60 + int(second) + float("0." + fraction)
 
 
 class Ring(Cluster):

@@ -34,6 +34,13 @@ class ControlGroup:
         while "populated 1" in read_file(f"{self.path}/cgroup.events"):
             time.sleep(0.002)
 
+    def add(self, pid):
+        write_file(f"{self.path}/cgroup.procs", str(pid))
+
+    def cpu_seconds(self):
+        """Returns the CPU time that processes have used while in this group, including the threads and children that have exited."""
+        return int(dict(map(str.split, read_file(f"{self.path}/cpu.stat").splitlines()))["usage_usec"]) / 1e6
+
     def freeze(self, is_frozen=True):
         write_file(f"{self.path}/cgroup.freeze", str(int(is_frozen)))
 

@@ -3,12 +3,13 @@ import contextlib
 import glob
 import itertools
 import os
+import re
 import select
 import shutil
 import subprocess
 import threading
 
-from harness import corosync_conf, run, wait_until, write_file
+from harness import corosync_conf, read_file, run, wait_until, write_file
 from harness.network import Network
 from harness.node import Container
 from harness.sbd import SBD
@@ -148,3 +149,10 @@ class Cluster:
     def running(self):
         """Returns the names of the nodes whose daemons are running."""
         return [name for name, node in self.nodes.items() if node.pid and name in self._daemons]
+
+    def memberships(self, name):
+        """Returns the log line and the number of members of each ring that the node has been in, oldest first."""
+        log = read_file(self.nodes[name].log)
+        if self.stack == "lockstep":
+            return [(found[0], len(found[1].split())) for found in re.finditer(r"(?m)^.*installed, members: ([\d ]+)", log)]
+        return [(found[0], int(found[1])) for found in re.finditer(r"(?m)^.*Members\[(\d+)\]", log)]

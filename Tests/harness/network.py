@@ -6,14 +6,17 @@ import shutil
 import threading
 import time
 
-from harness import run
+from harness import read_file, run
 
 
 class Cut:
-    """Drops a percentage of the packets for each (sender, receiver) pair on the given links, or only those to and from one TCP port."""
+    """Drops a percentage of the packets for each (sender, receiver) pair on the given links.
 
-    def __init__(self, pairs, percent, links, passes_arp, tcp_port):
-        self.pairs, self.percent, self.links, self.passes_arp, self.tcp_port = pairs, percent, links, passes_arp, tcp_port
+    With `tcp_port`, it drops only those to and from that port, and with `mtu`, only IP packets of more bytes than that.
+    """
+
+    def __init__(self, pairs, percent, links, passes_arp, tcp_port, mtu):
+        self.pairs, self.percent, self.links, self.passes_arp, self.tcp_port, self.mtu = pairs, percent, links, passes_arp, tcp_port, mtu
 
 
 class Network:
@@ -84,6 +87,22 @@ class Network:
             run("ip", "link", "delete", self.port(node, link), check=False)
         run("ip", "netns", "delete", self.namespace(node), check=False)
 
+    def disable_segmentation_offload(self, node):
+        """Makes the node send single packets until it is detached. Otherwise, a bridge counts, measures and drops a whole batch as one."""
+        run("ip", "-n", self.namespace(node), "-batch", "-", input="\n".join(f"link set eth{link} gso_max_segs 1" for link in range(self.links)))
+
+    def add_static_neighbors(self, node):
+        """Lets the node do without ARP. All namespaces share one limit for learned entries, by default 1,024, which 32 nodes nearly exhaust."""
+        run("ip", "-n", self.namespace(node), "-batch", "-", input="\n".join(
+            f"neighbor replace {address} lladdr {self.mac(other, link)} dev eth{link} nud permanent"
+            for other in self.hosts if other != node for link, address in enumerate(self.addresses[other])))
+
+    def packets_sent(self):
+        """Returns the number of packets that the attached nodes have sent on all links."""
+        ports = {self.port(node, link) for node in self.hosts for link in range(self.links)}
+        rows = [line.replace(":", " ").split() for line in read_file("/proc/self/net/dev").splitlines()]
+        return sum(int(row[2]) for row in rows if row[0] in ports)
+
     def next_address(self, node, link):
         """Returns an address that the node has never had."""
         subnet, _, number = self.addresses[node][link].rpartition(".")
@@ -99,10 +118,10 @@ class Network:
     def set_cable(self, node, is_plugged, link=0):
         run("ip", "link", "set", self.port(node, link), "up" if is_plugged else "down")
 
-    def cut(self, pairs, percent=100, links=None, passes_arp=False, tcp_port=None):
-        """Drops packets until the returned cut is passed to `restore`."""
+    def cut(self, pairs, percent=100, links=None, passes_arp=False, tcp_port=None, mtu=None):
+        """Drops packets until the returned cut is passed to `restore`. For `mtu`, see `disable_segmentation_offload`."""
         with self._lock:
-            self._cuts.append(Cut(list(pairs), percent, range(self.links) if links is None else links, passes_arp, tcp_port))
+            self._cuts.append(Cut(list(pairs), percent, range(self.links) if links is None else links, passes_arp, tcp_port, mtu))
             self._apply()
             return self._cuts[-1]
 
@@ -121,9 +140,46 @@ class Network:
         finally:
             self.restore(cut)
 
+    @contextlib.contextmanager
+    def flapping(self, pairs, down, up, **options):
+        """Applies a cut for `down` seconds and lifts it for `up` seconds, again and again for the duration of a `with` block."""
+        has_ended = threading.Event()
+
+        def flap():
+            while True:
+                with self.dropping(pairs, **options):
+                    has_ended.wait(down)
+                if has_ended.wait(up):
+                    return
+
+        thread = threading.Thread(target=flap, daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            has_ended.set()
+            thread.join()
+
+    @contextlib.contextmanager
+    def throttling(self, node, kilobits, link=0):
+        """Limits each direction of a node's cable to this many kbit/s, with a queue of 400 ms, for the duration of a `with` block."""
+        ends = [(["tc"], self.port(node, link)), (["tc", "-n", self.namespace(node)], f"eth{link}")]
+        for command, interface in ends:
+            run(*command, "qdisc", "add", "dev", interface, "root", "tbf", "rate", f"{kilobits}kbit", "burst", "2kb", "latency", "400ms")
+        try:
+            yield
+        finally:
+            # The cable is gone if the node has been fenced.
+            for command, interface in ends:
+                run(*command, "qdisc", "delete", "dev", interface, "root", check=False)
+
+    def paths_of(self, node):
+        """Returns all (sender, receiver) pairs that include the node."""
+        return both_ways([node], [other for other in self.hosts if other != node])
+
     def isolate(self, node):
         """Cuts a node off like a power failure does: it sends nothing, not even ICMP errors."""
-        return self.cut(both_ways([node], [other for other in self.hosts if other != node]))
+        return self.cut(self.paths_of(node))
 
     def partition(self, groups, links=None):
         """Replaces all cuts so that only nodes in the same group reach each other. A node that is in no group is alone."""
@@ -138,6 +194,7 @@ class Network:
         rules = [f"add table {table}", f"add chain {table} forward {{ type filter hook forward priority 0; }}", f"flush chain {table} forward"]
         for cut in self._cuts:
             match = "ether type != arp " * cut.passes_arp + f"numgen random mod 100 < {cut.percent} " * (cut.percent < 100)
+            match += f"ip length > {cut.mtu} " if cut.mtu else ""
             ports = [f"tcp {end} {cut.tcp_port} " for end in ("sport", "dport")] if cut.tcp_port else [""]
             rules += [f'add rule {table} forward iifname "{self.port(sender, link)}" oifname "{self.port(receiver, link)}" {port}{match}drop'
                       for (sender, receiver), link, port in itertools.product(cut.pairs, cut.links, ports)]
@@ -146,7 +203,7 @@ class Network:
     def _record_outages(self):
         now, dropped = time.monotonic(), {}
         for cut in self._cuts:
-            for pair in cut.pairs if cut.percent == 100 and not cut.tcp_port else []:
+            for pair in cut.pairs if cut.percent == 100 and not cut.tcp_port and not cut.mtu else []:
                 dropped.setdefault(pair, set()).update(cut.links)
         unreachable = {pair for pair, links in dropped.items() if len(links) == self.links}
         for pair in unreachable:
