@@ -34,6 +34,8 @@ package enum MessagingRequest: Sendable, Equatable {
     case reportFailure(Suspicion, FailureEvidence)
     /// Ignored unless the cluster has a witness.
     case witness(WitnessHint)
+    /// Replaces the earlier hints. Corosync ignores them.
+    case membershipHints(MembershipHints)
 }
 
 package enum MessageLimits {

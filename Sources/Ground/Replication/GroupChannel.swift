@@ -19,7 +19,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     package enum Effect: Sendable {
         /// Multicast this payload to the process group. It has at most `ReplicationSettings.payloadLimit` bytes.
         case multicast([UInt8])
-        /// Call `heartbeatDue()` after this time.
+        /// Call `heartbeatDue()` after this time. This replaces any earlier request.
         case armHeartbeat(after: Duration)
         /// The set of replicating members has changed. The view is `nil` if this member has left the process group.
         case viewChanged(GroupView?)
@@ -47,7 +47,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     private var greetings = MemberReports<Greeting>()
     private var outbox = Outbox<Message>()
     private var reassembly = Reassembly()
-    private var detector = SilenceDetector()
+    private var detector: SilenceDetector
     private var isHeartbeatArmed = false
     private var servingSince: Instant?
     /// Whether this member has already requested an exclusion since the last membership change, because it could not
@@ -57,6 +57,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     package init(member: GroupMember, settings: ReplicationSettings) {
         self.member = member
         self.settings = settings
+        detector = SilenceDetector(timeout: settings.memberTimeout)
     }
 
     /// Returns whether any of this member's undelivered messages satisfies a condition.
@@ -139,17 +140,19 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
 
     // MARK: - Heartbeats
 
-    package mutating func heartbeatDue() -> [Effect] {
+    package mutating func heartbeatDue() -> [Effect] { sendHeartbeat(after: detector.interval) }
+
+    private mutating func sendHeartbeat(after interval: Duration) -> [Effect] {
         isHeartbeatArmed = false
         guard view != nil, detector.isWatching else { return [] }
-        let silent = detector.intervalEnded().flatMap { multicast(.exclusion(Exclusion($0, .silent))) }
+        let silent = detector.intervalEnded(after: interval).flatMap { multicast(.exclusion(Exclusion($0, .silent))) }
         return silent + multicast(.heartbeat) + armHeartbeat()
     }
 
     private mutating func armHeartbeat() -> [Effect] {
         guard detector.isWatching, !isHeartbeatArmed else { return [] }
         isHeartbeatArmed = true
-        return [.armHeartbeat(after: settings.memberTimeout / SilenceDetector.intervalsPerTimeout)]
+        return [.armHeartbeat(after: detector.interval)]
     }
 
     // MARK: - Receiving
@@ -196,8 +199,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
             return flush()
         case .heartbeat:
             guard greetings[sender] != nil else { throw DecodingFailure(message: "it sent no greeting", offset: 0) }
-            if sender == member { detector.ownHeartbeatDelivered() }
-            return []
+            if sender == member { detector.ownHeartbeatDelivered(at: now) }
+            return detector.shortenedInterval(at: now).map { sendHeartbeat(after: $0) } ?? []
         case .exclusion(let exclusion):
             return view.members.contains(exclusion.member) ? exclude([exclusion], from: view, at: now) : []
         case .fragment(let fragment):

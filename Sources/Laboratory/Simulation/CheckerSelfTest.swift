@@ -31,6 +31,10 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case miscountVotes = "miscount-votes"
     /// One network link stays blocked after all other faults are repaired.
     case leaveCut = "leave-cut"
+    /// No node relays packets or reports its links.
+    case neverRelay = "never-relay"
+    /// The membership protocol is not told what the link matrix shows.
+    case ignoreMatrix = "ignore-matrix"
     /// One node is suspended for three token timeouts.
     case suspendNode = "suspend-node"
     /// The fence device reports success without doing anything.

@@ -38,6 +38,11 @@ package struct SimulationOptions: Sendable {
     /// Whether a random operator gives every kind of command in the `cluster` scope (see `RandomOperator`). Such a run is
     /// never mild, and its kind of fencing is chosen from the seed unless another option selects one.
     package var hasOperator = false
+    /// Whether the nodes run the real kronosnet protocol; see `SimulatedTransport`. It does not apply with an operator.
+    package var runsTransport = false
+    /// Whether the only faults in the `cluster` scope are those of `BrokenNetworkScenario`, among 3 to 9 nodes by
+    /// default. It implies `runsTransport`.
+    package var hasBrokenNetwork = false
     package var selfTest: CheckerSelfTest?
     /// Whether to simulate attacks by users without write access. They occur only with `--hard`, in half of the runs.
     package var allowsHostileUsers = true
@@ -55,7 +60,7 @@ package struct SimulationOptions: Sendable {
     var reliesOnWatchdogs: Bool { hasWatchdogs || hasWitness }
 
     /// Whether every other node drops an unreachable member right after the token timeout, as release 1.0.0 does.
-    var hasImpatientNodes: Bool { seed % 4 == 3 }
+    var hasImpatientNodes: Bool { seed % 4 == 3 && !hasBrokenNetwork }
 }
 
 /// The result and statistics of a simulation.

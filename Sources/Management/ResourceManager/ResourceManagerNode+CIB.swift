@@ -108,6 +108,11 @@ extension ResourceManagerNode {
         perform(operations.configurationChanged(in: cluster))
         perform(tasks.configurationChanged(in: cluster))
         perform(configuration.newWarnings(in: document))
+        if isSettled { updateMembershipHints() }
+    }
+
+    mutating func updateMembershipHints() {
+        perform(detection.updateHints(fencesByPower: fencing.fencer.fencesByPower, in: cluster))
     }
 
     /// Reloads the parts of the configuration that can contain rules: cluster options, alerts and fence devices.

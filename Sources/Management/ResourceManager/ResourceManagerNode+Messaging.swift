@@ -104,6 +104,7 @@ extension ResourceManagerNode {
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName))
             perform(operations.links.updateAttributes(in: cluster))
+            if activity == .idle { updateMembershipHints() }
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):
@@ -111,7 +112,7 @@ extension ResourceManagerNode {
             perform(requests.complete(number, failure: failure))
         case .reconsider(let reason): perform(transitions.transitionRequested(reason: reason))
         case .load(let level): health.setLoad(level, of: cluster.name(of: sender.node))
-        case .clock(let time): health.setClock(time, of: sender.node, at: now)
+        case .clock(let time): perform(health.clockReported(time, by: sender.node, in: cluster))
         case .defects(let defects): health.setDefects(defects, of: sender.node)
         case .findings(let source, let list):
             health.findings.delivered(list, source: source, from: sender.node, in: cluster)

@@ -10,6 +10,8 @@ extension KronosnetProtocol {
         let hasOtherPaths =
             changed.cryptoOverhead != settings.cryptoOverhead || changed.fixedMTU != settings.fixedMTU
         for peer in old where !changed.peers.contains(where: { $0.node == peer.node }) {
+            reports.forget(peer.id, now: now)
+            reports.ownReportChanged(now: now)
             if peer.isReachable {
                 effects.append(.reachabilityChanged(NodeID(UInt32(peer.node)), isReachable: false))
                 effects.append(.linkChanged)
@@ -32,6 +34,7 @@ extension KronosnetProtocol {
             }
             updateRoutes(place, now: now, into: &effects)
         }
+        updateConnectivity(into: &effects)
     }
 
     private mutating func merged(_ parameters: LinkParameters, _ peer: PeerState, now: Instant) -> LinkState {
@@ -41,14 +44,17 @@ extension KronosnetProtocol {
         }
         guard var link = same else {
             lossDetector.forget(NodeID(UInt32(peer.node)))
-            return LinkState(parameters, now: now)
+            var link = LinkState(parameters, now: now)
+            link.restartQuality(isTracked: peer.canRelay, now: now)
+            return link
         }
         var known = link.parameters
-        known.isLossy = parameters.isLossy
+        (known.isLossy, known.isCheckedOnDemand) = (parameters.isLossy, parameters.isCheckedOnDemand)
         if known != parameters {
             lossDetector.forget(NodeID(UInt32(peer.node)))
             link.unconfiguredSince = parameters.isUnconfigured ? link.unconfiguredSince ?? now : nil
             link.parameters = parameters
+            link.restartQuality(isTracked: peer.canRelay, now: now)
         }
         return link
     }

@@ -11,16 +11,13 @@ extension KronosnetProtocol {
 
     /// Returns the time at which ``advance(now:into:)`` must be called if no packet arrives first.
     package func deadline(now: Instant) -> Instant {
-        peers.indices.reduce(nextLossCheck) { min($0, deadline(ofPeer: $1, now: now)) }
+        peers.indices.reduce(now + .seconds(60)) { min($0, deadline(ofPeer: $1, now: now)) }
     }
 
+    /// Returns the time of the next timer that a packet from this peer can have changed.
     func deadline(ofPeer place: Int, now: Instant) -> Instant {
-        var deadline = nextLossCheck
-        if let end = peers[place].silenceEnd(settings.silenceLimit) { deadline = min(deadline, end) }
-        for link in peers[place].links.indices {
-            deadline = min(deadline, peers[place].links[link].deadline(now: now))
-        }
-        return deadline
+        let shared = earliest(reports.deadline, peers[place].canRelay ? nil : nextLossCheck)
+        return earliest(shared, peers[place].deadline(settings.silenceLimit, now: now)) ?? now + .seconds(60)
     }
 
     /// Sends the pings that are due, and marks silent links as down.
@@ -35,9 +32,16 @@ extension KronosnetProtocol {
                 let parameters = peers[place].links[link].parameters
                 let (pings, change) = peers[place].links[link].health.advance(parameters, now: now)
                 if let change { apply(change, index, now: now, into: &effects) }
-                if pings { ping(index, isTimed: true, now: now, into: &effects) }
+                let demands = peers[place].links[link].quality?.advance(now: now) ?? LinkQuality.Demands()
+                if pings || demands.ping { ping(index, isTimed: true, now: now, into: &effects) }
+                if demands.pingOtherLinks { peers[place].check(except: link, now: now) }
+                if demands.verifyMTU, peers[place].links[link].health.isConnected {
+                    let path = path(of: index)
+                    peers[place].links[link].path.verify(path, now: now)
+                }
                 search(index, now: now, into: &effects)
             }
+            advanceRelay(place, now: now, into: &effects)
             updateRoutes(place, now: now, into: &effects)
             if peers[place].canRemoveOldLinks(after: Self.oldLinkRetention, now: now) {
                 effects.append(.oldLinksUnneeded(NodeID(UInt32(peers[place].node))))
@@ -47,12 +51,22 @@ extension KronosnetProtocol {
             nextLossCheck = now + Self.lossCheckInterval
             checkForPacketLoss(now: now, into: &effects)
         }
+        if canRelay { advanceReports(now: now, into: &effects) }
+    }
+
+    /// Has every link pinged at the next opportunity, because packets are being lost somewhere.
+    mutating func checkAllLinks(now: Instant) {
+        guard fullChecks.availableAt <= now else { return }
+        fullChecks.take(at: now)
+        for place in peers.indices { peers[place].check(now: now) }
     }
 
     /// Pings a node on all its links at once. The next packet from that node causes the effect `probeAnswered`.
+    /// ``deadline(now:)`` may change.
     package mutating func probe(_ node: NodeID, now: Instant, into effects: inout [Effect]) {
-        guard let place = UInt16(exactly: node.rawValue).flatMap({ places[$0] }) else { return }
+        guard let place = place(of: node) else { return }
         peers[place].isProbed = true
+        if peers[place].relay.via != nil { peers[place].relay.check(now: now) }
         for link in peers[place].links.indices {
             ping(LinkIndex(peer: place, link: link), isTimed: true, now: now, into: &effects)
         }
@@ -67,13 +81,20 @@ extension KronosnetProtocol {
     }
 
     mutating func ping(_ index: LinkIndex, isTimed: Bool, now: Instant, into effects: inout [Effect]) {
-        peers[index.peer].replays.pinged(at: now)
+        let link = peers[index.peer].links[index.link]
+        let full = link.health.isConnected ? link.path.fullLength(path(of: index)) : nil
+        let pads = peers[index.peer].links[index.link].quality?.pinged(at: now, mayPad: full != nil) ?? false
+        let ping = newPing(to: index.peer, link: link.parameters.number, isTimed: isTimed, now: now)
+        transmit(ping, .ping, length: pads ? full ?? 0 : 0, index, into: &effects)
+    }
+
+    mutating func newPing(to place: Int, link: UInt8, isTimed: Bool, now: Instant) -> Packet {
+        peers[place].replays.pinged(at: now)
         let moment = max(0, now.nanoseconds)
-        let ping = Packet.Ping(
-            node: settings.node, link: peers[index.peer].links[index.link].parameters.number,
-            seconds: UInt64(moment / 1_000_000_000), nanoseconds: UInt64(moment % 1_000_000_000), sequence: sequence,
-            isTimed: isTimed)
-        transmit(.ping(ping), .ping, index, into: &effects)
+        return .ping(
+            Packet.Ping(
+                node: settings.node, link: link, seconds: UInt64(moment / 1_000_000_000),
+                nanoseconds: UInt64(moment % 1_000_000_000), sequence: sequence, isTimed: isTimed))
     }
 
     // MARK: Network errors
@@ -109,6 +130,7 @@ extension KronosnetProtocol {
             peers[index.peer].links[index.link].path.refused(limit: limit, path, now: now)
         }
         search(index, now: now, into: &effects)
+        updateRoutes(index.peer, now: now, into: &effects)
     }
 
     // MARK: Links
@@ -132,13 +154,7 @@ extension KronosnetProtocol {
         effects.append(.linkChanged)
     }
 
-    func path(of index: LinkIndex) -> PathMTUDiscovery.Path {
-        let link = peers[index.peer].links[index.link]
-        return PathMTUDiscovery.Path(
-            cryptoOverhead: settings.cryptoOverhead, overhead: link.parameters.networkOverhead,
-            latency: link.health.latency,
-            interval: settings.pathInterval, fixedMTU: settings.fixedMTU)
-    }
+    func path(of index: LinkIndex) -> PathMTUDiscovery.Path { peers[index.peer].links[index.link].discoveryPath(settings) }
 
     mutating func restartPath(_ index: LinkIndex, now: Instant) {
         let path = path(of: index)
@@ -146,7 +162,7 @@ extension KronosnetProtocol {
             assuming: Self.smallestFragment(settings.cryptoOverhead), path, now: now)
     }
 
-    /// Advances path MTU discovery on a link, and sends a probe if one is due.
+    /// Advances path MTU discovery on a link, and sends a probe if one is due. The caller must then update the routes.
     mutating func search(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         guard peers[index.peer].links[index.link].health.isConnected else { return }
         let path = path(of: index)
@@ -156,6 +172,7 @@ extension KronosnetProtocol {
                 node: settings.node, link: peers[index.peer].links[index.link].parameters.number,
                 size: UInt16(clamping: sending.size))
             transmit(probe, .path, length: sending.length, index, into: &effects)
+            if sending.needsPing { ping(index, isTimed: true, now: now, into: &effects) }
         }
         let after = peers[index.peer].links[index.link].path.hasFailed
         if after, !before {
@@ -164,7 +181,6 @@ extension KronosnetProtocol {
                     "link \(peers[index.peer].links[index.link].parameters.number) to node \(peers[index.peer].node) "
                         + "is unusable: path MTU discovery failed even with small packets"))
         }
-        updateRoutes(index.peer, now: now, into: &effects)
     }
 
     /// Recomputes which links carry a peer's data, the fragment size, and whether the peer is reachable. `place` is the
@@ -173,6 +189,7 @@ extension KronosnetProtocol {
         let (wasReachable, formerLimit) = (peers[place].isReachable, peers[place].fragmentLimit)
         peers[place].update(settings.linkMode, settings.silenceLimit, now: now)
         if peers[place].fragmentLimit != formerLimit { updateFragmentLength(into: &effects) }
+        if canRelay, let path = peers[place].takeChange(settings, now: now) { pathChanged(path, place, now, &effects) }
         let isReachable = peers[place].isReachable
         guard isReachable != wasReachable else { return }
         if !isReachable { peers[place].forgetPackets() }
@@ -193,10 +210,10 @@ extension KronosnetProtocol {
 
     // MARK: Packet loss
 
-    /// Extends the ping timeout of links that are losing packets.
+    /// Extends the ping timeout of links that are losing packets and have no ``LinkQuality`` to notice that.
     private mutating func checkForPacketLoss(now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
-            guard let link = peers[place].links.first, let timeout = link.parameters.lossyPingTimeout else {
+            guard !peers[place].canRelay, let link = peers[place].links.first, let timeout = link.parameters.lossyPingTimeout else {
                 continue
             }
             let count = LinkLossDetector.Count(

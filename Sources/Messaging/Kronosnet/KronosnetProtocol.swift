@@ -2,10 +2,11 @@ package import ClusterConfiguration
 package import ClusterTypes
 
 /// One node's side of the kronosnet (knet) wire protocol: link monitoring, fragmentation, reassembly and node
-/// reachability.
+/// reachability. Between nodes that support it, it also chooses links by quality, relays packets and shares the link
+/// matrix.
 ///
 /// It is a pure value that takes plaintext packets and times, and returns effects. The transport encrypts, fragments
-/// and sends packets, following the routing and fragment size from ``dispatch(of:to:now:)``. Received packets have been
+/// and sends packets, following the routing and fragment size from ``Dispatch``. Received packets have been
 /// authenticated if there is a key, but are never assumed to be well-formed.
 ///
 /// - Source: kronosnet 1.25, header version 1, channel 0, as corosync 3 uses it.
@@ -18,9 +19,12 @@ package struct KronosnetProtocol {
         /// How long a peer may be silent before it is considered unreachable. This is set to the token timeout.
         package var silenceLimit: Duration = .seconds(1)
         /// The time between path MTU discoveries.
-        package var pathInterval: Duration = .seconds(30)
+        package var pathInterval = Self.defaultPathInterval
+        static let defaultPathInterval: Duration = .seconds(30)
         /// A fixed MTU for all links, in bytes; `nil` enables path MTU discovery.
         package var fixedMTU: Int?
+        /// Whether to relay and report links if there is a `lap`. Tests turn this off to imitate Lockstep 1.0.0.
+        package var canRelay = true
 
         package init(node: UInt16) { self.node = node }
     }
@@ -48,9 +52,11 @@ package struct KronosnetProtocol {
     }
 
     package enum Effect: Equatable {
-        /// Asks the transport to encrypt these bytes and send them over a link. They are a ping, a pong or a path MTU
-        /// packet.
+        /// Asks the transport to encrypt these bytes and send them over a link. They are a ping, a pong, a path MTU
+        /// packet or a link report.
         case transmit([UInt8], ControlKind, over: LinkIndex)
+        /// Asks the transport to send another node's datagram on as it is, still encrypted by that node.
+        case forward([UInt8], over: LinkIndex)
         /// Delivers a complete Totem packet.
         case deliver([UInt8])
         /// A node became reachable because a link to it came up, or unreachable because it has been silent for
@@ -68,8 +74,9 @@ package struct KronosnetProtocol {
         case oldLinksUnneeded(NodeID)
         /// The MTU changed. The value is the largest fragment payload that reaches every node, in bytes.
         case mtuChanged(Int)
-        /// An informational log message.
-        case report(String)
+        case matrixChanged(LinkMatrix)
+        case connectivityChanged(Connectivity)
+        case report(String, LogLevel = .info)
         /// An error that an administrator must fix. It can recur for every received packet, so it should be
         /// rate-limited.
         case complain(String)
@@ -87,6 +94,13 @@ package struct KronosnetProtocol {
     package internal(set) var fragmentLength: Int
     var nextLossCheck: Instant
     var lossDetector = LinkLossDetector()
+    var reports: ReportExchange
+    var connectivity = Connectivity()
+    /// What this node's report says apart from its paths.
+    var standing = (isQuorate: false, resourceCount: 0)
+    /// Limits how often all links are checked.
+    var fullChecks = TokenBucket(capacity: 2, refill: .seconds(1))
+    private var wasRetransmissionSmall = false
 
     /// Creates the protocol state with all links down.
     ///
@@ -99,7 +113,12 @@ package struct KronosnetProtocol {
         places = Self.places(settings.peers)
         fragmentLength = Self.smallestFragment(settings.cryptoOverhead)
         nextLossCheck = now + Self.lossCheckInterval
+        reports = ReportExchange(node: NodeID(UInt32(settings.node)), run: lap ?? 0, peerCount: peers.count)
     }
+
+    var canRelay: Bool { settings.canRelay && lap != nil }
+
+    func place(of node: NodeID) -> Int? { UInt16(exactly: node.rawValue).flatMap { places[$0] } }
 
     static func places(_ peers: [Peer]) -> [UInt16: Int] {
         Dictionary(peers.indices.map { (peers[$0].node, $0) }) { first, _ in first }
@@ -113,47 +132,52 @@ package struct KronosnetProtocol {
 
     // MARK: Sending
 
-    /// How to send one outgoing packet: over which links, with which knet header, and in fragments of which size.
-    package struct Dispatch {
-        /// The links to use. Every fragment is sent over each of them.
-        package var links: [LinkIndex]
-        package var header: DataHeader
-        /// The payload size of every fragment except the last.
-        package var fragmentLength: Int
-    }
-
     /// Assigns a sequence number to a Totem packet and chooses its links.
     ///
     /// - Parameters:
     ///   - length: the packet's length, in bytes.
     ///   - target: the destination node, or `nil` for all nodes.
-    ///   - isUrgent: whether to use every working link regardless of the link mode, in case one has just failed.
+    ///   - urgency: anything but `normal` also has all links checked, so ``deadline(now:)`` may change.
     /// - Returns: `nil` if no destination is reachable or the length is invalid.
     package mutating func dispatch(
-        of length: Int, to target: NodeID?, isUrgent: Bool = false, now: Instant, into effects: inout [Effect]
+        of length: Int, to target: NodeID?, urgency: Urgency = .normal, now: Instant, into effects: inout [Effect]
+    ) -> Dispatch? {
+        if urgency != .normal { checkAllLinks(now: now) }
+        if urgency == .retransmission { wasRetransmissionSmall.toggle() }
+        let isSmall = urgency == .retransmission && wasRetransmissionSmall
+        let size = isSmall ? min(fragmentLength, Self.smallestFragment(settings.cryptoOverhead)) : fragmentLength
+        let mode = urgency == .normal ? settings.linkMode : nil
+        guard let target else {
+            return dispatch(of: length, to: peers.indices, isBroadcast: true, mode, size, now: now, into: &effects)
+        }
+        guard let place = place(of: target) else { return nil }
+        return dispatch(of: length, to: place..<place + 1, isBroadcast: false, mode, size, now: now, into: &effects)
+    }
+
+    /// - Parameters:
+    ///   - targets: indices in `peers`.
+    ///   - mode: the link mode; `nil` selects all working links.
+    ///   - size: the payload size of a fragment.
+    mutating func dispatch(
+        of length: Int, to targets: some Sequence<Int>, isBroadcast: Bool, _ mode: TotemSettings.LinkMode?, _ size: Int,
+        now: Instant, into effects: inout [Effect]
     ) -> Dispatch? {
         guard (1...WireFormat.contentLimit).contains(length) else { return nil }
-        let mode = isUrgent ? nil : settings.linkMode
-        var links: [LinkIndex] = []
-        if let target {
-            guard let node = UInt16(exactly: target.rawValue), let place = places[node] else { return nil }
+        var (links, detours) = ([LinkIndex](), [Dispatch.Detour]())
+        for place in targets where peers[place].isReachable {
             peers[place].appendRoute(place, mode, to: &links)
-        } else {
-            for place in peers.indices { peers[place].appendRoute(place, mode, to: &links) }
+            if let via = peers[place].relay.via, let detour = detour(to: place, via: via) { detours.append(detour) }
         }
-        guard !links.isEmpty else { return nil }
-        let count = (length + fragmentLength - 1) / max(1, fragmentLength)
-        guard count <= WireFormat.fragmentLimit else { return nil }
+        let count = (length + size - 1) / max(1, size)
+        guard !links.isEmpty || !detours.isEmpty, count <= WireFormat.fragmentLimit else { return nil }
         if sequence == .max { lap? &+= 1 }
         sequence = sequence == .max ? 1 : sequence + 1
         // Ping periodically, so that nodes that receive no data from this node keep up with its sequence numbers.
         if sequence % (.max / 8) == 0 { pingAll(isTimed: false, now: now, into: &effects) }
-        return Dispatch(
-            links: links,
-            header: DataHeader(
-                node: settings.node, sequence: sequence, isBroadcast: target == nil, fragmentCount: count, fragment: 0,
-                lap: lap ?? 0),
-            fragmentLength: fragmentLength)
+        let header = DataHeader(
+            node: settings.node, sequence: sequence, isBroadcast: isBroadcast, fragmentCount: count, fragment: 0,
+            lap: lap ?? 0)
+        return Dispatch(links: links, detours: detours, header: header, fragmentLength: size)
     }
 
     /// The unencrypted packet that tells the peers that this run of the daemon has exited. It changes with `lap`, and
@@ -173,7 +197,10 @@ package struct KronosnetProtocol {
     mutating func transmit(
         _ packet: Packet, _ kind: ControlKind, length: Int = 0, _ index: LinkIndex, into effects: inout [Effect]
     ) {
-        let bytes = packet.bytes(length: length)
+        transmit(packet.bytes(length: length), kind, index, into: &effects)
+    }
+
+    mutating func transmit(_ bytes: [UInt8], _ kind: ControlKind, _ index: LinkIndex, into effects: inout [Effect]) {
         peers[index.peer].links[index.link].counters[keyPath: kind.counters].sent.add(
             settings.cryptoOverhead.encryptedLength(bytes.count))
         effects.append(.transmit(bytes, kind, over: index))

@@ -44,12 +44,15 @@ package enum ControlKind: Sendable, Equatable {
     case ping, pong
     /// A path MTU probe or its reply.
     case path
+    /// A link report, or a packet that is relayed for another node. Both count as data.
+    case data
 
     var counters: WritableKeyPath<LinkCounters, LinkCounters.Kind> {
         switch self {
         case .ping: \.ping
         case .pong: \.pong
         case .path: \.path
+        case .data: \.data
         }
     }
 }

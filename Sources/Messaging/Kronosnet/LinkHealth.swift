@@ -28,6 +28,8 @@ struct LinkHealth: Equatable {
     private(set) var latency: Duration = .zero
     private(set) var samples: UInt32 = 0
     private(set) var pingDue: Instant
+    /// The time from which relaxed pings are counted, so that all links are pinged in the same wakeup.
+    private let epoch: Instant
     private var initialTimeoutSince: Instant
     private var lastPong: Instant?
     /// When a packet other than a pong last arrived on this link.
@@ -48,6 +50,7 @@ struct LinkHealth: Equatable {
 
     init(now: Instant) {
         pingDue = now
+        epoch = now
         initialTimeoutSince = now
     }
 
@@ -83,7 +86,11 @@ struct LinkHealth: Equatable {
             pongDeadline = pongDeadline.map { $0 + late }
         }
         let isDue = pingDue <= now
-        if isDue { pingDue = now + parameters.pingInterval }
+        if isDue {
+            let interval = parameters.effectiveInterval
+            let phase = parameters.relaxedInterval == nil ? 0 : (now - epoch).nanoseconds % max(1, interval.nanoseconds)
+            pingDue = now + (interval - .nanoseconds(phase))
+        }
         let pings = isDue || isEager
         isEager = false
         let isSilent = silenceEnd(parameters, now: now).map { $0 <= now } ?? false
@@ -155,6 +162,9 @@ struct LinkHealth: Equatable {
         pongDeadline = now + max(.milliseconds(50), latency * 4)
         return true
     }
+
+    /// Brings the next ping forward, as when the ping interval has become shorter.
+    mutating func pingNoLater(than time: Instant) { pingDue = min(pingDue, time) }
 
     mutating func resetSamples() { samples = 0 }
 }

@@ -11,6 +11,9 @@ package struct LinkParameters: Sendable, Equatable {
     package var pingTimeout: Duration
     /// The longer timeout to use while the link is losing packets; `nil` if the timeout is fixed.
     package var lossyPingTimeout: Duration?
+    /// The ping interval for a peer that can relay, whose links are also pinged whenever a packet seems to be lost; `nil`
+    /// if `pingInterval` always applies. The ping timeout is then twice this interval.
+    package var idlePingInterval: Duration?
     /// The number of pings over which the latency is averaged.
     package var pingPrecision: UInt32 = 2048
     /// `knet_pong_count`: a link that is down comes up after this many pongs plus one.
@@ -21,7 +24,19 @@ package struct LinkParameters: Sendable, Equatable {
 
     /// Whether the link is currently losing packets, so that the longer `lossyPingTimeout` applies.
     var isLossy = false
-    var effectiveTimeout: Duration { isLossy ? lossyPingTimeout ?? pingTimeout : pingTimeout }
+    /// Whether the peer can relay, so that `idlePingInterval` applies.
+    var isCheckedOnDemand = false
+
+    var relaxedInterval: Duration? { isCheckedOnDemand ? idlePingInterval : nil }
+    var effectiveInterval: Duration { relaxedInterval ?? pingInterval }
+    var effectiveTimeout: Duration {
+        let usual = relaxedInterval.map { $0 + $0 } ?? pingTimeout
+        return isLossy ? max(usual, lossyPingTimeout ?? usual) : usual
+    }
+
+    /// The minimum time to wait for an answer before pinging again. It is longer in large clusters, where a busy moment
+    /// would otherwise cause a flood of pings.
+    var shortestWait: Duration { max(.milliseconds(50), (idlePingInterval ?? .zero) / 40) }
 
     package init(
         number: UInt8, local: Endpoint? = nil, remote: Endpoint, pingInterval: Duration, pingTimeout: Duration
@@ -31,6 +46,12 @@ package struct LinkParameters: Sendable, Equatable {
         self.remote = remote
         self.pingInterval = pingInterval
         self.pingTimeout = pingTimeout
+    }
+
+    /// Returns the default `idlePingInterval` for a cluster of this size. It keeps the number of pings per node about
+    /// constant, but stays short enough for a broken link to be reported within 15 s.
+    package static func idlePingInterval(nodeCount: Int) -> Duration? {
+        nodeCount <= 3 ? nil : min(.milliseconds(400) * (nodeCount - 1), .seconds(8))
     }
 
     /// Returns whether a packet arrived over this link, given its `source` and the local endpoint that received it

@@ -3,14 +3,32 @@ internal import ClusterTypes
 
 /// The state of another node: its links and the packets received from it.
 struct PeerState {
+    /// How long a path must stay the same to count as steady; see `PathReading.isSteady`.
+    private static let settlingTime: Duration = .seconds(2)
+    /// A link is not used if its round-trip time exceeds four times that of another good link by more than this.
+    private static let delayTolerance: Duration = .milliseconds(50)
+
     var node: UInt16
     var links: [LinkState]
-    /// The indices of the links that carry data to this peer, as chosen by `link_mode`. If all links are down but the
-    /// peer still counts as reachable, every link that has ever worked is used, because packets may still get through.
+    /// The indices of the links that carry data to this peer, as chosen by `link_mode` among the good links. If none
+    /// is good, all working links are used. If all are down but the peer still counts as reachable, every link that has
+    /// ever worked is used, because packets may still get through.
     var active: [Int] = []
     /// The indices of all working links, regardless of `link_mode`. If no link works, this equals `active`.
     private var working: [Int] = []
     var isReachable = false
+    /// Whether a link is good enough to carry data alone.
+    private(set) var hasGoodLink = false
+    /// See `PathReading.peerCanRelay`. Only the links of such a peer have a ``LinkQuality``.
+    private(set) var canRelay = false
+    var relay: RelayRoute
+    /// The largest fragment payload that the relay can pass on, in bytes.
+    var relayFragmentLimit: Int?
+    /// The path to this peer when ``takeChange(_:now:)`` last reported a change.
+    private var lastReading: PathReading?
+    /// When the path will have become steady; `nil` if it is.
+    private var steadyAt: Instant?
+    var log = PathLog()
     /// Whether the next packet from this peer must be reported as the answer to a probe.
     var isProbed = false
     /// The largest fragment payload that all working links can carry, in bytes; `nil` if no link works.
@@ -37,16 +55,50 @@ struct PeerState {
         node = peer.node
         links = peer.links.map { LinkState($0, now: now) }
         silence = PeerSilenceTimer(now: now)
+        relay = RelayRoute(shortestWait: (peer.links.first?.shortestWait ?? .milliseconds(50)) * 2)
     }
 
-    /// Records that a packet arrived from the node.
-    mutating func packetArrived(over link: Int, now: Instant) {
-        links[link].health.packetArrived(now: now)
+    var id: NodeID { NodeID(UInt32(node)) }
+
+    /// The time of the next timer for this peer. `limit` is how long it may be silent.
+    func deadline(_ limit: Duration, now: Instant) -> Instant? {
+        var deadline = earliest(earliest(silenceEnd(limit), relay.deadline), steadyAt)
+        for link in links.indices { deadline = earliest(deadline, links[link].deadline(now: now)) }
+        return deadline
+    }
+
+    /// Records that a packet arrived from the node. `link` is `nil` if it was relayed.
+    mutating func packetArrived(over link: Int?, now: Instant) {
+        if let link {
+            links[link].health.packetArrived(now: now)
+            links[link].quality?.packetArrived(now: now)
+        }
         silence.packetArrived(now: now)
     }
 
-    /// Records that the node answered a ping.
-    mutating func answered(now: Instant) { silence.answered(now: now) }
+    /// Records that the node answered a ping. `link` is `nil` if the pong was relayed.
+    ///
+    /// - Returns: whether the pong shows that a new run of the peer's daemon has begun, or that this is the first.
+    mutating func answered(_ pong: Packet.Ping, lap: UInt16?, sentAt: Instant, over link: Int?, now: Instant) -> Bool {
+        let isFresh = replays.awaits(pingSentAt: sentAt)
+        let hasRestarted = replays.answered(pingSentAt: sentAt, lap: lap)
+        if hasRestarted { forgetPackets() }
+        silence.answered(now: now)
+        let isNewRun = hasRestarted || isFresh && canRelay != (pong.arrivals != nil)
+        if isNewRun {
+            canRelay = pong.arrivals != nil
+            for index in links.indices { links[index].restartQuality(isTracked: canRelay, now: now) }
+        }
+        for index in links.indices where index != link { links[index].quality?.otherRouteAnswered(now: now) }
+        if let link, !isNewRun { links[link].answered(pingSentAt: sentAt, arrivals: pong.arrivals, now: now) }
+        return isNewRun
+    }
+
+    /// Pings the peer on all routes at the next opportunity, because a packet may have been lost.
+    mutating func check(except other: Int? = nil, now: Instant) {
+        for link in links.indices where link != other { links[link].quality?.check(at: now) }
+        if relay.via != nil { relay.check(now: now) }
+    }
 
     /// Records that the local node was paused for `duration`.
     mutating func localNodePaused(by duration: Duration, now: Instant) {
@@ -56,28 +108,73 @@ struct PeerState {
     /// Returns the time at which the peer becomes unreachable unless a packet arrives, or `nil` if it is already
     /// unreachable. `limit` is how long it may be silent.
     func silenceEnd(_ limit: Duration) -> Instant? {
-        isReachable ? silence.end(silenceTimeout(limit), isLinked: links.contains(where: \.isUsable)) : nil
+        isReachable ? silence.end(silenceTimeout(limit), isLinked: isLinked) : nil
     }
+
+    private var isLinked: Bool { relay.answering != nil || links.contains(where: \.isUsable) }
+
+    /// Whether a direct link answers.
+    var isDirect: Bool { links.contains(where: \.answers) }
+
+    /// The link over which to send a packet that this peer relays, or that is relayed to it.
+    var directLink: Int? { active.first { links[$0].answers } ?? active.first }
 
     /// Returns how long the peer may be silent: `limit`, but at least two ping intervals, because an idle node sends
     /// only pings and pongs.
     private func silenceTimeout(_ limit: Duration) -> Duration {
-        max(limit, (links.map(\.parameters.pingInterval).min() ?? .zero) * 2)
+        max(limit, (links.map(\.parameters.effectiveInterval).min() ?? .zero) * 2)
     }
 
     /// Recomputes which links carry data and whether the peer is reachable. `limit` is how long the peer may be silent.
     mutating func update(_ mode: TotemSettings.LinkMode, _ limit: Duration, now: Instant) {
         let usable = links.indices.filter { links[$0].isUsable }
         for link in links.indices { links[link].health.hasBackupLink = usable.contains { $0 != link } }
-        fragmentLimit = usable.compactMap { links[$0].path.mtu }.min()
-        let isLinked = !usable.isEmpty
+        let good = usable.filter { links[$0].quality?.isGood ?? true }
+        hasGoodLink = !good.isEmpty
+        if hasGoodLink { relay.end() }
+        let relayed = relay.via == nil ? nil : relayFragmentLimit
+        fragmentLimit = (usable.map { links[$0].path.mtu } + [relayed]).compactMap { $0 }.min()
         isReachable = (isLinked || isReachable) && now < silence.end(silenceTimeout(limit), isLinked: isLinked)
         if isReachable, !isLinked {
             active = links.indices.filter { links[$0].path.mtu != nil }
         } else {
-            active = chosen(of: usable, mode)
+            active = hasGoodLink ? chosen(of: withoutSlowLinks(good), mode) : usable
         }
-        working = isLinked ? usable : active
+        working = usable.isEmpty ? active : usable
+    }
+
+    private func withoutSlowLinks(_ good: [Int]) -> [Int] {
+        guard good.count > 1, let best = good.compactMap({ links[$0].quality?.roundTrip }).min() else { return good }
+        return good.filter { links[$0].quality?.roundTrip ?? .zero <= best * 4 + Self.delayTolerance }
+    }
+
+    /// Returns the path to this peer as it is reported to the other nodes.
+    func reading(_ settings: KronosnetProtocol.Settings, now: Instant) -> PathReading {
+        // An old link shares its number with the new one, and is shown until that works.
+        var readings: [LinkReading] = []
+        for index in links.indices {
+            var link = links[index].reading(settings, now: now)
+            link.isInUse = isReachable && link.state != .down && active.contains(index)
+            if links[index].parameters.isUnconfigured, !link.isInUse { continue }
+            readings.removeAll { $0.number == link.number }
+            readings.append(link)
+        }
+        return PathReading(
+            peer: id, links: readings.sorted { $0.number < $1.number },
+            relay: relay.answering.map { NodeID(UInt32($0)) }, peerCanRelay: canRelay, isSteady: steadyAt == nil)
+    }
+
+    /// Returns the path if it has changed since the last call, other than in its measurements.
+    mutating func takeChange(_ settings: KronosnetProtocol.Settings, now: Instant) -> PathReading? {
+        if let time = steadyAt, time <= now { steadyAt = nil }
+        var path = reading(settings, now: now).withoutMeasurements
+        guard path != lastReading else { return nil }
+        func downLinks(_ path: PathReading) -> [UInt8] { path.links.filter { $0.state == .down }.map(\.number) }
+        if path.relay != lastReading?.relay || downLinks(path) != lastReading.map(downLinks) {
+            (steadyAt, path.isSteady) = (now + Self.settlingTime, false)
+        }
+        lastReading = path
+        return path
     }
 
     /// Appends to `links` the links over which the next packet to this peer must be sent.
@@ -88,8 +185,7 @@ struct PeerState {
     mutating func appendRoute(
         _ place: Int, _ mode: TotemSettings.LinkMode?, to links: inout [KronosnetProtocol.LinkIndex]
     ) {
-        guard isReachable else { return }
-        guard mode == .roundRobin, active.contains(where: { self.links[$0].isUsable }) else {
+        guard mode == .roundRobin, hasGoodLink else {
             for link in mode == nil ? working : active { links.append(.init(peer: place, link: link)) }
             return
         }
@@ -128,28 +224,5 @@ struct PeerState {
         arrived.forget()
         begun.forget()
         reassembly.forget()
-    }
-}
-
-/// One link to another node.
-struct LinkState {
-    var parameters: LinkParameters
-    var health: LinkHealth
-    var path = PathMTUDiscovery()
-    var counters = LinkCounters()
-    /// When the link was removed from the configuration.
-    var unconfiguredSince: Instant?
-
-    init(_ parameters: LinkParameters, now: Instant) {
-        self.parameters = parameters
-        health = LinkHealth(now: now)
-    }
-
-    var isUsable: Bool { health.isConnected && path.mtu != nil }
-
-    /// Returns the time of the link's next ping, probe or timeout.
-    func deadline(now: Instant) -> Instant {
-        let deadline = health.deadline(parameters, now: now)
-        return path.deadline.map { min($0, deadline) } ?? deadline
     }
 }

@@ -39,6 +39,9 @@ struct ReplayFilter {
         unansweredPings.append(now)
     }
 
+    /// Returns whether a ping that was sent at `moment` is unanswered, so that a pong for it cannot be a replay.
+    func awaits(pingSentAt moment: Instant) -> Bool { unansweredPings.contains(moment) }
+
     /// Records a pong and adopts the anti-replay counter (`lap`) that the peer stated in it. The pong is ignored unless
     /// it answers an outstanding ping.
     ///

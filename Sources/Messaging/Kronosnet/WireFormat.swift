@@ -5,7 +5,8 @@ internal import ClusterTypes
 /// - Source: the packed structures in onwire.h of kronosnet 1.25. Node and sequence numbers are in network byte order.
 ///   Fields that the peer only echoes (a ping's timestamp and a probe's size) are in the sender's byte order.
 /// - Deviation: data packets and pongs carry the sender's lap (see ``ReplayFilter``) in bytes that libknet does not
-///   read. The exit notice is Lockstep's own packet type, which libknet ignores.
+///   read. The exit notice is Lockstep's own packet type, which libknet ignores. Relayed packets, link reports and padded
+///   pings are sent only to peers whose pongs carry `arrivalMarker`; see docs/development/protocol.md.
 package enum WireFormat {
     static let version: UInt8 = 1
     /// The length of the header that starts every packet: version, type, node and two unused bytes.
@@ -15,6 +16,9 @@ package enum WireFormat {
     package static let pingLength = 26
     static let probeHeaderLength = 9
     static let exitNoticeLength = 9
+    /// The length of the header that precedes a relayed packet. Together with a data header, it fits in `longestHeader`,
+    /// so relaying does not change the fragment size.
+    static let relayHeaderLength = 11
     /// The length of the longest header, which libknet subtracts when it computes the payload size.
     static let longestHeader = 26
     /// The maximum payload of a reassembled packet, in bytes: KNET_MAX_PACKET_SIZE.
@@ -27,6 +31,15 @@ package enum WireFormat {
     /// Marks a pong that carries the sender's anti-replay counter (the lap; see ``ReplayFilter``). Such a pong has this
     /// value in place of knet's `timed` flag (0 or 1), and the counter in its sequence number field.
     static let lapMarker: UInt8 = 0x4C
+    /// Set in byte 5 of a pong if its sender can relay packets and report its links. The other bits of that byte count
+    /// the pings that the sender has received on the link, modulo `arrivalModulus`.
+    static let arrivalMarker: UInt8 = 0x80
+    static let arrivalModulus: UInt8 = 128
+
+    /// The knet channel of Totem's packets.
+    static let totemChannel: UInt8 = 0
+    /// The knet channel of link reports (``ReportMessage``).
+    static let reportChannel: UInt8 = 1
 
     enum Kind: UInt8 {
         case data = 0
@@ -35,6 +48,7 @@ package enum WireFormat {
         case pathProbe = 0x83
         case pathReply = 0x84
         case exitNotice = 0xCC
+        case relayed = 0xCD
     }
 }
 
@@ -49,7 +63,7 @@ package struct DataHeader: Equatable {
     /// The one-based fragment number; 0 if the packet is not fragmented.
     package var fragment: Int
     /// The knet channel number. Corosync uses only channel 0.
-    var channel: UInt8 = 0
+    var channel = WireFormat.totemChannel
     /// The sender's anti-replay counter, which counts how often its 16-bit sequence number has wrapped. It is stored in
     /// two of knet's padding bytes, so it is meaningless in packets from libknet.
     var lap: UInt16 = 0
@@ -85,6 +99,9 @@ enum Packet: Equatable {
     case pathReply(node: UInt16, link: UInt8, size: UInt16)
     /// The daemon that had this anti-replay counter (see ``ReplayFilter``) has exited.
     case exitNotice(node: UInt16, lap: UInt16)
+    /// A data packet, ping or pong from `origin` to `destination`, which follows the first
+    /// ``WireFormat/relayHeaderLength`` bytes. Only `via` forwards it, and only directly, so it cannot loop.
+    case relayed(origin: UInt16, via: UInt16, destination: UInt16)
 
     /// The fields of a ping, which the pong echoes.
     struct Ping: Equatable {
@@ -99,6 +116,9 @@ enum Packet: Equatable {
         /// knet's `timed` flag. It is true for a regular ping, and false for an extra ping that only announces the
         /// sender's sequence number.
         var isTimed: Bool
+        /// In a pong, the number of pings that the responder has received, modulo ``WireFormat/arrivalModulus``; `nil` if
+        /// it runs Corosync or Lockstep 1.0.0.
+        var arrivals: UInt8?
     }
 
     enum Malformation: Error, Equatable { case tooShort, otherVersion(UInt8), unknownKind(UInt8) }
@@ -119,13 +139,16 @@ enum Packet: Equatable {
                     fragment: Int(bytes[12]), channel: bytes[13], lap: UInt16(bytes[5]) << 8 | UInt16(bytes[9])))
         case .ping, .pong:
             guard bytes.count >= WireFormat.pingLength else { throw .tooShort }
-            let ping = Ping(
+            var ping = Ping(
                 node: node, link: bytes[6], seconds: bytes.loadUnaligned(fromByteOffset: 7, as: UInt64.self),
                 nanoseconds: bytes.loadUnaligned(fromByteOffset: 15, as: UInt64.self),
                 sequence: UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 23, as: UInt16.self)),
                 isTimed: bytes[25] != 0)
-            self =
-                kind == .ping ? .ping(ping) : .pong(ping, lap: bytes[25] == WireFormat.lapMarker ? ping.sequence : nil)
+            let lap = kind == .pong && bytes[25] == WireFormat.lapMarker ? ping.sequence : nil
+            if lap != nil, bytes[5] & WireFormat.arrivalMarker != 0 {
+                ping.arrivals = bytes[5] % WireFormat.arrivalModulus
+            }
+            self = kind == .ping ? .ping(ping) : .pong(ping, lap: lap)
         case .pathProbe, .pathReply:
             guard bytes.count >= WireFormat.probeHeaderLength else { throw .tooShort }
             let size = bytes.loadUnaligned(fromByteOffset: 7, as: UInt16.self)
@@ -136,24 +159,31 @@ enum Packet: Equatable {
         case .exitNotice:
             guard bytes.count >= WireFormat.exitNoticeLength else { throw .tooShort }
             self = .exitNotice(node: node, lap: UInt16(bytes[7]) << 8 | UInt16(bytes[8]))
+        case .relayed:
+            guard bytes.count > WireFormat.relayHeaderLength else { throw .tooShort }
+            self = .relayed(
+                origin: node, via: UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 7, as: UInt16.self)),
+                destination: UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 9, as: UInt16.self)))
         }
     }
 
     /// Encodes a control packet.
     ///
-    /// - Parameter length: for a probe, the length to which it is padded with zeros.
+    /// - Parameter length: for a ping or probe, the length to which it is padded with zeros.
     func bytes(length: Int = 0) -> [UInt8] {
         switch self {
         case .data(let header):
             var bytes = [UInt8](repeating: 0, count: WireFormat.dataHeaderLength)
             bytes.withUnsafeMutableBytes { header.write(to: $0) }
             return bytes
-        case .ping(let ping): return Self.bytes(of: ping, .ping)
+        case .ping(let ping):
+            return Self.bytes(of: ping, .ping) + repeatElement(0, count: max(0, length - WireFormat.pingLength))
         case .pong(let ping, nil): return Self.bytes(of: ping, .pong)
         case .pong(var ping, let lap?):
             ping.sequence = lap
             var bytes = Self.bytes(of: ping, .pong)
             bytes[25] = WireFormat.lapMarker
+            bytes[5] = ping.arrivals.map { WireFormat.arrivalMarker | $0 } ?? 0
             return bytes
         case .pathProbe(let node, let link, let size):
             return Self.bytes(node, link, size, .pathProbe, length: max(length, WireFormat.probeHeaderLength))
@@ -163,6 +193,13 @@ enum Packet: Equatable {
             // Byte 6 stays zero, because libknet reads it as a link number before it looks at the type.
             var bytes = Self.start(.exitNotice, node, length: WireFormat.exitNoticeLength)
             (bytes[7], bytes[8]) = (UInt8(lap >> 8), UInt8(lap & 0xFF))
+            return bytes
+        case .relayed(let origin, let via, let destination):
+            var bytes = Self.start(.relayed, origin, length: WireFormat.relayHeaderLength)
+            bytes.withUnsafeMutableBytes {
+                $0.storeBytes(of: via.bigEndian, toByteOffset: 7, as: UInt16.self)
+                $0.storeBytes(of: destination.bigEndian, toByteOffset: 9, as: UInt16.self)
+            }
             return bytes
         }
     }

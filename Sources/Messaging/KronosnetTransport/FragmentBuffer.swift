@@ -5,7 +5,7 @@ internal import PacketCryptography
 final class FragmentBuffer {
     /// The buffer size in bytes. It fits the largest packet even when that is split into the smallest fragments,
     /// including the encryption overhead.
-    private static let size = WireFormat.contentLimit + 256 * 128
+    private static let size = WireFormat.contentLimit + 256 * 144
 
     private let memory: UnsafeMutableRawBufferPointer
 
@@ -25,11 +25,13 @@ final class FragmentBuffer {
     /// Splits a packet into fragments and encrypts each one. The result points into this buffer, so it is valid only
     /// until the next call.
     ///
-    /// - Parameter target: the destination node, which is written into the packet's header.
+    /// - Parameters:
+    ///   - target: the destination node, which is written into the packet's header.
+    ///   - prefix: the bytes that precede each fragment if it is relayed.
     /// - Returns: `nil` if the packet is shorter than a header or does not fit.
     func cut(
         _ packet: UnsafeRawBufferPointer, for target: UInt32, as dispatch: KronosnetProtocol.Dispatch,
-        sealedBy cipher: PacketCipher?
+        prefix: [UInt8] = [], sealedBy cipher: PacketCipher?
     ) -> Fragments? {
         var header = dispatch.header
         let saltSize = cipher?.saltSize ?? 0
@@ -38,10 +40,11 @@ final class FragmentBuffer {
         for fragment in 1...max(1, header.fragmentCount) {
             header.fragment = header.fragmentCount == 1 ? 0 : fragment
             let content = packet[start..<min(packet.count, start + dispatch.fragmentLength)]
-            let length = WireFormat.dataHeaderLength + content.count
+            let length = prefix.count + WireFormat.dataHeaderLength + content.count
             guard !content.isEmpty, written + saltSize + length <= memory.count else { return nil }
             let place = UnsafeMutableRawBufferPointer(rebasing: memory[written...])
-            let inside = UnsafeMutableRawBufferPointer(rebasing: place[saltSize..<saltSize + length])
+            if !prefix.isEmpty { UnsafeMutableRawBufferPointer(rebasing: place[saltSize...]).copyBytes(from: prefix) }
+            let inside = UnsafeMutableRawBufferPointer(rebasing: place[saltSize + prefix.count..<saltSize + length])
             header.write(to: inside)
             UnsafeMutableRawBufferPointer(rebasing: inside[WireFormat.dataHeaderLength...]).copyMemory(
                 from: UnsafeRawBufferPointer(rebasing: content))

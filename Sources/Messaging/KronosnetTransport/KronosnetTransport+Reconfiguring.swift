@@ -104,6 +104,7 @@ extension TransportSettings.Link {
             pingInterval: max(.milliseconds(1), pingInterval), pingTimeout: max(.milliseconds(1), pingTimeout))
         parameters.priority = priority
         parameters.lossyPingTimeout = lossyPingTimeout
+        parameters.idlePingInterval = idlePingInterval
         parameters.pingPrecision = max(1, pingPrecision)
         parameters.pongCount = max(1, pongCount)
         parameters.isUnconfigured = isUnconfigured

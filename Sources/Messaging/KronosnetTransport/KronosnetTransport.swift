@@ -115,42 +115,58 @@ package final class KronosnetTransport: PacketTransport {
 
     // MARK: Sending
 
-    package func send(_ packet: [UInt8], to node: NodeID?) {
+    package func send(_ packet: [UInt8], to node: NodeID?) { send(packet, to: node, .init(of: packet)) }
+
+    package func retransmit(_ packet: [UInt8]) { send(packet, to: nil, .retransmission) }
+
+    private func send(_ packet: [UInt8], to node: NodeID?, _ urgency: KronosnetProtocol.Urgency) {
         guard packet.count >= PacketTarget.end, packet.count <= TransportSettings.packetLimit else { return }
         renewExitNotice()
         let now = Instant.now()
-        let dispatch = engine.dispatch(
-            of: packet.count, to: node, isUrgent: PacketTarget.isMembershipPacket(packet), now: now, into: &effects)
-        guard let dispatch else { return }
-        let cut = packet.withUnsafeBytes {
-            fragments.cut($0, for: node?.rawValue ?? 0, as: dispatch, sealedBy: keyring.active)
-        }
-        if let cut {
-            if keyring.active != nil {
-                statistics.sealed.add(.now() - now, packets: cut.count)
-                statistics.overhead &+= UInt64(cut.overhead)
+        if let dispatch = engine.dispatch(of: packet.count, to: node, urgency: urgency, now: now, into: &effects) {
+            var failures: [(KronosnetProtocol.LinkIndex, DatagramSocket.Outcome)] = []
+            func send(over links: [KronosnetProtocol.LinkIndex], prefix: [UInt8], since start: Instant) {
+                let cut = packet.withUnsafeBytes {
+                    fragments.cut($0, for: node?.rawValue ?? 0, as: dispatch, prefix: prefix, sealedBy: keyring.active)
+                }
+                guard let cut else { return }
+                if keyring.active != nil {
+                    statistics.sealed.add(.now() - start, packets: cut.count)
+                    statistics.overhead &+= UInt64(cut.overhead)
+                }
+                for index in links {
+                    guard let route = route(index) else { continue }
+                    let outcome = route.socket.send(cut.bytes, segment: cut.segment, to: route.remote)
+                    engine.sent(packets: cut.count, bytes: cut.bytes.count, over: index)
+                    if outcome != .sent { failures.append((index, outcome)) }
+                }
             }
-            send(cut, over: dispatch.links)
+            if !dispatch.links.isEmpty { send(over: dispatch.links, prefix: [], since: now) }
+            for detour in dispatch.detours { send(over: [detour.link], prefix: detour.prefix, since: .now()) }
+            // Handle failures only after all sends, because handling them may encrypt other packets into the fragment
+            // buffer.
+            for (index, outcome) in failures { route(index).map { note(outcome, of: nil, over: index, $0) } }
         }
         perform()
+        if urgency != .normal { scheduleWakeUp() }
     }
 
     package func probe(_ node: NodeID) {
         engine.probe(node, now: .now(), into: &effects)
         perform()
+        scheduleWakeUp()
     }
 
-    private func send(_ cut: FragmentBuffer.Fragments, over links: [KronosnetProtocol.LinkIndex]) {
-        var failures: [(KronosnetProtocol.LinkIndex, DatagramSocket.Outcome)] = []
-        for index in links {
-            guard let route = route(index) else { continue }
-            let outcome = route.socket.send(cut.bytes, segment: cut.segment, to: route.remote)
-            engine.sent(packets: cut.count, bytes: cut.bytes.count, over: index)
-            if outcome != .sent { failures.append((index, outcome)) }
-        }
-        // Handle failures only after all sends, because handling them may encrypt other packets into the fragment
-        // buffer.
-        for (index, outcome) in failures { route(index).map { note(outcome, of: nil, over: index, $0) } }
+    package func describeNode(isQuorate: Bool, resourceCount: Int) {
+        engine.describeNode(isQuorate: isQuorate, resourceCount: resourceCount, now: .now())
+        scheduleWakeUp()
+    }
+
+    private func forward(_ datagram: [UInt8], over index: KronosnetProtocol.LinkIndex) {
+        guard let route = route(index) else { return }
+        let outcome = datagram.withUnsafeBytes { route.socket.send($0, segment: $0.count, to: route.remote) }
+        // The origin sizes its packets by this node's report. One that is too large says nothing new about the link.
+        if outcome != .tooLarge { note(outcome, of: .data, over: index, route) }
     }
 
     private func transmit(_ packet: [UInt8], _ kind: ControlKind, over index: KronosnetProtocol.LinkIndex) {
@@ -226,7 +242,7 @@ package final class KronosnetTransport: PacketTransport {
                 return
             }
             if let due = engine.receive(
-                packet, length: datagram.count, from: source, at: socket.endpoint, now: now, into: &effects)
+                packet, datagram: datagram, from: source, at: socket.endpoint, now: now, into: &effects)
             {
                 deadline = min(deadline ?? due, due)
             }
@@ -269,6 +285,7 @@ package final class KronosnetTransport: PacketTransport {
     private func perform(_ effect: KronosnetProtocol.Effect) {
         switch effect {
         case .transmit(let packet, let kind, let index): transmit(packet, kind, over: index)
+        case .forward(let datagram, let index): forward(datagram, over: index)
         case .deliver(let packet):
             if PacketTarget.admits(packet, node: settings.node) { receiver.pass(.packetReceived(packet)) }
         case .reachabilityChanged(let node, let isReachable):
@@ -278,14 +295,16 @@ package final class KronosnetTransport: PacketTransport {
         case .daemonExited(let node): receiver.pass(.daemonMissing(node))
         case .oldLinksUnneeded(let node): removeOldLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
-        case .report(let text): receiver.pass(.reported(.info, text))
+        case .matrixChanged(let matrix): receiver.pass(.matrixChanged(matrix))
+        case .connectivityChanged(let connectivity): receiver.pass(.connectivityChanged(connectivity))
+        case .report(let text, let level): receiver.pass(.reported(level, text))
         case .complain(let text): complain(text, .error, .now())
         }
     }
 
     // MARK: Time
 
-    func scheduleWakeUp() { scheduleWakeUp(at: engine.deadline(now: .now())) }
+    func scheduleWakeUp() { if receiver.isOpen { scheduleWakeUp(at: engine.deadline(now: .now())) } }
 
     private func scheduleWakeUp(at deadline: Instant) {
         if let wake {

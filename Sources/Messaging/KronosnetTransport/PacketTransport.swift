@@ -14,6 +14,12 @@ package protocol PacketTransport: AnyObject {
     /// shorter than a header or the send queue is full.
     func send(_ packet: [UInt8], to node: NodeID?)
 
+    /// Sends a Totem packet that has been lost repeatedly to all nodes, in whatever other way may get it through.
+    func retransmit(_ packet: [UInt8])
+
+    /// Sets what this node's link report says about its part in the cluster; see `LinkReport`.
+    func describeNode(isQuorate: Bool, resourceCount: Int)
+
     /// Pings a node at once. The next packet from that node causes the event `probeAnswered`.
     func probe(_ node: NodeID)
 
@@ -48,19 +54,20 @@ package protocol PacketTransport: AnyObject {
 extension PacketTransport {
     /// Does nothing, because libknet and plain UDP cannot send a ping on demand.
     package func probe(_ node: NodeID) {}
+
+    package func retransmit(_ packet: [UInt8]) { send(packet, to: nil) }
+
+    /// Does nothing, because libknet and plain UDP send no link reports.
+    package func describeNode(isQuorate: Bool, resourceCount: Int) {}
 }
 
-/// Reads the destination node and the message type from a Totem packet's header.
+/// Reads the destination node from a Totem packet's header.
 ///
 /// Corosync 3 stores the destination in the packet, so the receiver checks it too. A destination of 0 means all nodes.
 /// - Source: Corosync's `struct totem_message_header`, a packed struct.
 package enum PacketTarget {
     package static let offset = 9
     package static let end = 13
-
-    /// Returns whether this is a membership packet (a join message or commit token). Losing one can exclude a node from
-    /// the ring.
-    static func isMembershipPacket(_ packet: [UInt8]) -> Bool { packet.count > 3 && (packet[3] == 3 || packet[3] == 4) }
 
     /// Returns whether the packet is addressed to this node.
     static func admits(_ packet: [UInt8], node: NodeID) -> Bool {

@@ -23,5 +23,7 @@ package enum TransportEvent: Sendable, Equatable {
     /// The MTU changed. The value is the size in bytes of the largest packet that reaches every node without
     /// fragmentation.
     case mtuChanged(Int)
+    case matrixChanged(LinkMatrix)
+    case connectivityChanged(Connectivity)
     case reported(LogLevel, String)
 }

@@ -1,5 +1,6 @@
 package import ClusterConfiguration
 package import ClusterTypes
+internal import Kronosnet
 
 /// A transport's settings: the local node, its peers and the links between them, with all addresses resolved.
 package struct TransportSettings: Sendable, Equatable {
@@ -21,6 +22,8 @@ package struct TransportSettings: Sendable, Equatable {
         /// The longer ping timeout to use while the link is losing packets. It is `nil` (the timeout never changes) if
         /// `knet_ping_timeout` is set or the peer has several links.
         package var lossyPingTimeout: Duration?
+        /// See `LinkParameters.idlePingInterval`. It is `nil` if any timer that affects pings is configured.
+        package var idlePingInterval: Duration?
         package var pingPrecision: UInt32
         package var pongCount: UInt8
         package var protocolName: LinkSettings.TransportProtocol
@@ -184,6 +187,10 @@ extension TransportSettings {
                         ?? DefaultPingInterval.interval(token: token, pongCount: link.pongCount),
                     pingTimeout: link.effectivePingTimeout(token: token),
                     pingPrecision: link.pingPrecision, pongCount: link.pongCount, protocolName: link.protocolName))
+        }
+        if settings.totem.token == nil, settings.links.allSatisfy({ $0.pingTimeout == nil && $0.pingInterval == nil }) {
+            let interval = LinkParameters.idlePingInterval(nodeCount: settings.nodes.count)
+            for index in links.indices { links[index].idlePingInterval = interval }
         }
         if links.count == 1, settings.links.allSatisfy({ $0.pingTimeout == nil }) {
             // This exceeds the token timeout, so a silent node is detected before its link times out.

@@ -136,6 +136,7 @@ package struct MessagingDaemon: Sendable {
             for case .reportFailure(let suspicion, let evidence) in requests {
                 asked.append(.messaging(.failureProved(suspicion, evidence)))
             }
+            for case .membershipHints(let hints) in requests { asked.append(.messaging(.hintsChanged(hints))) }
             for case .witness(let hint) in requests {
                 witness.received(hint, node)
                 advanceWitness(at: now)
@@ -229,6 +230,10 @@ package struct MessagingDaemon: Sendable {
 
     private mutating func process(_ event: MessagingNode.Event, at now: Instant, into effects: inout [Effect]) {
         drive(at: now, into: &effects) { node, nodeEffects in node.begin(event, at: now, into: &nodeEffects) }
+        switch event {
+        case .connectivityChanged, .hintsChanged, .reconfigured: configurationMap.followTimeouts(of: node, into: &asked)
+        default: break
+        }
     }
 
     /// Runs `work` on the `MessagingNode`. Each resulting effect is passed to the local services, appended to
@@ -262,7 +267,7 @@ package struct MessagingDaemon: Sendable {
             case .flowControlChanged(let isBlocked): notify(.flowControlChanged(isBlocked: isBlocked), at: now)
             case .administration(let message, let sender): notify(.administration(message, from: sender), at: now)
             case .configurationVersion(let version, let node): notify(.configurationVersion(version, of: node), at: now)
-            case .send, .broadcast, .probe, .arm, .cancel, .deliver, .storeRingSequence, .storeExpectedVotes,
+            case .send, .broadcast, .rebroadcast, .describeNode, .probe, .arm, .cancel, .deliver, .storeRingSequence, .storeExpectedVotes,
                 .configurationOutdated, .report:
                 effects.append(.messaging(effect))
             }

@@ -11,6 +11,9 @@ extension MessagingNode {
         case timerFired(Timer)
         /// A node's reachability changed. It is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
+        case connectivityChanged(Connectivity)
+        /// The resource manager's hints have changed.
+        case hintsChanged(MembershipHints)
         /// A node's daemon is not running, according to an exit notice from its host.
         case daemonMissing(NodeID)
         /// A node has answered a `probe`.
@@ -53,6 +56,10 @@ extension MessagingNode {
         case send([UInt8], to: NodeID)
         /// Sends a packet to every other node.
         case broadcast([UInt8])
+        /// The same for a packet that has been lost repeatedly, so that the transport tries another way.
+        case rebroadcast([UInt8])
+        /// Tells the transport what to say about this node in its link reports.
+        case describeNode(isQuorate: Bool, resourceCount: Int)
         /// Asks the transport to ping a node at once. A transport that cannot do so ignores this.
         case probe(NodeID)
         /// Starts a timer, or restarts it if it is running.

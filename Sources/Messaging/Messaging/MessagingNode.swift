@@ -31,6 +31,8 @@ package struct MessagingNode: Sendable {
     var held: [(processID: UInt32?, effect: Effect)] = []
     var isHolding = false
     private var announcedQuorum: QuorumView?
+    /// See `MembershipHints.resourceCount`.
+    private var resourceCount = 0
     /// The membership of the most recently synchronized ring.
     package private(set) var membership: NodeMembership?
     /// The members of the last fully synchronized ring that have left since, even if they have already rejoined.
@@ -92,6 +94,9 @@ package struct MessagingNode: Sendable {
     /// The names of all non-empty process groups, sorted bytewise.
     package var groupNames: [GroupName] { groups.names }
 
+    /// See `PackedRing.adaptedTimeouts`.
+    package var adaptedTimeouts: TotemTimeouts? { ring.adaptedTimeouts }
+
     package var ringStatistics: RingStatistics { ring.statistics }
 
     /// Resets the ring's packet and membership counters.
@@ -117,6 +122,12 @@ package struct MessagingNode: Sendable {
         case .timerFired(.ring(let timer)): ring.begin(.timerFired(timer), at: now, into: &pending)
         case .reachabilityChanged(let node, let isReachable):
             ring.begin(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &pending)
+        case .connectivityChanged(let connectivity):
+            ring.begin(.connectivityChanged(connectivity), at: now, into: &pending)
+        case .hintsChanged(let hints):
+            resourceCount = hints.resourceCount
+            effects.append(.describeNode(isQuorate: announcedQuorum?.isQuorate == true, resourceCount: resourceCount))
+            ring.begin(.isolationChanged(hints.isolation), at: now, into: &pending)
         case .daemonMissing(let node): ring.begin(.daemonMissing(node), at: now, into: &pending)
         case .probeAnswered(let node): ring.begin(.probeAnswered(node), at: now, into: &pending)
         case .failureProved(let suspicion, let proof):
@@ -223,6 +234,7 @@ extension MessagingNode {
             switch effect {
             case .send(let packet, let node): effects.append(.send(packet, to: node))
             case .broadcast(let packet): effects.append(.broadcast(packet))
+            case .rebroadcast(let packet): effects.append(.rebroadcast(packet))
             case .arm(let timer, let duration): effects.append(.arm(.ring(timer), after: duration))
             case .cancel(let timer): effects.append(.cancel(.ring(timer)))
             case .storeRingSequence(let sequence): effects.append(.storeRingSequence(sequence))
@@ -310,7 +322,9 @@ extension MessagingNode {
     }
 
     private mutating func announce(_ view: QuorumView, into effects: inout [Effect]) {
-        if view.isQuorate != announcedQuorum?.isQuorate { effects.append(.report(quorum.report(of: view))) }
+        if view.isQuorate != announcedQuorum?.isQuorate {
+            effects += [.report(quorum.report(of: view)), .describeNode(isQuorate: view.isQuorate, resourceCount: resourceCount)]
+        }
         announcedQuorum = view
         effects.append(.quorumChanged(view))
         for client in clients { effects.append(.deliver(.quorumChanged(view), processID: client)) }

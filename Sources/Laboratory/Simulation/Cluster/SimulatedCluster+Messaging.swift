@@ -22,7 +22,7 @@ extension SimulatedCluster {
         watchRing(node)
         for effect in effects {
             switch effect {
-            case .messaging(let effect): perform(effect, on: node)
+            case .messaging(let effect): if transport?.perform(effect, on: node) != true { perform(effect, on: node) }
             case .service(let effect): perform(effect, on: node)
             }
         }
@@ -55,7 +55,7 @@ extension SimulatedCluster {
         switch effect {
         case .send(let packet, let target):
             if let peer = nodes.firstIndex(where: { $0.id == target }) { transmit(packet, from: node, to: peer) }
-        case .broadcast(let packet):
+        case .broadcast(let packet), .rebroadcast(let packet):
             var reachesAll = true
             for peer in nodes.indices where peer != node {
                 if !transmit(packet, from: node, to: peer) { reachesAll = false }
@@ -83,7 +83,7 @@ extension SimulatedCluster {
         case .deliverMessages, .deliverFragment, .quorumChanged, .flowControlChanged: break
         case .votingBegan(let ring, _): votingBegan(ring, on: node)
         case .storeExpectedVotes(let votes): nodes[node].storedExpectedVotes = votes
-        case .administration, .configurationVersion: break
+        case .administration, .configurationVersion, .describeNode: break
         case .configurationOutdated:
             step(on: node, after: .zero) { [unowned self] in endDaemon(node, .failed("corosync.conf is out of date")) }
         case .report(let report): trace(node, "logs \(report)")
@@ -118,7 +118,9 @@ extension SimulatedCluster {
 
     /// Sends the exit notices of a daemon that has died on a running host, unless the process that does so died too.
     func sendExitNotices(of node: Int) {
-        guard nodes[node].machine.isOn, evidenceGenerator.chance(0.8) else { return }
+        let isSent = nodes[node].machine.isOn && evidenceGenerator.chance(0.8)
+        if let transport { return transport.daemonStopped(node, sendsExitNotice: isSent) }
+        guard isSent else { return }
         for peer in nodes.indices where peer != node && nodes[peer].isUp && nodes[peer].trustedLinks[node] {
             for time in [1, 21, 101] {
                 guard let delay = network.arrivals(from: node, to: peer, &evidenceGenerator).0 else { continue }

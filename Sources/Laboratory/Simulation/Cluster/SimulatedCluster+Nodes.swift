@@ -36,6 +36,7 @@ extension SimulatedCluster {
         ringChecker.nodeStarted(nodes[node].id)
         groundTruth.started(nodes[node].id)
         trace(node, "starts, stored ring sequence \(nodes[node].storedRingSequence)")
+        transport?.daemonStarted(node)
         feed(node, .started)
         feed(node, .clientConnected(processID: Self.observer))
         updateLinks()
@@ -90,14 +91,23 @@ extension SimulatedCluster {
     /// Returns the node list in a host's corosync.conf.
     func nodeList(of node: Int) -> [NamedNode] { nodes[node].file?.nodes ?? nodes.indices.map(named) }
 
+    /// Returns whether a node behaves like release 1.0.0; see `SimulationOptions.hasImpatientNodes`.
+    func runsOlderRelease(_ node: Int) -> Bool { options.hasImpatientNodes && node.isMultiple(of: 2) }
+
     func ringSettings(_ node: Int) -> RingSettings {
         var settings = RingSettings(
             node: nodes[node].id, peers: nodeList(of: node).map(\.id).filter { $0 != nodes[node].id },
             timeouts: .derived(token: token), storedRingSequence: nodes[node].storedRingSequence)
         settings.timeouts.fitWatchdog(
             hasWitness: witnessConfiguration(node) != nil, fencesByWatchdog: watchdogFencingTimeouts != nil)
-        if options.hasImpatientNodes, node.isMultiple(of: 2) { settings.timeouts.unreachableWait = .zero }
-        settings.packetSizeLimit = 1500
+        if runsOlderRelease(node) { settings.timeouts.unreachableWait = .zero }
+        if let flatToken {
+            // As in `TotemSettings.timerBase`.
+            let base = token - flatToken + .seconds(1)
+            settings.timeouts = .derived(token: token, tokenRetransmit: base * 10 / 42)
+            (settings.timeouts.linkWait, settings.flatToken) = (base * 6 / 10, flatToken)
+        }
+        settings.packetSizeLimit = options.hasBrokenNetwork ? 65535 : 1500
         settings.firstSequence = firstSequence
         return settings
     }
@@ -116,6 +126,7 @@ extension SimulatedCluster {
 
     /// Notifies each node, after a delay, of the links that have come up or gone down since its last notification.
     func updateLinks() {
+        guard transport == nil else { return }
         for node in nodes.indices where nodes[node].isUp {
             for peer in nodes.indices where peer != node {
                 let isUp = nodes[peer].isUp && network.isLinked(node, peer) && knows(node, peer) && knows(peer, node)

@@ -41,6 +41,7 @@ final class SimulatedCluster {
     var failCountChecker = FailCountChecker()
     var cibChecker = CIBChecker()
     lazy var ais = options.usesAIS ? AISSimulation(self) : nil
+    lazy var transport = options.runsTransport || options.hasBrokenNetwork ? SimulatedTransport(self) : nil
     let site: OperatedSite?
     lazy var randomOperator = options.hasOperator ? RandomOperator(self) : nil
     var violations: [Violation] = []
@@ -59,6 +60,8 @@ final class SimulatedCluster {
     let resourceCount: Int
     var selfTestIsDue: Bool
     let token: Duration
+    /// See `RingSettings.flatToken`.
+    let flatToken: Duration?
     let faultInterval: ClosedRange<Duration>
     let faultTime: Duration
     let waitsForAll: Bool
@@ -75,7 +78,9 @@ final class SimulatedCluster {
     init(_ options: SimulationOptions) {
         self.options = options
         var generator = SeededGenerator(seed: options.seed)
-        let drawnNodes = options.hasWitness ? 2 : options.nodeCount ?? 2 + generator.below(4)
+        let drawnNodes =
+            options.hasWitness
+            ? 2 : options.nodeCount ?? (options.hasBrokenNetwork ? 3 + generator.below(7) : 2 + generator.below(4))
         if options.hasWitness { witness = SimulatedWitness(seed: options.seed) }
         // A quorum device needs an even number of nodes, so that the cluster can split evenly. Two nodes can use
         // watchdog fencing only with a quorum device.
@@ -97,7 +102,11 @@ final class SimulatedCluster {
         let tokens = options.hasWatchdogs ? [300] : options.hasWitness ? [300, 1000] : [150, 300, 1000]
         let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
         // The `wide-area` scope uses the default token timeout and `token_coefficient`.
-        token = options.scope == .wideArea ? .milliseconds(1000 + 650 * (count - 2)) : drawnToken
+        let extended = Duration.milliseconds(650 * (count - 2))
+        // Most runs on a broken network have the default timeouts, and the others a fixed token timeout.
+        flatToken = options.hasBrokenNetwork && options.seed % 4 != 0 ? .seconds(3) : nil
+        let brokenToken = options.hasBrokenNetwork ? flatToken.map { $0 + extended } ?? .seconds(3) : nil
+        token = options.scope == .wideArea ? .seconds(1) + extended : brokenToken ?? drawnToken
         let typicalInterval = Duration.milliseconds([200, 600, 1500][generator.below(3)]) * (site?.calm ?? 1)
         faultInterval = typicalInterval / 4...typicalInterval * 2
         // With watchdogs, the two device timeouts keep their default ratio, which determines how dangerous a stalled
@@ -114,7 +123,7 @@ final class SimulatedCluster {
         waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
         // In half of the runs, the 32-bit sequence numbers wrap around.
         firstSequence = generator.chance(0.5) ? 0 : 0xFFFF_FE00
-        checksRetransmissions = options.scope != .cluster
+        checksRetransmissions = options.scope != .cluster && !options.runsTransport
         network = SimulatedNetwork(nodeCount: count)
         nodes = (0..<count).map { index in
             SimulatedNode(
@@ -167,6 +176,9 @@ final class SimulatedCluster {
         }
         if options.scope == .wideArea {
             runWideArea()
+        } else if options.hasBrokenNetwork, let transport {
+            var scenario = BrokenNetworkScenario(self, transport)
+            scenario.run()
         } else {
             if !faultProfile.isQuiet { scheduleFault() }
             scheduleHardFault()
@@ -238,6 +250,9 @@ final class SimulatedCluster {
             if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
             guard !isPaused(node, event) else { return }
             feed(node, .packetReceived(packet, from: nodes[from].id))
+        case .datagramArrives(let node, let from, let link, let bytes):
+            if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
+            if nodes[node].isUp, !isPaused(node, event) { transport?.receive(bytes, at: node, from: from, link: Int(link)) }
         case .probeArrives(let node, let from, let isAnswer):
             if nodes[node].isUp, !isPaused(node, event) { probeArrives(at: node, from: from, isAnswer: isAnswer) }
         case .timerExpires(let node, let incarnation, let timer, let generation):

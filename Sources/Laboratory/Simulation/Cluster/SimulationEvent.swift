@@ -4,6 +4,8 @@ internal import Messaging
 /// A scheduled event in the simulation. Nodes are identified by index.
 enum SimulationEvent {
     case packetArrives(node: Int, from: Int, [UInt8])
+    /// A packet of the `SimulatedTransport` reaches a node.
+    case datagramArrives(node: Int, from: Int, link: UInt8, [UInt8])
     /// A ping that the transport sent on demand, or the answer to it, reaches a node.
     case probeArrives(node: Int, from: Int, isAnswer: Bool)
     case timerExpires(node: Int, incarnation: UInt32, DaemonTimer, generation: UInt32)

@@ -43,7 +43,8 @@ struct TransportFuzz {
                     pingTimeout: .milliseconds(500))
             }
             settings.peers = [.init(node: peer, links: links)]
-            return KronosnetProtocol(settings, now: start)
+            // Without an anti-replay counter, a node behaves like libknet.
+            return KronosnetProtocol(settings, lap: seed % 3 == 0 ? nil : UInt16(truncatingIfNeeded: seed) &* node, now: start)
         }
         self.generator = generator
     }
@@ -110,17 +111,9 @@ struct TransportFuzz {
         let dispatch = nodes[index].dispatch(of: content.count, to: nil, now: now, into: &effects)
         perform(at: index)
         guard let dispatch else { return }
-        var order = Array(1...max(1, dispatch.header.fragmentCount))
-        if isDamaging, generator.chance(0.3) { order = generator.shuffled(order) }
-        for fragment in order {
-            var header = dispatch.header
-            header.fragment = header.fragmentCount == 1 ? 0 : fragment
-            let start = (fragment - 1) * dispatch.fragmentLength
-            var bytes = [UInt8](repeating: 0, count: WireFormat.dataHeaderLength)
-            bytes.withUnsafeMutableBytes { header.write(to: $0) }
-            bytes += content[start..<min(content.count, start + dispatch.fragmentLength)]
-            for link in dispatch.links { carry(bytes, from: index, over: link) }
-        }
+        var datagrams = dispatch.datagrams(of: content)
+        if isDamaging, generator.chance(0.3) { datagrams = generator.shuffled(datagrams) }
+        for (bytes, link) in datagrams { carry(bytes, from: index, over: link) }
     }
 
     private mutating func perform(at index: Int) {
@@ -128,10 +121,10 @@ struct TransportFuzz {
         effects = []
         for effect in batch {
             switch effect {
-            case .transmit(let bytes, _, let link): carry(bytes, from: index, over: link)
+            case .transmit(let bytes, _, let link), .forward(let bytes, let link): carry(bytes, from: index, over: link)
             case .deliver: deliveredCount += 1
             case .reachabilityChanged, .linkChanged, .probeAnswered, .daemonExited, .oldLinksUnneeded, .mtuChanged,
-                .report, .complain:
+                .matrixChanged, .connectivityChanged, .report, .complain:
                 break
             }
         }
@@ -148,7 +141,7 @@ struct TransportFuzz {
         let number = UInt8(clamping: isDamaging && generator.chance(0.02) ? generator.below(9) : link.link)
         let (target, source, moment) = (1 - index, Self.endpoint(of: UInt16(index + 1), number), now)
         arrived.withUnsafeBytes {
-            _ = nodes[target].receive($0, length: $0.count, from: source, now: moment, into: &effects)
+            _ = nodes[target].receive($0, datagram: $0, from: source, now: moment, into: &effects)
         }
         perform(at: target)
     }

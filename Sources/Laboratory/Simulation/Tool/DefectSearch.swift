@@ -28,6 +28,7 @@ struct DefectSearch: Sendable {
     /// The kind of simulation into which a defect is introduced.
     enum Setting {
         case shortMessaging, messaging, wideArea, cluster, hardPair, watchdog, watchdogAndDevice, witness, ais
+        case brokenNetwork
 
         /// A checker that needs more seeds than this has become too insensitive.
         fileprivate var lastSeed: UInt64 {
@@ -35,7 +36,7 @@ struct DefectSearch: Sendable {
             case .wideArea: 1
             case .cluster: 20
             case .shortMessaging, .hardPair: 40
-            case .watchdog, .watchdogAndDevice, .witness, .ais: 100
+            case .watchdog, .watchdogAndDevice, .witness, .ais, .brokenNetwork: 100
             case .messaging: 600
             }
         }
@@ -53,6 +54,7 @@ struct DefectSearch: Sendable {
             case .watchdogAndDevice: (run.hasWatchdogs, run.hasQuorumDevice, run.nodeCount) = (true, true, 2)
             case .witness: run.hasWitness = true
             case .ais: run.usesAIS = true
+            case .brokenNetwork: run.hasBrokenNetwork = true
             }
             return run
         }
@@ -75,6 +77,8 @@ struct DefectSearch: Sendable {
         Self(.hideMember, fails: .membership, in: .shortMessaging),
         Self(.promiseSafety, fails: .safeDelivery, in: .messaging, from: 318),
         Self(.suspendNode, fails: .noFalseAlarm, in: .wideArea),
+        Self(.neverRelay, fails: .brokenPathsAreBridged, in: .brokenNetwork),
+        Self(.ignoreMatrix, fails: .majorityKeepsRing, in: .brokenNetwork),
         Self(.fenceNothing, fails: .oneActive, .fencingFirst, in: .cluster),
         Self(.forgetDocuments, fails: .durability, in: .cluster),
         Self(.deafenManager, fails: .equalReplicas, .convergence, in: .cluster),

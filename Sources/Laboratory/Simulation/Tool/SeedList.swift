@@ -12,6 +12,8 @@ struct SeedList {
     private static let witness = "witness"
     /// Another such word, which stands for `--operator`.
     private static let randomOperator = "operator"
+    /// Another such word, which stands for `--broken-network`.
+    private static let brokenNetwork = "broken-network"
 
     /// The runs, in file order.
     private(set) var runs: [SimulationOptions] = []
@@ -22,16 +24,17 @@ struct SeedList {
             let words = content.split(separator: " ")
             if words.isEmpty { continue }
             let (isMild, hasWitness) = (words[0] == Self.mild, words[0] == Self.witness)
-            let hasOperator = words[0] == Self.randomOperator
+            let (hasOperator, isBroken) = (words[0] == Self.randomOperator, words[0] == Self.brokenNetwork)
             guard words.count >= 2, let seed = UInt64(words[1]),
-                let scope = isMild || hasWitness || hasOperator
+                let scope = isMild || hasWitness || hasOperator || isBroken
                     ? .cluster : SimulationOptions.Scope(rawValue: String(words[0]))
             else {
                 throw Failure(description: "line \(index + 1) must be a scope and a seed, not '\(line)'")
             }
             var run = SimulationOptions(seed: seed)
             run.scope = scope
-            run.isMild = isMild
+            run.isMild = isMild || isBroken
+            run.hasBrokenNetwork = isBroken
             run.hasWitness = hasWitness
             run.hasOperator = hasOperator
             runs.append(run)

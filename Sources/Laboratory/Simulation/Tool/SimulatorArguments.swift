@@ -76,6 +76,14 @@ struct SimulatorArguments: ParsableCommand {
     @Flag(name: .customLong("ais"), help: "Cluster scope: applications use AIS locks, checkpoints and queues.")
     var usesAIS = false
 
+    @Flag(name: .customLong("kronosnet"), help: "Run the real Kronosnet protocol, with relaying and the link matrix.")
+    var runsTransport = false
+
+    @Flag(
+        name: .customLong("broken-network"),
+        help: "Cluster scope: break links at random among 3 to 9 healthy nodes. With more nodes, cut off only one.")
+    var hasBrokenNetwork = false
+
     @Option(
         name: .customLong("loss"),
         help: ArgumentHelp("Wide-area scope: lose 0 to 90 percent of the packets.", valueName: "percent"))
@@ -115,6 +123,11 @@ struct SimulatorArguments: ParsableCommand {
         ]
         for (option, value, range) in limits where !range.contains(value) {
             throw ValidationError("\(option) must be from \(range.lowerBound) to \(range.upperBound), not \(value)")
+        }
+        if runsTransport, hasOperator { throw ValidationError("--kronosnet cannot be combined with --operator") }
+        let hasOtherFaults = hasOperator || hasWitness || hasWatchdogs || hasQuorumDevice || faults == .hard
+        if hasBrokenNetwork, hasOtherFaults || scope != .cluster || nodeCount == 2 {
+            throw ValidationError("--broken-network needs the cluster scope, at least 3 nodes and no other faults")
         }
     }
 

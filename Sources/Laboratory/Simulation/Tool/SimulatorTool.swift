@@ -123,6 +123,8 @@ package enum SimulatorTool {
         options.hasWitness = (arguments.hasWitness || options.hasWitness) && options.scope == .cluster
         options.hasOperator = (arguments.hasOperator || options.hasOperator) && options.scope == .cluster
         options.usesAIS = arguments.usesAIS && options.scope == .cluster
+        options.runsTransport = arguments.runsTransport
+        options.hasBrokenNetwork = arguments.hasBrokenNetwork || options.hasBrokenNetwork
         return options
     }
 
@@ -137,6 +139,8 @@ package enum SimulatorTool {
         if let count = options.nodeCount { command += " --nodes \(count)" }
         if let counts = options.resourceCounts { command += " --resources \(counts.lowerBound)..\(counts.upperBound)" }
         if options.hasQuorumDevice { command += " --quorum-device" }
+        if options.runsTransport { command += " --kronosnet" }
+        if options.hasBrokenNetwork { command += " --broken-network" }
         if options.usesAIS { command += " --ais" }
         if options.hasWitness { command += " --witness" }
         if options.hasWatchdogs { command += " --watchdog" }

@@ -1,9 +1,11 @@
 internal import APIMessages
+internal import CIB
+internal import CIBReading
 import ClusterTypes
 import Fencing
 
 /// Connects the messaging layer's failure detection to the fencer, and keeps its results: why nodes left, the
-/// longest pauses that nodes have survived, and their problems with the witness.
+/// longest pauses that nodes have survived, their problems with the witness, and the link matrix.
 struct FailureDetection: Sendable {
     /// A fence device's evidence that a node is down, in words. The node that obtained it tells the other members.
     struct Proof: Sendable, Equatable {
@@ -28,6 +30,9 @@ struct FailureDetection: Sendable {
     private var announcedRing: RingID?
     /// Why each node cannot rely on the witness, as it last reported.
     private var witnessProblems: [NodeID: String] = [:]
+    private(set) var links = LinkMatrix()
+    /// What the messaging layer has last been told.
+    private var hints = MembershipHints()
 
     /// Handles a report from the messaging layer.
     mutating func handle(_ event: FailureDetectionEvent, in cluster: ClusterView) -> [ComponentEffect] {
@@ -44,6 +49,9 @@ struct FailureDetection: Sendable {
             ownWitnessProblem = problem
             announcedRing = nil
             return []
+        case .linksMeasured(let matrix):
+            links = matrix
+            return []
         case .departed(let node, let cause):
             causes[node] = cause
             proofs.removeAll { $0.node == node && $0.text != cause }
@@ -56,6 +64,22 @@ struct FailureDetection: Sendable {
         proofs.removeAll { $0.node == suspicion.node }
         proofs.append(Proof(node: suspicion.node, text: evidence.description))
         return [.emit(.messaging(.reportFailure(suspicion, evidence)))]
+    }
+
+    /// Tells the messaging layer if the cost of removing a node has changed.
+    ///
+    /// - Parameter fencesByPower: See `Fencer.fencesByPower`.
+    mutating func updateHints(fencesByPower: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+        let isPoweredOff = cluster.options.isFencingEnabled && fencesByPower
+        let hasWatchdog = cluster.options.watchdogWait != nil || cluster.settings.watchdog != nil
+        let active = RecordedResource.active(in: cluster.document.nodeState(of: cluster.settings.node))
+        let current = MembershipHints(
+            isolation: hasWatchdog ? .resetsItself : isPoweredOff ? .poweredOff : .keepsRunning,
+            // All nodes may run a clone, but the promoted role would have to move.
+            resourceCount: active.count + active.count(where: \.mayBePromoted))
+        guard current != hints else { return [] }
+        hints = current
+        return [.emit(.messaging(.membershipHints(current)))]
     }
 
     // MARK: - Why nodes left

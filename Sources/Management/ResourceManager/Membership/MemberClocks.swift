@@ -30,6 +30,12 @@ struct MemberClocks: Sendable {
 
     mutating func record(_ time: WallTime, of node: NodeID, at now: Instant) { offsets[node] = Self.offset(time, now) }
 
+    /// Returns whether this node's own report took so long to arrive that the members would take the delay for a wrong
+    /// clock, as happens when the ring stalls.
+    static func isOutdated(_ reported: WallTime, at time: WallTime) -> Bool {
+        time.seconds - reported.seconds > tolerance / 2
+    }
+
     /// Returns how many seconds each member's clock is ahead of this node's, if the difference exceeds the tolerance.
     func differences(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
         offsets.mapValues { $0 - Self.offset(time, now) }.filter { abs($0.value) > Self.tolerance }

@@ -26,8 +26,11 @@ struct MemberHealth: Sendable {
 
     mutating func setLoad(_ level: LoadLevel, of node: String) { loads.levels[node] = level }
 
-    mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) {
-        clocks.record(time, of: node, at: now)
+    /// Records a member's time. If this node's own report was delayed, it sends another.
+    mutating func clockReported(_ time: WallTime, by node: NodeID, in cluster: ClusterView) -> [ComponentEffect] {
+        clocks.record(time, of: node, at: cluster.now)
+        guard node == cluster.settings.node, MemberClocks.isOutdated(time, at: cluster.wallTime) else { return [] }
+        return [.send(.clock(cluster.wallTime))]
     }
 
     mutating func setEnabledAtBoot(_ isEnabled: Bool, on node: NodeID) {

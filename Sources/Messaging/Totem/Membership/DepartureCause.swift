@@ -12,6 +12,8 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     case proved(FailureEvidence)
     /// No packet has arrived from the node since the token was lost.
     case silent
+    /// The node is running, but the link matrix shows that it cannot exchange packets with all other members.
+    case poorlyConnected
     /// The node did not agree on the membership within the consensus timeout.
     case disagreed
     /// The departed node listed the local node as failed in its join message.
@@ -29,6 +31,7 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
         case .daemonGone: "its daemon is not running"
         case .proved(let evidence): evidence.description
         case .silent: "it did not respond"
+        case .poorlyConnected: "it cannot exchange packets with all other members, even through a relay"
         case .disagreed: "it did not agree on the membership within the consensus timeout"
         case .rejectsThisNode: "it considers this node failed"
         case .restartedOrMerged: "it restarted or was in another ring"

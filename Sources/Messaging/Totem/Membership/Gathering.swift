@@ -19,6 +19,8 @@ struct Gathering: Sendable, Equatable {
     var startedAt: Instant?
     /// When the first join message that reports a failed node arrived.
     var firstReportAt: Instant?
+    /// When this node had heard from a majority of the configured nodes, counting itself and only members of its ring.
+    var majorityHeardAt: Instant?
     private(set) var processors: NodeSet
     private(set) var failed = NodeSet()
     /// The nodes that are considered failed, each with the reason, in the order in which this node learned of the
@@ -78,6 +80,9 @@ struct Gathering: Sendable, Equatable {
         silences.append(NodePause(node, .silence, silence))
     }
 
+    /// Returns how many of these nodes have sent a packet while this ring was forming.
+    func heardCount(among nodes: NodeSet) -> Int { lastPacketAt.keys.count(where: nodes.contains) }
+
     /// Records that a node's host has sent an exit notice. Any later packet from that node
     /// must come from a restarted daemon, which is no longer a member of the current ring.
     mutating func recordDaemonMissing(of node: NodeID) { returned.insert(node) }
@@ -90,8 +95,9 @@ struct Gathering: Sendable, Equatable {
     ///     report only other non-members.
     ///   - silentSince: A node counts as silent if no packet from it has arrived since this time. It is `nil` if the
     ///     gather phase began too recently to tell.
+    ///   - avoided: The nodes that the link matrix says should not be in a ring with this node.
     mutating func apply(
-        _ join: JoinMessage, node: NodeID, members: NodeSet, silentSince: Instant?
+        _ join: JoinMessage, node: NodeID, members: NodeSet, silentSince: Instant?, avoided: NodeSet = NodeSet()
     ) -> JoinOutcome {
         joinSenders.insert(join.sender)
         accusations[join.sender] = join.failed
@@ -109,7 +115,7 @@ struct Gathering: Sendable, Equatable {
             learn(NodeSet([join.sender]), .rejectsThisNode)
         } else {
             for each in join.failed.nodes where !failed.contains(each) && !failed.contains(join.sender) {
-                evaluateReport(each, accusedBy: join.sender, members: members, silentSince: silentSince)
+                evaluateReport(each, accusedBy: join.sender, members: members, silentSince: silentSince, avoided: avoided)
             }
         }
         // Two nodes that reject each other's reports must not keep replying forever; the consensus timeout decides.
@@ -123,13 +129,13 @@ struct Gathering: Sendable, Equatable {
     /// - If `accused` is silent here too, the claim is accepted, unless a non-member makes it about a member.
     /// - If packets from `accused` still arrive here, the claim is accepted if a majority of the nodes makes it.
     /// - If the two nodes accuse each other, they cannot communicate, so one of them is excluded. This is the one that
-    ///   is not a member of the current ring, or else the one with more accusers.
+    ///   is `avoided`, or else the one that is not a member of the current ring, or else the one with more accusers.
     ///
     /// The last rule makes every node that can reach both choose the same one. If the first claim to arrive won
     /// instead, the nodes would split into two camps that accuse each other, and in a large cluster every node would
     /// soon be accused.
     private mutating func evaluateReport(
-        _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?
+        _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?, avoided: NodeSet
     ) {
         if accused == accuser { return learn(NodeSet([accused]), .leftCleanly) }
         guard let silentSince else { return }
@@ -139,8 +145,9 @@ struct Gathering: Sendable, Equatable {
         } else if accuserCount(of: accused) * 2 > processors.count {
             learn(NodeSet([accused]), .reported(by: accuser))
         } else if accusations[accused]?.contains(accuser) == true {
-            func rank(_ node: NodeID) -> (Int, Int, NodeID) {
-                (members.contains(node) && !returned.contains(node) ? 0 : 1, accuserCount(of: node), node)
+            func rank(_ node: NodeID) -> (Int, Int, Int, NodeID) {
+                let isMember = members.contains(node) && !returned.contains(node)
+                return (avoided.contains(node) ? 1 : 0, isMember ? 0 : 1, accuserCount(of: node), node)
             }
             let isWorse = rank(accuser) < rank(accused)
             learn(NodeSet([isWorse ? accused : accuser]), .reported(by: isWorse ? accuser : accused))

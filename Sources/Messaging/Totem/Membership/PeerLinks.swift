@@ -1,16 +1,36 @@
 internal import ClusterTypes
 
-/// Tracks which other nodes the transport reports as reachable.
+/// Tracks which other nodes the transport reports as reachable, and which of them the link matrix says to avoid.
 struct PeerLinks: Sendable {
     /// The nodes with at least one working link.
     private(set) var reachable: NodeSet
     /// The nodes whose links were up and have gone down. This excludes nodes whose links have never come up.
     private(set) var lost = NodeSet()
+    /// Since when each node has been avoided; see `Connectivity.avoided`.
+    private(set) var avoidedSince: [NodeID: Instant] = [:]
+
+    /// How long the matrix must say the same before a node is excluded because of it. The reports of all nodes have
+    /// arrived by then.
+    static let settlingTime: Duration = .seconds(1)
 
     init(reachable: NodeSet) { self.reachable = reachable }
 
     /// Sets the reachable nodes for a transport that does not report link changes.
     mutating func assumeReachable(_ nodes: NodeSet) { reachable = nodes }
+
+    func avoids(_ node: NodeID) -> Bool { avoidedSince[node] != nil }
+
+    /// Returns the nodes that have been avoided for at least `settlingTime`.
+    func firmlyAvoided(now: Instant) -> NodeSet {
+        NodeSet(avoidedSince.filter { $0.value + Self.settlingTime <= now }.map(\.key))
+    }
+
+    /// Replaces the avoided nodes, and returns those that are no longer avoided.
+    mutating func avoid(_ nodes: [NodeID], now: Instant) -> NodeSet {
+        let previous = avoidedSince
+        avoidedSince = Dictionary(nodes.map { ($0, previous[$0] ?? now) }) { first, _ in first }
+        return NodeSet(previous.keys.filter { !avoids($0) })
+    }
 
     /// Records a link change, and returns false if the node was already in that state.
     mutating func change(_ node: NodeID, isReachable: Bool) -> Bool {

@@ -22,6 +22,8 @@ package struct PackedRing: Sendable {
         case multicastRequested(MessageBatch, Guarantee, Lane)
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
+        case connectivityChanged(Connectivity)
+        case isolationChanged(MembershipHints.Isolation)
         /// The node's host has sent an exit notice: its daemon is not running.
         case daemonMissing(NodeID)
         /// A node has answered a `probe`.
@@ -45,6 +47,8 @@ package struct PackedRing: Sendable {
         case send([UInt8], to: NodeID)
         /// Sends a packet to all other nodes.
         case broadcast([UInt8])
+        /// The same for a packet that has been lost repeatedly.
+        case rebroadcast([UInt8])
         case arm(RingTimer, after: Duration)
         case cancel(RingTimer)
         /// Delivers a batch of complete messages from one sender. All members deliver messages in the same order.
@@ -113,6 +117,9 @@ package struct PackedRing: Sendable {
     /// ring is operational on this node.
     package func lastConfirmed(_ id: RingID, at now: Instant) -> Instant? { ring.lastConfirmed(id, at: now) }
 
+    /// The timeouts in effect, which may be shorter than the configured ones; `nil` if those always apply.
+    package var adaptedTimeouts: TotemTimeouts? { ring.settings.flatToken == nil ? nil : ring.settings.timeouts }
+
     package var pairing: RingPairing { RingPairing(ring) }
 
     package mutating func resetStatistics() { ring.resetStatistics() }
@@ -143,6 +150,10 @@ package struct PackedRing: Sendable {
             multicast(run, guarantee, lane, at: now, into: &effects)
         case .reachabilityChanged(let node, let isReachable):
             pass(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &effects)
+        case .connectivityChanged(let connectivity):
+            pass(.connectivityChanged(connectivity), at: now, into: &effects)
+        case .isolationChanged(let isolation):
+            pass(.isolationChanged(isolation), at: now, into: &effects)
         case .daemonMissing(let node):
             pass(.daemonMissing(node), at: now, into: &effects)
         case .probeAnswered(let node):
@@ -192,7 +203,7 @@ package struct PackedRing: Sendable {
             } catch {
                 effects.append(.report(.packetRejected(from: sender, error)))
             }
-        case .send, .broadcast, .arm, .cancel, .storeRingSequence, .probe, .detected, .report:
+        case .send, .broadcast, .rebroadcast, .arm, .cancel, .storeRingSequence, .probe, .detected, .report:
             invariant(false, "a deferred effect is neither a delivery nor a membership change")
         }
         return true
@@ -250,6 +261,9 @@ package struct PackedRing: Sendable {
         case .broadcast(let packet):
             ring.statistics.sent(packet)
             effects.append(.broadcast(packet))
+        case .rebroadcast(let packet):
+            ring.statistics.sent(packet)
+            effects.append(.rebroadcast(packet))
         case .arm(let timer, let delay): effects.append(.arm(timer, after: delay))
         case .cancel(let timer): effects.append(.cancel(timer))
         case .storeRingSequence(let sequence): effects.append(.storeRingSequence(sequence))

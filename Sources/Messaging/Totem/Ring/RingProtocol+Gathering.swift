@@ -16,7 +16,7 @@ extension RingProtocol {
         token.forwarded = []
         gathering.startedAt = gathering.startedAt ?? now
         gathering.add(settings.node)
-        gathering.fail(failedMembers.filter { departureCause(of: $0) == .unreachable }, .unreachable)
+        gathering.fail(NodeSet(expiredMembers.filter { $0.cause == .unreachable }.map(\.node)), .unreachable)
         gathering.restartAgreement(of: settings.node)
         if let join { gathering.noteAgreement(of: join) }
         effects.append(.report(.gathering(reason)))
@@ -93,15 +93,18 @@ extension RingProtocol {
         formRingIfAgreed(into: &effects)
     }
 
-    /// Handles the consensus timeout. Nodes that have not agreed on the membership are marked as failed. If all nodes
-    /// have agreed but the commit token has not arrived, no node is marked, and all must agree again.
+    /// Handles the consensus timeout. The nodes that the link matrix rules out, or else those that have not agreed on
+    /// the membership, are marked as failed. If all nodes have agreed but the commit token has not arrived, no node is marked, and all must agree again.
     mutating func consensusTimerExpired(into effects: inout [Effect]) {
         guard state == .gathering else { return }
         if gathering.isAgreed {
             gathering.restartAgreement(of: settings.node)
             timers.set(.consensus, at: now + settings.timeouts.token, now: now, into: &effects)
-        } else if !failedMembers.isEmpty {
+        } else if !expiredMembers.isEmpty {
             silenceTimerExpired(into: &effects)  // It is due too, and knows the more precise cause.
+        } else if case let avoided = gathering.candidates.intersection(links.firmlyAvoided(now: now)), !avoided.isEmpty {
+            gathering.fail(avoided, .poorlyConnected)
+            enterGather(.consensusTimedOut, into: &effects)
         } else {
             gathering.fail(gathering.unreliable(silentSince: silentSince), .disagreed)
             enterGather(.consensusTimedOut, into: &effects)
@@ -132,16 +135,7 @@ extension RingProtocol {
 
     private static let quickJoinPeerLimit = 32
 
-    /// Arms the timer that marks dead members as failed during the gather phase.
-    ///
-    /// A live member answers a join message immediately. A member that does not is considered dead in two cases:
-    ///
-    /// - Its host has sent an exit notice. An ICMP error would not do, because a firewall can send the same one.
-    /// - It has been silent for the token timeout, the transport does not report any link to it as up, and it has not
-    ///   returned within `TotemTimeouts.unreachableWait`.
-    ///
-    /// Silence alone is not enough while a link is up, because the join message may have been sent on another link that
-    /// has just failed. If the member is really dead, all its links go down.
+    /// Arms the timer that marks dead members as failed during the gather phase; see `MemberDeadlines`.
     mutating func watchSilence(into effects: inout [Effect]) {
         guard state == .gathering else { return }
         if let deadline = nextFailureDeadline {
@@ -153,42 +147,25 @@ extension RingProtocol {
 
     mutating func silenceTimerExpired(into effects: inout [Effect]) {
         guard state == .gathering else { return }
-        let dead = failedMembers.nodes
-        if dead.isEmpty { return watchSilence(into: &effects) }
-        for node in dead { gathering.fail(NodeSet([node]), departureCause(of: node)) }
-        let areUnreachable = dead.allSatisfy { departureCause(of: $0) == .unreachable }
+        let expired = expiredMembers
+        if expired.isEmpty { return watchSilence(into: &effects) }
+        for departure in expired { gathering.fail(NodeSet([departure.node]), departure.cause) }
+        let (dead, areUnreachable) = (expired.map(\.node), expired.allSatisfy { $0.cause == .unreachable })
         enterGather(areUnreachable ? .nodesUnreachable(dead) : .nodesSilent(dead), into: &effects)
     }
 
-    private var nextFailureDeadline: Instant? { gathering.candidates.nodes.compactMap(failureDeadline).min() }
+    private var nextFailureDeadline: Instant? { MemberDeadlines(self)?.next }
 
-    /// The proposed members whose failure deadline has passed.
-    private var failedMembers: NodeSet {
-        gathering.candidates.filter { failureDeadline(of: $0).map { $0 <= now } ?? false }
-    }
+    private var expiredMembers: [Departure] { MemberDeadlines(self)?.expired ?? [] }
 
-    private func departureCause(of node: NodeID) -> DepartureCause {
-        failureDetector.exitTime(node) != nil ? .daemonGone : links.lost.contains(node) ? .unreachable : .silent
-    }
-
-    /// Returns the time at which a member will be considered dead unless it shows a sign of life first.
-    ///
-    /// There is no such deadline, and the result is `nil`, in these cases:
-    /// - `node` is this node, or is not a member of the current ring. Other nodes accept this node's failure reports
-    ///   only for members of its own ring.
-    /// - A link to the member is up, and its host has not sent an exit notice.
-    /// - This node is not in the gather phase.
-    private func failureDeadline(of node: NodeID) -> Instant? {
-        guard node != settings.node, let lastPacket = failureDetector.lastPacketTime(node), let gatheringSince
-        else { return nil }
-        let answerTime = FailureDetector.answerTime + (token.shortestRotation ?? .zero) * 2
-        if let exit = failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
-        let waited = (gathering.startedAt ?? gatheringSince) + settings.timeouts.unreachableWait
-        if links.lost.contains(node) { return waited }
-        if token.shortestRotation == nil || settings.reportsReachability && links.reachable.contains(node) {
-            return nil
-        }
-        return max(waited, gatheringSince + answerTime, lastPacket + settings.timeouts.token)
+    /// Records a packet that has arrived during the gather phase.
+    mutating func heardWhileGathering(from node: NodeID, silence: Duration?, into effects: inout [Effect]) {
+        gathering.recordPacket(node, at: now, silence: silence)
+        guard settings.timeouts.earlyRemoval != nil, gathering.majorityHeardAt == nil,
+            (gathering.heardCount(among: installed.members) + 1) * 2 > settings.peers.count + 1
+        else { return }
+        gathering.majorityHeardAt = now
+        watchSilence(into: &effects)
     }
 
     /// Handles an exit notice from a member's host. This node enters the gather phase immediately, in which the member
@@ -226,10 +203,7 @@ extension RingProtocol {
                 formRingIfAgreed(into: &effects)
             }
         case .operational:
-            if isReachable, !ringMembers.contains(node) {
-                effects.append(.send(MergeDetect(sender: settings.node, ring: currentRing).packet(to: node), to: node))
-                watchForOtherRings(into: &effects)
-            }
+            if isReachable { invite(node, into: &effects) }
         case .committing, .recovering:
             // Any packet that was sent before the link came up was lost.
             if isReachable, node == token.forwardedTo { resendToken(into: &effects) }
@@ -238,7 +212,26 @@ extension RingProtocol {
         }
     }
 
+    /// Handles a new verdict of the link matrix. It never ends a working ring.
+    mutating func changeConnectivity(to connectivity: Connectivity, into effects: inout [Effect]) {
+        let welcome = links.avoid(connectivity.avoided, now: now).intersection(links.reachable)
+        timing.reporting = NodeSet(connectivity.reporting)
+        updateTimeouts(into: &effects)
+        for node in welcome.nodes {
+            mergeBackoff.linksChanged(to: node)
+            if state == .operational { invite(node, into: &effects) }
+        }
+        watchSilence(into: &effects)
+    }
+
     // MARK: Other rings
+
+    /// Announces this ring to a node that has just become a candidate for it.
+    private mutating func invite(_ node: NodeID, into effects: inout [Effect]) {
+        guard !ringMembers.contains(node), !links.avoids(node) else { return }
+        effects.append(.send(MergeDetect(sender: settings.node, ring: currentRing).packet(to: node), to: node))
+        watchForOtherRings(into: &effects)
+    }
 
     /// Arms the timer that periodically announces this ring, so that other partitions can merge with it. Only the
     /// ring's representative does this, and only while it can reach a node outside the ring.

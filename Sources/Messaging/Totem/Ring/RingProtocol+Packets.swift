@@ -12,7 +12,7 @@ extension RingProtocol {
             if !isLoopback, header.node != NodeID(0) {
                 failureDetector.recordPacket(header.node, at: now)
                 heard(from: header.node, into: &effects)
-                if state == .gathering { gathering.recordPacket(header.node, at: now, silence: overdueSilence) }
+                if state == .gathering { heardWhileGathering(from: header.node, silence: overdueSilence, into: &effects) }
             }
             switch header.kind {
             case .token:
@@ -78,10 +78,10 @@ extension RingProtocol {
     ///
     /// - The sender is a member of this node's ring, and the packet is left over from an older ring.
     /// - The sender is unreachable.
-    /// - A recent merge with the sender failed (see `MergeBackoff`).
+    /// - A recent merge with the sender failed (see `MergeBackoff`), or the link matrix shows that one would fail.
     private func isForeign(_ sender: NodeID, ring: RingID) -> Bool {
         guard sender != settings.node, sender != NodeID(0), canHear(sender) else { return false }
-        if mergeBackoff.isInBackoff(sender, now: now) { return false }
+        if mergeBackoff.isInBackoff(sender, now: now) || links.avoids(sender) { return false }
         return !(ringMembers.contains(sender) && ring.sequence <= currentRing.sequence)
     }
 
@@ -108,6 +108,7 @@ extension RingProtocol {
     private mutating func receive(_ join: JoinMessage, into effects: inout [Effect]) {
         guard join.sender != settings.node, join.sender != NodeID(0) else { return }
         guard join.isLeave || canHear(join.sender) else { return }  // Our answer could not reach the sender.
+        if links.avoids(join.sender), !gathering.processors.contains(join.sender) { return }  // The merge would fail.
         if join.isLeave { leftGracefully.insert(join.sender) }
         numbers.note(join.ringSequence)
         switch state {
@@ -171,7 +172,8 @@ extension RingProtocol {
         if !join.failed.isEmpty, gathering.firstReportAt == nil { gathering.firstReportAt = now }
         let hasListened = gatheringSince.map { now > max($0, gathering.firstReportAt ?? $0) + listening } ?? false
         return gathering.apply(
-            join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil)
+            join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil,
+            avoided: links.firmlyAvoided(now: now))
     }
 
     /// The cutoff for deciding that a node is silent: three join intervals before now. A node in the gather phase sends
@@ -188,7 +190,7 @@ extension RingProtocol {
         guard cancel.ring == currentRing else { return }
         switch state {
         case .operational, .recovering:
-            token.idleVisitCount = 0
+            token.endIdleness()
             if isRepresentative, token.isHeld { releaseHeldToken(into: &effects) }
         case .committing, .gathering, .idle, .left:
             return

@@ -100,6 +100,7 @@ extension RingProtocol {
         let interruption = now - (interruptedAt ?? now)
         effects.append(.report(.ringInstalled(summary, departures: departures, interruption: interruption)))
         effects += departures.map { .detected(.departed($0.node, cause: $0.cause.description)) }
+        settings.timeouts = timing.timeouts(for: installed.members, node: settings.node)
         announceSuccessor(into: &effects)
         watchForOtherRings(into: &effects)
         announceToOutsiders(into: &effects)
@@ -146,7 +147,8 @@ extension RingProtocol {
     /// Announces the new ring immediately to the nodes that became reachable while it was forming.
     private mutating func announceToOutsiders(into effects: inout [Effect]) {
         guard settings.reportsReachability else { return }
-        for node in links.reachable.subtracting(ringMembers).nodes where !mergeBackoff.isInBackoff(node, now: now) {
+        let outsiders = links.reachable.subtracting(ringMembers).filter { !links.avoids($0) }
+        for node in outsiders.nodes where !mergeBackoff.isInBackoff(node, now: now) {
             effects.append(.send(MergeDetect(sender: settings.node, ring: currentRing).packet(to: node), to: node))
         }
     }

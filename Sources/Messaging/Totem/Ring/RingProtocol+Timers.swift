@@ -53,9 +53,9 @@ extension RingProtocol {
     /// ring's representative may hold the token.
     mutating func expectToken(into effects: inout [Effect]) {
         let loss = state == .operational ? settings.timeouts.operationalTokenLoss : settings.timeouts.token
-        timers.set(.tokenLoss, at: now + holdTime + loss, now: now, into: &effects)
+        timers.set(.tokenLoss, at: now + holdTime + loss, now: now, rearms: isResting, into: &effects)
         if state == .operational, let warning = settings.timeouts.tokenWarning {
-            timers.set(.tokenWarning, at: now + warning, now: now, into: &effects)
+            timers.set(.tokenWarning, at: now + warning, now: now, rearms: isResting, into: &effects)
         }
     }
 }

@@ -79,6 +79,10 @@ extension RingProtocol {
     /// How long the representative holds the token before forwarding it; zero unless the ring is idle.
     var holdTime: Duration { state == .operational ? token.holdTime(settings) : .zero }
 
+    /// Whether the token is held for so long that moving a real timer is cheaper than the wakeup that an outdated one
+    /// would cause.
+    var isResting: Bool { settings.timeouts.holdsPromptly && holdTime >= TotemTimeouts.usualIdleHold }
+
     /// Serves the retransmission requests in the token. Each requested message that this node has is broadcast again,
     /// up to `limit` messages, and its request is removed from the token. Returns the number of retransmitted messages.
     private mutating func retransmitRequestedMessages(
@@ -87,15 +91,18 @@ extension RingProtocol {
         if visiting.requests.isEmpty { return 0 }
         var count = 0
         let ring = currentRing
-        let window = log.window
+        let (window, previous) = (log.window, token.lastRetransmitted)
+        var first: SequenceNumber?
         visiting.requests.removeAll { request in
             guard count < limit, request.ring == ring, let packet = window.packet(request.sequence) else {
                 return false
             }
-            effects.append(.broadcast(packet))
+            effects.append(request.sequence == previous ? .rebroadcast(packet) : .broadcast(packet))
+            first = first ?? request.sequence
             count += 1
             return true
         }
+        token.lastRetransmitted = first ?? previous
         statistics.retransmittedMessages &+= UInt64(count)
         return count
     }
@@ -177,8 +184,8 @@ extension RingProtocol {
         token.forwardedAt = keeping ? nil : now
         token.wasHeld = token.isHeld
         if !keeping { sendToNext(token.forwarded, next, into: &effects) }
-        timers.set(
-            .tokenRetransmit, at: now + token.retransmitDelay(settings.timeouts, at: now), now: now, into: &effects)
+        let deadline = now + token.retransmitDelay(settings.timeouts, at: now)
+        timers.set(.tokenRetransmit, at: deadline, now: now, rearms: isResting, into: &effects)
     }
 
     mutating func resendToken(into effects: inout [Effect]) {
@@ -195,7 +202,7 @@ extension RingProtocol {
 
     mutating func releaseHeldToken(into effects: inout [Effect]) {
         token.isHeld = false
-        token.idleVisitCount = 0
+        token.endIdleness()
         timers.clear(.tokenHold)
         token.forwardedAt = now
         resendToken(into: &effects)
@@ -227,7 +234,9 @@ extension RingProtocol {
             releaseHeldToken(into: &effects)
         } else {
             token.isHeld = false
-            effects.append(.broadcast(TokenHoldCancel(sender: settings.node, ring: currentRing).packet()))
+            let cancel = TokenHoldCancel(sender: settings.node, ring: currentRing).packet()
+            effects.append(
+                settings.timeouts.holdsPromptly ? .send(cancel, to: currentRing.representative) : .broadcast(cancel))
         }
     }
 

@@ -13,6 +13,8 @@ package import ClusterTypes
 /// - Each recovered message is sent by one member instead of all.
 /// - Safe delivery is implemented.
 /// - A single node holds its token instead of rotating it.
+/// - The link matrix prevents merges that cannot succeed, and chooses which node leaves.
+/// - Without Corosync or 1.0.0 nodes, an idle ring rests sooner, and timeouts do not grow with it; see `RingTiming`.
 ///
 /// - Source: Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: "The Totem Single-Ring Ordering and Membership Protocol",
 ///   1995.
@@ -24,6 +26,8 @@ package struct RingProtocol: Sendable {
         /// Frames were added with `enqueue`.
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
+        case connectivityChanged(Connectivity)
+        case isolationChanged(MembershipHints.Isolation)
         /// The node's host has sent an exit notice: its daemon is not running. The protocol still checks whether the
         /// node answers.
         case daemonMissing(NodeID)
@@ -41,6 +45,8 @@ package struct RingProtocol: Sendable {
     package enum Effect: Sendable, Equatable {
         case send([UInt8], to: NodeID)
         case broadcast([UInt8])
+        /// Broadcasts a message whose last retransmission was lost too, so the transport should try another way.
+        case rebroadcast([UInt8])
         case arm(RingTimer, after: Duration)
         case cancel(RingTimer)
         /// Delivers the payload of a message, along with the sender's byte order.
@@ -56,7 +62,9 @@ package struct RingProtocol: Sendable {
     /// `RingPhase` without its payloads, which is cheap to compare.
     enum State: Sendable, Equatable { case idle, gathering, committing, recovering, operational, left }
 
-    private(set) var settings: RingSettings
+    /// The settings, with the timeouts that are in effect.
+    var settings: RingSettings
+    var timing: RingTiming
     var phase = RingPhase.idle
     package internal(set) var statistics = RingStatistics()
     private(set) var now = Instant.origin
@@ -92,6 +100,7 @@ package struct RingProtocol: Sendable {
 
     package init(settings: RingSettings) {
         self.settings = settings
+        timing = RingTiming(configured: settings.timeouts, flatToken: settings.flatToken)
         let first = SequenceNumber(settings.firstSequence)
         let none = RingID(representative: NodeID(0), sequence: 0)
         numbers = RingSequenceGenerator(after: settings.storedRingSequence)
@@ -118,6 +127,11 @@ package struct RingProtocol: Sendable {
             if sequence >= numbers.stored { enterGather(.started, into: &effects) }
         case (_, .reachabilityChanged(let node, let isReachable)):
             changeReachability(of: node, to: isReachable, into: &effects)
+        case (_, .connectivityChanged(let connectivity)):
+            changeConnectivity(to: connectivity, into: &effects)
+        case (_, .isolationChanged(let isolation)):
+            timing.isolation = isolation
+            updateTimeouts(into: &effects)
         case (_, .daemonMissing(let node)):
             daemonMissing(node, into: &effects)
         case (_, .probeAnswered(let node)):
@@ -216,12 +230,21 @@ package struct RingProtocol: Sendable {
     /// Applies new settings. Running timers keep their deadlines.
     private mutating func change(to changed: RingSettings, into effects: inout [Effect]) {
         settings.adopt(changed)
+        (timing.configured, timing.flatToken) = (changed.timeouts, changed.flatToken)
+        settings.timeouts = timing.timeouts(for: installed.members, node: settings.node)
         budget.resize(windowSize: changed.windowSize, messagesPerToken: changed.messagesPerToken)
         announceSuccessor(into: &effects)
         if !settings.reportsReachability { links.assumeReachable(NodeSet(settings.peers)) }
         for node in links.reachable.nodes where !settings.peers.contains(node) {
             changeReachability(of: node, to: false, into: &effects)
         }
+    }
+
+    /// Applies a change of `timing`.
+    mutating func updateTimeouts(into effects: inout [Effect]) {
+        let previous = settings.timeouts.token
+        settings.timeouts = timing.timeouts(for: installed.members, node: settings.node)
+        if settings.timeouts.token != previous { announceSuccessor(into: &effects) }
     }
 
     package mutating func resetStatistics() { statistics = RingStatistics() }

@@ -23,6 +23,10 @@ struct TokenTracking: Sendable, Equatable {
     var wasHeld = false
     /// How many times in a row the token has arrived without any new message having been sent.
     var idleVisitCount = 0
+    /// How many of those visits in a row have also shown that all members have all messages.
+    var settledVisitCount = 0
+    /// The first message that this node retransmitted when it last retransmitted any.
+    var lastRetransmitted: SequenceNumber?
     /// How many times in a row the token has arrived while this node was still missing the same message, which keeps
     /// `Token.allReceivedUpTo` from advancing.
     var stuckVisitCount = 0
@@ -39,6 +43,9 @@ struct TokenTracking: Sendable, Equatable {
     /// How many times the token must arrive with no new or missing messages before the ring's representative starts
     /// holding it briefly (see `holdTime`). By then, every member knows that the ring is idle.
     private static let visitsBeforePause = 1
+    /// The `settledVisitCount` from which the token is held for long, with `TotemTimeouts.holdsPromptly`. Every member
+    /// has seen the ring settle by then, and so asks for the token when it has a message.
+    private static let visitsBeforeRest = 3
 
     /// Records the time of a visit, and updates the shortest rotation time.
     mutating func arrived(at now: Instant) {
@@ -67,23 +74,29 @@ struct TokenTracking: Sendable, Equatable {
         // While a message is missing, the token must keep rotating, because retransmission requests depend on the visit
         // count.
         let isSettled = isQuiet && visiting.allReceivedUpTo == visiting.sequence && visiting.requests.isEmpty
+        settledVisitCount = isIdle && isSettled ? settledVisitCount + 1 : 0
         let longest = settings.idleRotationsBeforeHold
         let limit = isSettled ? min(Self.visitsBeforePause, longest) : longest
         isHeld = isRepresentative ? idleVisitCount > limit : idleVisitCount >= limit
     }
 
+    /// Records that a member has asked for the token.
+    mutating func endIdleness() { (idleVisitCount, settledVisitCount) = (0, 0) }
+
     /// How long the ring's representative holds the token before forwarding it; zero unless the ring is idle. The other
     /// members calculate the same value to know when to expect the token.
     ///
     /// When the ring first becomes idle, the token is held for at most 2 ms per rotation. After `seqno_unchanged_const`
-    /// idle rotations, it is held for `TotemTimeouts.idleHold`.
+    /// idle rotations, or after three with `TotemTimeouts.holdsPromptly`, it is held for `TotemTimeouts.idleHold`.
     ///
     /// The short holds save CPU time. Resource operations can complete every millisecond, and a token that rotated at
     /// full speed in between would take a significant share of the CPU from them. Corosync nodes do not expect the
     /// short holds, so their messages can be delayed by one such hold.
     func holdTime(_ settings: RingSettings) -> Duration {
         guard isHeld else { return .zero }
-        let isLong = idleVisitCount >= settings.idleRotationsBeforeHold
+        let isLong =
+            idleVisitCount >= settings.idleRotationsBeforeHold
+            || settings.timeouts.holdsPromptly && settledVisitCount >= Self.visitsBeforeRest
         return isLong ? settings.timeouts.idleHold : min(.milliseconds(2), settings.timeouts.idleHold)
     }
 
@@ -92,7 +105,8 @@ struct TokenTracking: Sendable, Equatable {
     func retransmitDelay(_ timeouts: TotemTimeouts, at now: Instant) -> Duration {
         let usual = timeouts.tokenRetransmit
         guard let lateAt, now - lateAt < .seconds(600), let rotation = shortestRotation else { return usual }
-        return min(usual, max(usual / 4, rotation * 2))
+        let hold = isHeld && timeouts.holdsPromptly ? timeouts.idleHold : .zero
+        return min(usual, max(usual / 4, rotation * 2) + hold)
     }
 
     /// Resets the state for a new ring. `first` is the `Token.visit` counter of that ring's first token.

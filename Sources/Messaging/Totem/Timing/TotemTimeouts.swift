@@ -34,10 +34,28 @@ package struct TotemTimeouts: Sendable, Equatable {
     /// in cmap and has no effect, because Kronosnet monitors the links.
     package var downcheck: Duration
 
-    /// How long the representative of an idle ring actually holds the token: `tokenHold`, but at most 60 ms. This time
-    /// is added to the token timeout of an idle ring, so a longer hold would delay failure detection.
-    package var idleHold: Duration { min(tokenHold, Self.longestIdleHold) }
-    private static let longestIdleHold: Duration = .milliseconds(60)
+    // `RingTiming` sets the following for a ring in which no member runs Corosync or Lockstep 1.0.0.
+
+    /// A shorter wait for silent members than `unreachableWait`.
+    struct EarlyRemoval: Sendable, Equatable {
+        /// How long a member may stay silent after the token timeout.
+        var wait: Duration
+        /// Whether the wait begins only when a majority of the nodes has been heard from. A node that hears fewer then
+        /// rides out an outage of the whole network for as long as it would otherwise.
+        var needsMajority: Bool
+    }
+
+    var earlyRemoval: EarlyRemoval?
+    /// Whether the token is held for `idleHold` as soon as all members have all messages, and not only after
+    /// `seqno_unchanged_const` rotations. Only the representative is then asked to release it.
+    var holdsPromptly = false
+    var longestIdleHold = Self.usualIdleHold
+    static let usualIdleHold: Duration = .milliseconds(60)
+
+    /// How long the representative of an idle ring actually holds the token: `tokenHold`, but at most 60 ms, or up to
+    /// 400 ms in a large ring. This time is added to the token timeout of an idle ring, so a longer hold would delay
+    /// failure detection.
+    package var idleHold: Duration { min(tokenHold, longestIdleHold) }
 
     /// The time after which the token of an operational ring is considered lost.
     var operationalTokenLoss: Duration { min(token, heartbeat ?? token) }

@@ -162,6 +162,8 @@ extension MessagingDriver {
         }
         transport.close()
         callbacks.exitNotifier?.prepare(.empty)
+        callbacks.deliver(.failureDetection(.linksMeasured(LinkMatrix())))
+        process(.connectivityChanged(Connectivity()))
         do { self.transport = try openTransport(changed) } catch { return [error] }
         return []
     }

@@ -170,6 +170,8 @@ final class MessagingDriver {
             }
             process(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: process(.linkChanged)
+        case .matrixChanged(let matrix): callbacks.deliver(.failureDetection(.linksMeasured(matrix)))
+        case .connectivityChanged(let connectivity): process(.connectivityChanged(connectivity))
         case .daemonMissing(let node): process(.daemonMissing(node))
         case .exitNoticeChanged(let notice): callbacks.exitNotifier?.prepare(notice)
         case .probeAnswered(let node): process(.probeAnswered(node))
@@ -257,6 +259,8 @@ final class MessagingDriver {
         switch effect {
         case .send(let packet, let node): transport?.send(packet, to: node)
         case .broadcast(let packet): transport?.send(packet, to: nil)
+        case .rebroadcast(let packet): transport?.retransmit(packet)
+        case .describeNode(let isQuorate, let count): transport?.describeNode(isQuorate: isQuorate, resourceCount: count)
         case .probe(let node): transport?.probe(node)
         case .arm(let timer, let delay):
             if let running = timers[timer] { loop.cancel(running) }
