@@ -10,6 +10,7 @@ WATCHDOG_SEEDS ?= 40
 WITNESS_SEEDS ?= 100
 AIS_SEEDS ?= 100
 OPERATOR_SEEDS ?= 100
+NETWORK_SEEDS ?= 60
 MESSAGING_SEEDS ?= 300
 DECODER_SEEDS ?= 500
 MINUTES ?= 5
@@ -79,7 +80,9 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also 
 	@echo "make test-long: nothing failed"
 
 long-simulator:
-	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 OPERATOR_SEEDS=10000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 OPERATOR_SEEDS=10000 NETWORK_SEEDS=5000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,500) --scope messaging --kronosnet
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,4) --broken-network --nodes 64
 
 long-checkers:
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
@@ -172,6 +175,8 @@ simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(WITNESS_SEEDS)) --hard --witness
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(AIS_SEEDS)) --hard --ais
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(OPERATOR_SEEDS)) --operator
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(NETWORK_SEEDS)) --broken-network
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(WATCHDOG_SEEDS)) --hard --kronosnet
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging $(call seeds,$(MESSAGING_SEEDS))
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders $(call seeds,$(DECODER_SEEDS))
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport $(call seeds,$(DECODER_SEEDS))
@@ -220,6 +225,8 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@Benchmarks/resources/run
 	@Benchmarks/tools/run
 	@Benchmarks/messaging/run
+	@Benchmarks/networks/run
+	@Benchmarks/nodes/defaults --nodes 8
 	@Benchmarks/ais/run
 	@Benchmarks/scheduler/run --short
 

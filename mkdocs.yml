@@ -117,6 +117,7 @@ nav:
       - explanation/guarantees.md
       - explanation/comparison.md
       - explanation/failure-detection.md
+      - explanation/networks.md
       - explanation/recovery.md
       - explanation/resource-processes.md
       - explanation/cib-durability.md

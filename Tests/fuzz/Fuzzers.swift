@@ -9,7 +9,7 @@ internal import XMLTree
 /// By the name in the environment variable `FUZZER`. Besides the properties that each checks, none may trap or hang.
 private let fuzzers: [String: @Sendable ([UInt8]) -> Void] = [
     "http": fuzzHTTP, "json": fuzzJSON, "xml": fuzzXML, "ipc": fuzzIPC, "cib": fuzzCIB, "pattern": fuzzPattern,
-    "reader": fuzzReader,
+    "reader": fuzzReader, "kronosnet": fuzzKronosnet, "totem": fuzzTotem,
 ]
 private let chosen = getenv("FUZZER").flatMap { fuzzers[String(cString: $0)] }
 

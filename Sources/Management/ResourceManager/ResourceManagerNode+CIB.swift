@@ -108,10 +108,11 @@ extension ResourceManagerNode {
         perform(operations.configurationChanged(in: cluster))
         perform(tasks.configurationChanged(in: cluster))
         perform(configuration.newWarnings(in: document))
-        if isSettled { updateMembershipHints() }
+        updateMembershipHints()
     }
 
     mutating func updateMembershipHints() {
+        guard isSettled else { return }
         perform(detection.updateHints(fencesByPower: fencing.fencer.fencesByPower, in: cluster))
     }
 

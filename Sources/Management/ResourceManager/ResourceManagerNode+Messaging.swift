@@ -104,7 +104,7 @@ extension ResourceManagerNode {
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName))
             perform(operations.links.updateAttributes(in: cluster))
-            if activity == .idle { updateMembershipHints() }
+            updateMembershipHints()
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):

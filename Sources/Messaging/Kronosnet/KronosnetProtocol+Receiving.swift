@@ -10,7 +10,8 @@ extension KronosnetProtocol {
     /// - Returns: the time at which the next timer for the sending peer is due, or `nil` if that time cannot have
     ///   changed. Call ``advance(now:into:)`` no later than that.
     @discardableResult package mutating func receive(
-        _ bytes: UnsafeRawBufferPointer, datagram: UnsafeRawBufferPointer, from source: Endpoint, at place: Endpoint? = nil, now: Instant,
+        _ bytes: UnsafeRawBufferPointer, datagram: UnsafeRawBufferPointer, from source: Endpoint,
+        at place: Endpoint? = nil, now: Instant,
         into effects: inout [Effect]
     ) -> Instant? {
         // Drop a malformed packet silently. Either its sender has the key or encryption is off, so it reveals nothing
@@ -41,7 +42,8 @@ extension KronosnetProtocol {
                 pingToRefreshLap(index, now: now, into: &effects)
             }
             peers[index.peer].links[index.link].arrivals &+= 1
-            transmit(pong(for: ping, arrivals: peers[index.peer].links[index.link].arrivals), .pong, index, into: &effects)
+            transmit(
+                pong(for: ping, arrivals: peers[index.peer].links[index.link].arrivals), .pong, index, into: &effects)
         case .pong(let ping, let lap):
             guard let index = index(ping.node, ping.link, source, place) else { return nil }
             sender = index.peer

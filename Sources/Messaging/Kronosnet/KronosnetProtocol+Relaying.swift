@@ -38,7 +38,9 @@ extension KronosnetProtocol {
             if peers[place].hasGoodLink { peers[place].check(now: now) }
             if !peers[place].isDirect, peers[place].relay.answering == nil { peers[place].relay.check(now: now) }
         case .pong(let pong, let lap) where pong.node == peers[place].node:
-            guard let age = answered(pong, lap: lap, from: place, over: nil, now: now, into: &effects) else { return nil }
+            guard let age = answered(pong, lap: lap, from: place, over: nil, now: now, into: &effects) else {
+                return nil
+            }
             peers[place].relay.answered(through: via, pingSentAt: now + (.zero - age), now: now)
             peers[place].relayFragmentLimit = relayFragmentLimit(to: place)
             packetArrived(from: place, over: nil, now: now, into: &effects)
@@ -50,7 +52,9 @@ extension KronosnetProtocol {
 
     /// Returns the largest fragment payload that the relay of a peer can pass on, according to its report.
     private func relayFragmentLimit(to place: Int) -> Int {
-        let onward = peers[place].relay.via.flatMap { reports.matrix.path(from: NodeID(UInt32($0)), to: peers[place].id) }
+        let onward = peers[place].relay.via.flatMap {
+            reports.matrix.path(from: NodeID(UInt32($0)), to: peers[place].id)
+        }
         let mtu = onward?.links.filter { $0.state != .down }.map(\.mtu).min() ?? 0
         // The link may use IPv6, which has the longer headers.
         let length = settings.cryptoOverhead.contentLength(inDatagram: mtu - 48)
@@ -107,7 +111,8 @@ extension KronosnetProtocol {
 
     private mutating func send(_ report: [UInt8], to targets: [Int], now: Instant, into effects: inout [Effect]) {
         let (targets, mode) = (targets.filter { peers[$0].canRelay }, settings.linkMode)
-        var dispatch = dispatch(of: report.count, to: targets, isBroadcast: false, mode, fragmentLength, now: now, into: &effects)
+        var dispatch = dispatch(
+            of: report.count, to: targets, isBroadcast: false, mode, fragmentLength, now: now, into: &effects)
         dispatch?.header.channel = WireFormat.reportChannel
         for (bytes, link) in dispatch?.datagrams(of: report) ?? [] { transmit(bytes, .data, link, into: &effects) }
     }
@@ -136,7 +141,8 @@ extension KronosnetProtocol {
     mutating func updateConnectivity(into effects: inout [Effect]) {
         let node = reports.own.origin
         let reporting = peers.filter { $0.canRelay || reports.matrix.reports[$0.id] != nil }.map(\.id).sorted()
-        let current = Connectivity(reporting: reporting, avoided: reports.matrix.avoided(by: node, among: reporting + [node]))
+        let current = Connectivity(
+            reporting: reporting, avoided: reports.matrix.avoided(by: node, among: reporting + [node]))
         guard current != connectivity else { return }
         connectivity = current
         effects.append(.connectivityChanged(current))

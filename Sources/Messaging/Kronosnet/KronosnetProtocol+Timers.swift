@@ -154,7 +154,9 @@ extension KronosnetProtocol {
         effects.append(.linkChanged)
     }
 
-    func path(of index: LinkIndex) -> PathMTUDiscovery.Path { peers[index.peer].links[index.link].discoveryPath(settings) }
+    func path(of index: LinkIndex) -> PathMTUDiscovery.Path {
+        peers[index.peer].links[index.link].discoveryPath(settings)
+    }
 
     mutating func restartPath(_ index: LinkIndex, now: Instant) {
         let path = path(of: index)
@@ -213,7 +215,9 @@ extension KronosnetProtocol {
     /// Extends the ping timeout of links that are losing packets and have no ``LinkQuality`` to notice that.
     private mutating func checkForPacketLoss(now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
-            guard !peers[place].canRelay, let link = peers[place].links.first, let timeout = link.parameters.lossyPingTimeout else {
+            guard !peers[place].canRelay, let link = peers[place].links.first,
+                let timeout = link.parameters.lossyPingTimeout
+            else {
                 continue
             }
             let count = LinkLossDetector.Count(

@@ -32,6 +32,8 @@ struct PathMTUDiscovery: Equatable {
         var triesLeft: Int
         var stepsLeft: Int
         var deadline: Instant
+        /// The limit that the kernel has reported in this search.
+        var kernelLimit: Int?
         /// When the last try with this size was sent; `nil` before the first.
         var sentAt: Instant?
     }
@@ -76,15 +78,17 @@ struct PathMTUDiscovery: Equatable {
         choose(size, path)
     }
 
-    /// The plaintext length of the largest packet that is known to work; `nil` during a search or with a fixed MTU.
+    /// The plaintext length of the largest packet that is known to work. It is `nil` during a search, with a fixed MTU,
+    /// and on a loopback interface, which has no limit.
     func fullLength(_ path: Path) -> Int? {
-        probe == nil && size > 0 && path.fixedMTU == nil ? path.plainLength(size) : nil
+        probe == nil && kernelLimit > 0 && path.fixedMTU == nil ? path.plainLength(size) : nil
     }
 
     /// The largest IP packet that works, in bytes; 0 if it is unknown. The cipher's block size keeps a probe from having
     /// exactly the size of the kernel's limit, so that limit is the result if nothing smaller failed.
     func largestPacket(_ path: Path) -> Int {
-        path.fixedMTU ?? (size > 0 && size + max(1, path.cryptoOverhead.blockSize) > kernelLimit ? max(size, kernelLimit) : size)
+        let isFull = size + max(1, path.cryptoOverhead.blockSize) > kernelLimit
+        return path.fixedMTU ?? (isFull ? max(size, kernelLimit) : size)
     }
 
     /// Restarts path MTU discovery because the known MTU may be outdated. Until the discovery finishes, the known MTU
@@ -130,7 +134,7 @@ struct PathMTUDiscovery: Equatable {
         guard let current = probe else { return }
         if limit > current.good, limit < current.size {
             probe?.bad = limit + 1
-            kernelLimit = limit
+            probe?.kernelLimit = limit
             step(to: limit, path, now: now)
         } else {
             probeFailed(current.size, path, now: now)
@@ -191,7 +195,10 @@ struct PathMTUDiscovery: Equatable {
     ///
     /// - Parameter size: the largest working size; `nil` if none was found, which keeps the previous MTU.
     private mutating func finish(_ size: Int?, _ path: Path, now: Instant) {
-        if let size { (mtu, self.size) = (path.cryptoOverhead.contentLength(inDatagram: size - path.overhead), size) }
+        if let size {
+            mtu = path.cryptoOverhead.contentLength(inDatagram: size - path.overhead)
+            (self.size, kernelLimit) = (size, probe?.kernelLimit ?? kernelLimit)
+        }
         hasFailed = mtu == nil
         probe = nil
         let isFull = size != nil && largestPacket(path) >= kernelLimit

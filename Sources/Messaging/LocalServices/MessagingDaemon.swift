@@ -267,7 +267,8 @@ package struct MessagingDaemon: Sendable {
             case .flowControlChanged(let isBlocked): notify(.flowControlChanged(isBlocked: isBlocked), at: now)
             case .administration(let message, let sender): notify(.administration(message, from: sender), at: now)
             case .configurationVersion(let version, let node): notify(.configurationVersion(version, of: node), at: now)
-            case .send, .broadcast, .rebroadcast, .describeNode, .probe, .arm, .cancel, .deliver, .storeRingSequence, .storeExpectedVotes,
+            case .send, .broadcast, .rebroadcast, .describeNode, .probe, .arm, .cancel, .deliver, .storeRingSequence,
+                .storeExpectedVotes,
                 .configurationOutdated, .report:
                 effects.append(.messaging(effect))
             }

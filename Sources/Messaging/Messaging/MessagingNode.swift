@@ -323,7 +323,10 @@ extension MessagingNode {
 
     private mutating func announce(_ view: QuorumView, into effects: inout [Effect]) {
         if view.isQuorate != announcedQuorum?.isQuorate {
-            effects += [.report(quorum.report(of: view)), .describeNode(isQuorate: view.isQuorate, resourceCount: resourceCount)]
+            effects += [
+                .report(quorum.report(of: view)),
+                .describeNode(isQuorate: view.isQuorate, resourceCount: resourceCount),
+            ]
         }
         announcedQuorum = view
         effects.append(.quorumChanged(view))

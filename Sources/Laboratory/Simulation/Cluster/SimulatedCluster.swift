@@ -252,7 +252,9 @@ final class SimulatedCluster {
             feed(node, .packetReceived(packet, from: nodes[from].id))
         case .datagramArrives(let node, let from, let link, let bytes):
             if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
-            if nodes[node].isUp, !isPaused(node, event) { transport?.receive(bytes, at: node, from: from, link: Int(link)) }
+            if nodes[node].isUp, !isPaused(node, event) {
+                transport?.receive(bytes, at: node, from: from, link: Int(link))
+            }
         case .probeArrives(let node, let from, let isAnswer):
             if nodes[node].isUp, !isPaused(node, event) { probeArrives(at: node, from: from, isAnswer: isAnswer) }
         case .timerExpires(let node, let incarnation, let timer, let generation):

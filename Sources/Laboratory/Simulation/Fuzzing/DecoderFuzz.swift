@@ -128,14 +128,16 @@ struct DecoderFuzz {
 
     private mutating func perform(_ effect: MessagingNode.Effect, of index: Int) {
         switch effect {
-        case .send(let packet, _), .broadcast(let packet), .rebroadcast(let packet): pending.append(.packet(packet, to: 1 - index))
+        case .send(let packet, _), .broadcast(let packet), .rebroadcast(let packet):
+            pending.append(.packet(packet, to: 1 - index))
         case .arm(let timer, let delay): daemons[index].timers[timer] = now + delay
         case .cancel(let timer): daemons[index].timers[timer] = nil
         case .storeRingSequence(let sequence):
             pending.append(.event(.messaging(.ringSequenceStored(sequence)), at: index))
         case .deliver: outcome.deliveredCount += 1
         case .deliverMessages, .deliverFragment, .synchronized, .votingBegan, .quorumChanged, .flowControlChanged,
-            .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .probe, .describeNode, .report:
+            .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .probe, .describeNode,
+            .report:
             break
         }
     }

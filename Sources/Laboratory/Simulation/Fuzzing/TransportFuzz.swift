@@ -44,7 +44,8 @@ struct TransportFuzz {
             }
             settings.peers = [.init(node: peer, links: links)]
             // Without an anti-replay counter, a node behaves like libknet.
-            return KronosnetProtocol(settings, lap: seed % 3 == 0 ? nil : UInt16(truncatingIfNeeded: seed) &* node, now: start)
+            return KronosnetProtocol(
+                settings, lap: seed % 3 == 0 ? nil : UInt16(truncatingIfNeeded: seed) &* node, now: start)
         }
         self.generator = generator
     }

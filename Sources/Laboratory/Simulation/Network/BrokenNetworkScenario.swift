@@ -31,7 +31,9 @@ struct BrokenNetworkScenario {
         if isSmall, generator.chance(0.75) { breakAnything() } else { cutOffOneNode() }
         transport.faults = [:]
         cluster.repairEverything()
-        cluster.converge()
+        guard cluster.waitUntilSettled(for: .seconds(2)) != nil else { return }
+        cluster.isSending = false
+        if cluster.waitUntilSettled(for: .seconds(1)) != nil { cluster.checkReplicas() }
     }
 
     private func report(_ promise: Violation.Promise, _ text: String) {
@@ -58,7 +60,8 @@ struct BrokenNetworkScenario {
             }
         }
         let faults = transport.faults.map { "\($0.key.from + 1)→\($0.key.to + 1)/\($0.key.link) \($0.value)" }
-        cluster.traceCluster("hub \(hub.map { "\($0 + 1)" } ?? "none"), faults: \(faults.sorted().joined(separator: ", "))")
+        cluster.traceCluster(
+            "hub \(hub.map { "\($0 + 1)" } ?? "none"), faults: \(faults.sorted().joined(separator: ", "))")
         cluster.outcome.faultCount += 1
     }
 
@@ -92,7 +95,9 @@ struct BrokenNetworkScenario {
             }
             let length = generator.duration(in: .seconds(3)...(.seconds(10)))
             cluster.advance(by: .milliseconds(50), atMost: length) { [cluster] in harm(cluster) != nil }
-            if let text = harm(cluster) { return report(.brokenPathsAreBridged, "\(text), although one node reaches all") }
+            if let text = harm(cluster) {
+                return report(.brokenPathsAreBridged, "\(text), although one node reaches all")
+            }
         }
         transport.faults = [:]
         cluster.advance(to: cluster.now + .seconds(2))
@@ -140,7 +145,8 @@ struct BrokenNetworkScenario {
             if case .cut = transport.faults[.init(from: from, to: to, link: link)] { false } else { true }
         }
         let isDirect = nodes.map { one in
-            nodes.map { other in (0..<transport.linkCount).contains { isOpen(one, other, $0) && isOpen(other, one, $0) } }
+            nodes.map { other in (0..<transport.linkCount).contains { isOpen(one, other, $0) && isOpen(other, one, $0) }
+            }
         }
         return (0..<1 << nodes.count).contains { set in
             let group = nodes.filter { set >> $0 & 1 == 1 }

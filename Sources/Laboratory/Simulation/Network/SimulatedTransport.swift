@@ -53,9 +53,12 @@ final class SimulatedTransport {
         settings.peers = (0..<count).filter { $0 != node }.map { peer in
             let links = (0..<linkCount).map { link in
                 var parameters = LinkParameters(
-                    number: UInt8(link), remote: Self.endpoint(peer, link), pingInterval: base / 4, pingTimeout: base / 2)
+                    number: UInt8(link), remote: Self.endpoint(peer, link), pingInterval: base / 4,
+                    pingTimeout: base / 2)
                 parameters.lossyPingTimeout = linkCount == 1 ? cluster.token * 3 : nil
-                if cluster.flatToken != nil { parameters.idlePingInterval = LinkParameters.idlePingInterval(nodeCount: count) }
+                if cluster.flatToken != nil {
+                    parameters.idlePingInterval = LinkParameters.idlePingInterval(nodeCount: count)
+                }
                 return parameters
             }
             return KronosnetProtocol.Peer(node: UInt16(peer + 1), links: links)
@@ -109,7 +112,9 @@ final class SimulatedTransport {
 
     // MARK: The protocol's effects
 
-    private func drive(_ node: Int, _ step: (inout KronosnetProtocol, Instant, inout [KronosnetProtocol.Effect]) -> Void) {
+    private func drive(
+        _ node: Int, _ step: (inout KronosnetProtocol, Instant, inout [KronosnetProtocol.Effect]) -> Void
+    ) {
         guard var engine = engines[node].take() else { return }
         var effects: [KronosnetProtocol.Effect] = []
         step(&engine, time(node), &effects)

@@ -124,7 +124,8 @@ package struct TotemSettings: Sendable, Equatable {
 extension TotemSettings {
     /// Whether the settings that decide how soon a silent node is removed are left at their defaults.
     package var hasDefaultTimeouts: Bool {
-        token == nil && consensus == nil && tokenRetransmit == nil && tokenCoefficient == TotemSettings().tokenCoefficient
+        token == nil && consensus == nil && tokenRetransmit == nil
+            && tokenCoefficient == TotemSettings().tokenCoefficient
     }
 
     /// Returns the token timeout for `nodeCount` nodes: `token`, plus `tokenCoefficient` for each node beyond the

@@ -19,21 +19,21 @@ struct PingTracker {
     private(set) var deadline: Instant?
     /// The number of answers missed since the last one that arrived.
     private(set) var misses = 0
-    private var roundTrips: (latest: Duration, previous: Duration)?
+    private var lastSample: Duration?
+    /// The shorter of the last two round-trip times, so that one pause does not distort it; zero before any answer.
+    private(set) var roundTrip = Duration.zero
+    /// How long an answer may take.
+    private(set) var wait: Duration
 
     /// - Parameter shortestWait: the minimum time to wait for an answer.
-    init(shortestWait: Duration) { self.shortestWait = shortestWait }
+    init(shortestWait: Duration) { (self.shortestWait, wait) = (shortestWait, shortestWait) }
 
     var isSilent: Bool { misses >= Self.silenceLimit }
 
-    /// The shorter of the last two round-trip times, so that one pause does not distort it; zero before any answer.
-    var roundTrip: Duration { roundTrips.map { min($0.latest, $0.previous) } ?? .zero }
-
-    /// How long an answer may take.
-    var wait: Duration { max(shortestWait, min(roundTrip * 3, Self.longestWait)) }
-
     /// The time until the next ping is repeated. It doubles with every second missed answer.
-    var backoff: Duration { max(wait, min(wait * (1 << min(max(0, misses - 1) / 2, 6)), Self.longestWait)) }
+    var backoff: Duration {
+        misses < 3 ? wait : max(wait, min(wait * (1 << min((misses - 1) / 2, 6)), Self.longestWait))
+    }
 
     mutating func pinged(at now: Instant) {
         if deadline == nil, misses < Self.repeatLimit { deadline = now + backoff }
@@ -58,7 +58,11 @@ struct PingTracker {
         guard let index = unanswered.firstIndex(of: moment) else { return nil }
         unanswered.removeFirst(index + 1)
         // A peer that has paused answers all its pings at once. Only the last answer says something about the route.
-        if unanswered.isEmpty { roundTrips = (now - moment, roundTrips?.latest ?? now - moment) }
+        if unanswered.isEmpty {
+            let sample = now - moment
+            (roundTrip, lastSample) = (min(sample, lastSample ?? sample), sample)
+            wait = max(shortestWait, min(roundTrip + roundTrip + roundTrip, Self.longestWait))
+        }
         (deadline, misses) = (nil, 0)
         return index
     }

@@ -44,7 +44,8 @@ struct RelayRoute {
         if answering == nil {
             let others = candidates().filter { $0 != via }
             // Both ends try the same candidate first, and so usually choose the same relay.
-            let (start, count) = pings.misses == 0 ? (0, 1) : ((pings.misses - 1) * Self.candidatesPerRound, Self.candidatesPerRound)
+            let (start, count) =
+                pings.misses == 0 ? (0, 1) : ((pings.misses - 1) * Self.candidatesPerRound, Self.candidatesPerRound)
             relays += (0..<min(count, others.count)).map { others[(start + $0) % others.count] }
         }
         if relays.isEmpty {

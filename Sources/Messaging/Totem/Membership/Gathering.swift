@@ -115,7 +115,8 @@ struct Gathering: Sendable, Equatable {
             learn(NodeSet([join.sender]), .rejectsThisNode)
         } else {
             for each in join.failed.nodes where !failed.contains(each) && !failed.contains(join.sender) {
-                evaluateReport(each, accusedBy: join.sender, members: members, silentSince: silentSince, avoided: avoided)
+                evaluateReport(
+                    each, accusedBy: join.sender, members: members, silentSince: silentSince, avoided: avoided)
             }
         }
         // Two nodes that reject each other's reports must not keep replying forever; the consensus timeout decides.

@@ -60,7 +60,8 @@ struct MemberDeadlines {
 
     private func earlyDeadline(of node: NodeID, _ lastPacket: Instant) -> Instant? {
         let timeouts = ring.settings.timeouts
-        guard let early = timeouts.earlyRemoval, let start = early.needsMajority ? ring.gathering.majorityHeardAt : startedAt
+        guard let early = timeouts.earlyRemoval,
+            let start = early.needsMajority ? ring.gathering.majorityHeardAt : startedAt
         else { return nil }
         // On an idle ring, the token is the only sign of life from most members.
         let lastUseful = min(lastPacket, ring.links.avoidedSince[node] ?? lastPacket)

@@ -34,7 +34,7 @@ extension RingProtocol {
     private mutating func enterCommit(_ commit: CommitToken, into effects: inout [Effect]) {
         RingInvariants.checkBeforeCommitting(self, to: commit)
         var commit = commit
-        writeEntry(into: &commit)
+        commit.writeEntry(for: installed)
         enter(.committing(interruptedAt: phase.interruptedAt))
         ringMembers = NodeSet(commit.members)
         currentRing = commit.ring
@@ -48,25 +48,6 @@ extension RingProtocol {
         timers.set(.tokenLoss, at: now + settings.timeouts.token, now: now, into: &effects)
         if let sequence = numbers.store(for: commit.ring.sequence) { effects.append(.storeRingSequence(sequence)) }
         forward(commit, into: &effects)
-    }
-
-    /// Writes this node's entry into the commit token: the ID of its old ring, and how far it has received and
-    /// delivered that ring's messages.
-    ///
-    /// It also clears `hasReceivedAll` for each member of the same old ring that has received fewer messages than
-    /// another, so that the recovery phase retransmits them.
-    private func writeEntry(into commit: inout CommitToken) {
-        let index = commit.writtenCount
-        guard index < commit.entries.count else { return }
-        commit.entries[index] = CommitToken.Entry(
-            oldRing: installed.ring, allReceivedUpTo: installed.allReceivedUpTo,
-            highestDelivered: installed.highestDelivered, hasReceivedAll: !installed.hasGap)
-        let sameRing = (0...index).filter { commit.entries[$0].oldRing == installed.ring }
-        let highest = sameRing.map { commit.entries[$0].allReceivedUpTo }.max() ?? installed.allReceivedUpTo
-        for each in sameRing where commit.entries[each].allReceivedUpTo < highest {
-            commit.entries[each].hasReceivedAll = false
-        }
-        commit.writtenCount = index + 1
     }
 
     /// Sends the commit token to the next member.

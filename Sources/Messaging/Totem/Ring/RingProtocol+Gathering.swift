@@ -102,7 +102,8 @@ extension RingProtocol {
             timers.set(.consensus, at: now + settings.timeouts.token, now: now, into: &effects)
         } else if !expiredMembers.isEmpty {
             silenceTimerExpired(into: &effects)  // It is due too, and knows the more precise cause.
-        } else if case let avoided = gathering.candidates.intersection(links.firmlyAvoided(now: now)), !avoided.isEmpty {
+        } else if case let avoided = gathering.candidates.intersection(links.firmlyAvoided(now: now)), !avoided.isEmpty
+        {
             gathering.fail(avoided, .poorlyConnected)
             enterGather(.consensusTimedOut, into: &effects)
         } else {

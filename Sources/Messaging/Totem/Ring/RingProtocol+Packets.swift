@@ -12,7 +12,9 @@ extension RingProtocol {
             if !isLoopback, header.node != NodeID(0) {
                 failureDetector.recordPacket(header.node, at: now)
                 heard(from: header.node, into: &effects)
-                if state == .gathering { heardWhileGathering(from: header.node, silence: overdueSilence, into: &effects) }
+                if state == .gathering {
+                    heardWhileGathering(from: header.node, silence: overdueSilence, into: &effects)
+                }
             }
             switch header.kind {
             case .token:

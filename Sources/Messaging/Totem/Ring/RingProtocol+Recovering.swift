@@ -4,49 +4,11 @@ internal import ClusterTypes
 extension RingProtocol {
     mutating func enterRecovery(_ commit: CommitToken, into effects: inout [Effect]) {
         let first = SequenceNumber(settings.firstSequence)
-        let origins = transitionalEntries(of: commit)
-        let members = NodeSet(origins.map(\.node))
-        let delivered = origins.map(\.entry.highestDelivered).filter { installed.window.covers($0) }.max()
-        var recovery = Recovery(
-            log: MessageLog(ring: commit.ring, members: ringMembers, first: first), transitional: members,
-            highestDeliveredByAny: delivered ?? installed.highestDelivered)
-        queueOldMessages(for: origins, in: &recovery.queue)
+        let recovery = Recovery(commit, after: installed, node: settings.node, first: first)
         enter(.recovering(recovery, interruptedAt: phase.interruptedAt))
         token.restart(before: first, now: now)
         forward(commit, into: &effects)
         expectToken(into: &effects)
-    }
-
-    private func transitionalEntries(of commit: CommitToken) -> [(node: NodeID, entry: CommitToken.Entry)] {
-        zip(commit.members, commit.entries).filter { node, entry in
-            entry.oldRing == installed.ring && installed.members.contains(node)
-        }.map { (node: $0, entry: $1) }
-    }
-
-    /// Queues the messages of the old ring that this node must retransmit because another member is missing them.
-    /// `origins` are the members that come from the same old ring.
-    ///
-    /// Each member has received all messages up to some sequence number (`allReceivedUpTo`). Up to the highest of these
-    /// numbers, only one member retransmits: the first one that has that number. Beyond it, every member retransmits
-    /// whatever messages it has.
-    private func queueOldMessages(for origins: [(node: NodeID, entry: CommitToken.Entry)], in queue: inout FrameQueue) {
-        guard origins.contains(where: { !$0.entry.hasReceivedAll }) else { return }
-        let base = installed.window.base
-        let plausible = origins.filter { base <= $0.entry.allReceivedUpTo }
-        guard let low = plausible.map(\.entry.allReceivedUpTo).min(),
-            let high = plausible.map(\.entry.allReceivedUpTo).max()
-        else { return }
-        let speaker = plausible.first { $0.entry.allReceivedUpTo == high }?.node
-        var sequence = low
-        while sequence < installed.highestReceived {
-            sequence = sequence.next
-            guard high < sequence || speaker == settings.node else { continue }
-            guard let packet = installed.window.packet(sequence), !RingMessage.isEncapsulated(packet) else { continue }
-            var carrier = RingMessage.packet(
-                from: settings.node, encapsulation: .encapsulated, guarantee: .agreed, payloadCapacity: packet.count)
-            carrier.append(contentsOf: packet)
-            queue.append(carrier)
-        }
     }
 
     /// Creates and sends the first token of a new ring. Only the ring's representative, which is the member with the
@@ -67,7 +29,7 @@ extension RingProtocol {
     /// Delivers the remaining messages of the old ring and installs the new ring.
     mutating func install(into effects: inout [Effect]) {
         guard case .recovering(let recovery, let interruptedAt) = phase else { return }
-        takeRecoveredMessages(from: recovery.log)
+        recovery.completeOldRing(&installed, first: SequenceNumber(settings.firstSequence))
         let safe = max(safeUpTo, recovery.highestDeliveredByAny)
         while let (message, packet) = installed.nextDeliverable(safeUpTo: safe) {
             deliver(message, packet, into: &effects)
@@ -129,19 +91,6 @@ extension RingProtocol {
         timers.clear(.silence)
         queues.isSynchronizing = true
         enter(.operational(since: now))
-    }
-
-    /// Extracts the old ring's messages that were encapsulated in messages of the new ring.
-    private mutating func takeRecoveredMessages(from log: MessageLog) {
-        var sequence = SequenceNumber(settings.firstSequence)
-        while sequence < log.allReceivedUpTo {
-            sequence = sequence.next
-            guard let packet = log.window.packet(sequence), RingMessage.isEncapsulated(packet),
-                let inner = try? RingMessage(packet: packet, at: RingMessage.headerSize),
-                inner.ring == installed.ring, !installed.window.contains(inner.sequence)
-            else { continue }
-            installed.insert(Array(packet[RingMessage.headerSize...]), at: inner.sequence)
-        }
     }
 
     /// Announces the new ring immediately to the nodes that became reachable while it was forming.

@@ -29,7 +29,6 @@ struct RingTiming: Sendable {
         timeouts.token = token
         timeouts.tokenRetransmit = min(configured.tokenRetransmit, TotemTimeouts.derived(token: token).tokenRetransmit)
         timeouts.tokenWarning = configured.tokenWarning.map { token * ($0 / configured.token) }
-        timeouts.longestIdleHold = min(timeouts.longestIdleHold, timeouts.tokenRetransmit * 3 / 5)
         timeouts.earlyRemoval = TotemTimeouts.EarlyRemoval(
             wait: token * (members.count < Self.wellObserved ? 6 : 2) / 5, needsMajority: isolation == .poweredOff)
         return timeouts

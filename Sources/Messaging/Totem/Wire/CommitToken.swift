@@ -81,3 +81,24 @@ struct CommitToken: Sendable, Equatable {
         return writer.bytes
     }
 }
+
+extension CommitToken {
+    /// Writes this node's entry into the commit token: the ID of its old ring (`installed`), and how far it has received and
+    /// delivered that ring's messages.
+    ///
+    /// It also clears `hasReceivedAll` for each member of the same old ring that has received fewer messages than
+    /// another, so that the recovery phase retransmits them.
+    mutating func writeEntry(for installed: MessageLog) {
+        let index = writtenCount
+        guard index < entries.count else { return }
+        entries[index] = Entry(
+            oldRing: installed.ring, allReceivedUpTo: installed.allReceivedUpTo,
+            highestDelivered: installed.highestDelivered, hasReceivedAll: !installed.hasGap)
+        let sameRing = (0...index).filter { entries[$0].oldRing == installed.ring }
+        let highest = sameRing.map { entries[$0].allReceivedUpTo }.max() ?? installed.allReceivedUpTo
+        for each in sameRing where entries[each].allReceivedUpTo < highest {
+            entries[each].hasReceivedAll = false
+        }
+        writtenCount = index + 1
+    }
+}

@@ -260,7 +260,8 @@ final class MessagingDriver {
         case .send(let packet, let node): transport?.send(packet, to: node)
         case .broadcast(let packet): transport?.send(packet, to: nil)
         case .rebroadcast(let packet): transport?.retransmit(packet)
-        case .describeNode(let isQuorate, let count): transport?.describeNode(isQuorate: isQuorate, resourceCount: count)
+        case .describeNode(let isQuorate, let count):
+            transport?.describeNode(isQuorate: isQuorate, resourceCount: count)
         case .probe(let node): transport?.probe(node)
         case .arm(let timer, let delay):
             if let running = timers[timer] { loop.cancel(running) }

@@ -107,7 +107,23 @@ import Testing
 }
 
 @Suite struct MemberExclusionTests {
-    private let timeout = SilenceDetector.intervalsPerTimeout
+    /// The number of heartbeat intervals in the timeout of a small group.
+    private let timeout = 10
+
+    @Test func largeGroupSendsItsHeartbeatsTogetherAndStillExcludesASilentMember() {
+        var group = TestGroup(serving: 5)
+        group.wait(intervals: 1)
+        group.nodes[5]?.isHung = true
+        for round in 1...6 {
+            #expect(group[2].excluded.isEmpty)
+            group.now = group.now + .seconds(6)
+            group.sendHeartbeat(from: UInt32(1 + round % 4))
+            group.deliverNext()
+            #expect(round == 6 || Set(group.queue.map(\.sender)).count == 3, "the others follow at once")
+            group.settle()
+        }
+        #expect(group[2].excluded == [Exclusion(TestGroup.member(5), .silent)])
+    }
 
     @Test(arguments: [false, true])
     func unresponsiveMemberIsExcludedAfterTheTimeout(beforeItsGreeting: Bool) {

@@ -42,6 +42,7 @@ struct TestGroup {
 
     var nodes: [UInt32: Node] = [:]
     var queue: [(sender: UInt32, payload: [UInt8])] = []
+    var now = Instant.origin + .seconds(60)
     private var ring: UInt64 = 0
 
     subscript(_ node: UInt32) -> Node {
@@ -80,15 +81,17 @@ struct TestGroup {
         let configuration = GroupConfiguration(
             group: .resourceManager, ring: RingID(representative: NodeID(1), sequence: ring),
             members: nodes.keys.sorted().map(Self.member), joined: [], left: [])
-        everywhere { $0.channel.groupChanged(configuration, at: .origin + .seconds(60)) }
+        everywhere { [now] in $0.channel.groupChanged(configuration, at: now) }
     }
 
     mutating func send(_ note: Note, from node: UInt32) { perform(nodes[node]?.channel.send(note) ?? [], at: node) }
 
+    mutating func sendHeartbeat(from node: UInt32) { perform(nodes[node]?.channel.heartbeatDue() ?? [], at: node) }
+
     mutating func deliverNext() {
         guard !queue.isEmpty else { return }
         let (sender, payload) = queue.removeFirst()
-        everywhere { $0.channel.receive(payload, from: Self.member(sender), at: .origin + .seconds(60)) }
+        everywhere { [now] in $0.channel.receive(payload, from: Self.member(sender), at: now) }
     }
 
     mutating func settle() { while !queue.isEmpty { deliverNext() } }

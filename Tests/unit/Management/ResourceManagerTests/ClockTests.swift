@@ -29,4 +29,16 @@ import Testing
         idle(cluster)
         #expect(messages == 0)
     }
+
+    @Test func reportThatArrivesLateIsRepeated() {
+        let cluster = TestCluster(2)
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.seconds(5))
+        // For the receivers, a report that is delayed by 20 s looks like one from a clock that is 20 s behind.
+        cluster.clockErrors = [2: -20]
+        cluster.give(2, .loadMeasured(0))
+        cluster.clockErrors = [:]
+        cluster.run(.seconds(1))
+        #expect(cluster[1].status.clockDifferences.isEmpty)
+    }
 }

@@ -245,10 +245,10 @@ import Testing
     @Test func urgentPacketIsDeliveredExactlyOnceEvenIfOneOfTwoLinksJustFailed() {
         var wire = SimulatedWire(links: 2)
         wire.run(.seconds(1))
-        wire.send([1], from: 0, isUrgent: true)
+        wire.send([1], from: 0, urgency: .membership)
         wire.cut = [0]
         wire.send([2], from: 0)
-        wire.send([3], from: 0, isUrgent: true)
+        wire.send([3], from: 0, urgency: .membership)
         #expect(wire.delivered[1] == [[1], [3]])
     }
 

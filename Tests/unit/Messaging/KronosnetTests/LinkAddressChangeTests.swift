@@ -76,7 +76,9 @@ private struct Places {
                 self.isReachable[index] = isReachable
                 if !isReachable { losses += 1 }
             case .oldLinksUnneeded: outgrown[index] += 1
-            case .deliver, .linkChanged, .mtuChanged, .report, .complain, .probeAnswered, .daemonExited: break
+            case .deliver, .linkChanged, .mtuChanged, .report, .complain, .probeAnswered, .daemonExited, .forward,
+                .matrixChanged, .connectivityChanged:
+                break
             }
         }
     }
@@ -90,7 +92,7 @@ private struct Places {
         else { return }
         bytes.withUnsafeBytes {
             _ = nodes[1 - index].receive(
-                $0, length: $0.count, from: own, at: way.remote, now: now, into: &effects)
+                $0, datagram: $0, from: own, at: way.remote, now: now, into: &effects)
         }
         perform(at: 1 - index)
     }

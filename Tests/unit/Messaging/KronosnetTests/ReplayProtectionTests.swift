@@ -52,7 +52,7 @@ import Testing
             var effects: [KronosnetProtocol.Effect] = []
             let now = wire.now
             notice.withUnsafeBytes {
-                _ = wire.nodes[1].receive($0, length: $0.count, from: source, now: now, into: &effects)
+                _ = wire.nodes[1].receive($0, datagram: $0, from: source, now: now, into: &effects)
             }
             return effects
         }

@@ -15,6 +15,11 @@ struct SimulatedWire {
     /// How probably a packet vanishes.
     var loss: (probability: Double, generator: SeededGenerator)?
     var width = 1500
+    /// Returns whether to drop a packet, given the indices of its sender and receiver, its link and its bytes.
+    var drops: (_ from: Int, _ to: Int, _ link: UInt8, _ bytes: [UInt8]) -> Bool = { _, _, _, _ in false }
+    /// The datagrams that relays have passed on.
+    private(set) var forwarded: [[UInt8]] = []
+    private(set) var packetCount = 0
     private var effects: [KronosnetProtocol.Effect] = []
 
     static func remote(_ node: UInt16, link: UInt8) -> Endpoint {
@@ -36,11 +41,15 @@ struct SimulatedWire {
         return settings
     }
 
-    init(nodes count: UInt16 = 2, links: UInt8 = 1, _ change: (inout KronosnetProtocol.Settings) -> Void = { _ in }) {
+    /// - Parameter hasLaps: whether the nodes behave like Lockstep rather than like libknet.
+    init(
+        nodes count: UInt16 = 2, links: UInt8 = 1, hasLaps: Bool = false,
+        _ change: (inout KronosnetProtocol.Settings) -> Void = { _ in }
+    ) {
         nodes = (1...count).map { node in
             var settings = Self.settings(node, of: count, links: links)
             change(&settings)
-            return KronosnetProtocol(settings, now: .origin)
+            return KronosnetProtocol(settings, lap: hasLaps ? node * 100 : nil, now: .origin)
         }
         delivered = Array(repeating: [], count: Int(count))
         events = Array(repeating: [], count: Int(count))
@@ -58,31 +67,24 @@ struct SimulatedWire {
         }
     }
 
-    /// Sends a packet; returns the fragments, link by link.
+    /// Sends a packet; returns the datagrams of its first route.
     @discardableResult
     mutating func send(
-        _ packet: [UInt8], from index: Int, to node: NodeID? = nil, isUrgent: Bool = false
+        _ packet: [UInt8], from index: Int, to node: NodeID? = nil, urgency: KronosnetProtocol.Urgency = .normal
     ) -> [[UInt8]] {
         let dispatch = nodes[index].dispatch(
-            of: packet.count, to: node, isUrgent: isUrgent, now: now, into: &effects)
+            of: packet.count, to: node, urgency: urgency, now: now, into: &effects)
         guard let dispatch else { return [] }
         perform(at: index)
-        var fragments: [[UInt8]] = []
-        for fragment in 1...dispatch.header.fragmentCount {
-            var header = dispatch.header
-            header.fragment = dispatch.header.fragmentCount == 1 ? 0 : fragment
-            let start = (fragment - 1) * dispatch.fragmentLength
-            let content = packet[start..<min(packet.count, start + dispatch.fragmentLength)]
-            fragments.append(Packet.data(header).bytes() + content)
-        }
-        for link in dispatch.links { for fragment in fragments { carry(fragment, from: index, over: link) } }
-        return fragments
+        let datagrams = dispatch.datagrams(of: packet)
+        for (bytes, link) in datagrams { carry(bytes, from: index, over: link) }
+        return datagrams.prefix(dispatch.header.fragmentCount).map(\.bytes)
     }
 
     /// Brings bytes to a node, from wherever.
     mutating func inject(_ bytes: [UInt8], at index: Int, from source: Endpoint) {
         bytes.withUnsafeBytes {
-            _ = nodes[index].receive($0, length: $0.count, from: source, now: now, into: &effects)
+            _ = nodes[index].receive($0, datagram: $0, from: source, now: now, into: &effects)
         }
         perform(at: index)
     }
@@ -93,11 +95,14 @@ struct SimulatedWire {
         let peer = nodes[index].settings.peers[link.peer]
         let number = peer.links[link.link].number
         let target = Int(peer.node) - 1
-        guard !cut.contains(number), !deaf.contains(target), !silent.contains(target) else { return }
+        packetCount += 1
+        guard !drops(index, target, number, bytes), !cut.contains(number), !deaf.contains(target),
+            !silent.contains(target)
+        else { return }
         if let loss, self.loss?.generator.chance(loss.probability) ?? false { return }
         bytes.withUnsafeBytes {
             _ = nodes[target].receive(
-                $0, length: $0.count, from: Self.remote(UInt16(index + 1), link: number), now: now, into: &effects)
+                $0, datagram: $0, from: Self.remote(UInt16(index + 1), link: number), now: now, into: &effects)
         }
         perform(at: target, silent: silent)
     }
@@ -114,11 +119,46 @@ struct SimulatedWire {
                 } else {
                     carry(bytes, from: index, over: link, silent: silent)
                 }
+            case .forward(let bytes, let link):
+                forwarded.append(bytes)
+                carry(bytes, from: index, over: link, silent: silent)
             case .deliver(let packet): delivered[index].append(packet)
             case .reachabilityChanged, .daemonExited, .linkChanged, .oldLinksUnneeded, .mtuChanged, .report, .complain,
-                .probeAnswered:
+                .probeAnswered, .matrixChanged, .connectivityChanged:
                 events[index].append(effect)
             }
         }
+    }
+}
+
+extension SimulatedWire {
+    /// Returns Lockstep nodes whose links are up and steady, with the ping interval of a cluster of that size.
+    static func established(_ count: UInt16, links: UInt8 = 1, older: Set<UInt16> = []) -> SimulatedWire {
+        var wire = SimulatedWire(nodes: count, links: links, hasLaps: true) { settings in
+            settings.canRelay = !older.contains(settings.node)
+            settings.silenceLimit = .seconds(3)
+            for peer in settings.peers.indices {
+                for link in 0..<Int(links) {
+                    settings.peers[peer].links[link].idlePingInterval = LinkParameters.idlePingInterval(
+                        nodeCount: Int(count))
+                }
+            }
+        }
+        wire.run(.seconds(3))
+        return wire
+    }
+
+    /// Cuts all links between these pairs of node IDs, and repairs all others.
+    mutating func sever(_ pairs: [Set<Int>]) { drops = { from, to, _, _ in pairs.contains([from + 1, to + 1]) } }
+
+    /// Returns a path as the node `observer` knows it. All three are node IDs.
+    func path(_ from: UInt32, _ to: UInt32, seenBy observer: Int = 1) -> PathReading? {
+        nodes[observer - 1].reports.matrix.path(from: NodeID(from), to: NodeID(to))
+    }
+
+    func avoided(by node: Int) -> [UInt32] { nodes[node - 1].connectivity.avoided.map(\.rawValue) }
+
+    func log(of node: Int) -> [String] {
+        events[node - 1].compactMap { if case .report(let text, _) = $0 { text } else { nil } }
     }
 }

@@ -96,7 +96,9 @@ import Testing
             case .daemonMissing(let node): withoutDaemon.insert(node)
             case .exitNoticeChanged(let notice): exitNotice = notice
             case .packetsUnreadable(let node): unreadable.insert(node)
-            case .packetsPaused, .linkChanged, .mtuChanged, .reported, .probeAnswered: break
+            case .packetsPaused, .linkChanged, .mtuChanged, .reported, .probeAnswered, .matrixChanged,
+                .connectivityChanged:
+                break
             }
         }
     }

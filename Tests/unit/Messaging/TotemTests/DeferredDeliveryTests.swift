@@ -20,7 +20,8 @@ import Testing
                 case .configurationChanged(let change) where change.kind == .regular:
                     events.append(.synchronizationCompleted(change.ring))
                 case .arm(let timer, _) where ring.configuration == nil: events.append(.timerFired(timer))
-                case .arm, .send, .broadcast, .cancel, .deliver, .configurationChanged, .flowControlChanged, .probe,
+                case .arm, .send, .broadcast, .rebroadcast, .cancel, .deliver, .configurationChanged,
+                    .flowControlChanged, .probe,
                     .detected, .report:
                     break
                 }

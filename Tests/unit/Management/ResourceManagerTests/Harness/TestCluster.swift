@@ -392,7 +392,9 @@ final class TestCluster {
         case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
         case .stopLockHolders: schedule(lockHolderDelay[number] ?? .zero, number, .lockHoldersStopped)
         case .unwatchResource(let resource): nodes[index].watched.remove(resource)
-        case .messaging(.reportFailure), .messaging(.witness), .messaging(.membershipHints), .configureUnit, .watchLinks: break
+        case .messaging(.reportFailure), .messaging(.witness), .messaging(.membershipHints), .configureUnit,
+            .watchLinks:
+            break
         case .computeSchedule(let id, let snapshot, let time):
             scheduleCount += 1
             schedule(scheduleDuration, number, .scheduleComputed(id, scheduler(snapshot, time)))

@@ -268,7 +268,7 @@ struct RingNetwork {
         switch effect {
         case .send(let packet, let target):
             transmit(packet, from: id, to: target)
-        case .broadcast(let packet):
+        case .broadcast(let packet), .rebroadcast(let packet):
             for other in ids where other != id { transmit(packet, from: id, to: other) }
         case .arm(let timer, let delay):
             let number = scheduledCount
