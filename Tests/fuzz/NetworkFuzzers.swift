@@ -106,8 +106,7 @@ private struct KronosnetNodes {
     }
 }
 
-// libFuzzer calls a fuzzer on one thread only.
-nonisolated(unsafe) private let bridged = KronosnetNodes()
+private let bridged = KronosnetNodes()
 
 func fuzzKronosnet(_ input: [UInt8]) {
     var nodes = bridged

@@ -33,7 +33,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case convergence
         /// A ring of healthy nodes survives bounded packet loss, delay and reordering.
         case noFalseAlarm = "no false alarm"
-        /// While one node can exchange packets with all the others, no member leaves and no resource stops.
+        /// While one node can exchange packets with all the others, and during a short outage, no member leaves and no resource stops.
         case brokenPathsAreBridged = "broken paths are bridged"
         /// If a majority of the nodes can form a ring, the others do not keep disturbing it.
         case majorityKeepsRing = "majority keeps ring"

@@ -4,7 +4,8 @@ internal import Messaging
 
 /// The run of `--broken-network`: the nodes are healthy, and the connectivity between them changes at random.
 ///
-/// 1. While one node can exchange packets with all the others, no member may leave and no resource may stop.
+/// 1. While one node can exchange packets with all the others, no member may leave and no resource may stop. The
+///    same holds for a short outage of the whole network.
 /// 2. A node that is cut off must be replaced, in a time that does not depend on the size of the cluster.
 /// 3. With any connectivity, nothing may run twice, and a majority that could form a ring must come to keep one.
 struct BrokenNetworkScenario {
@@ -26,7 +27,7 @@ struct BrokenNetworkScenario {
         cluster.isInFaultPhase = false
         guard cluster.waitUntilSettled(for: .seconds(3)) != nil else { return }
         let isSmall = nodes.count <= Self.largestRandomCluster
-        if isSmall { keepRunningWithHub() }
+        if isSmall, !generator.chance(0.3) || rideOutOutage() { keepRunningWithHub() }
         guard cluster.violations.isEmpty else { return }
         if isSmall, generator.chance(0.75) { breakAnything() } else { cutOffOneNode() }
         transport.faults = [:]
@@ -75,28 +76,53 @@ struct BrokenNetworkScenario {
 
     // MARK: Parts
 
-    private mutating func keepRunningWithHub() {
+    /// Lets time pass, and returns whether the cluster was unharmed throughout.
+    private func isUnharmed(for duration: Duration, although reason: String) -> Bool {
         let placement = cluster.nodes.map(\.machine.active)
         let (starts, fencings) = (cluster.activityChecker.startCount, cluster.outcome.fencingCount)
-        func harm(_ cluster: SimulatedCluster) -> String? {
+        var harm: String? {
             if cluster.outcome.fencingCount > fencings { return "a node was fenced" }
             if cluster.nodes.map(\.machine.active) != placement || cluster.activityChecker.startCount > starts {
                 return "a resource was stopped"
             }
-            let lacking = cluster.nodes.first { $0.messaging?.node.quorumView?.members.count != cluster.nodes.count }
+            let lacking = cluster.nodes.first { $0.messaging?.node.quorumView?.members.count != nodes.count }
             return lacking.map { "the ring of \($0.id) lost a member" }
         }
+        cluster.advance(by: .milliseconds(50), atMost: duration) { harm != nil }
+        if let harm { report(.brokenPathsAreBridged, "\(harm), although \(reason)") }
+        return harm == nil
+    }
+
+    /// Cuts all links for less than the token and consensus timeouts. The nodes return within half a second.
+    private mutating func rideOutOutage() -> Bool {
+        let longest = .seconds(3) + cluster.token * 6 / 5 - .milliseconds(1500)
+        let (length, reason) = (generator.duration(in: .seconds(2)...longest), "the outage was short")
+        cluster.traceCluster("the network is down for \(length)")
+        for from in nodes { for to in nodes { cluster.network.block(from: from, to: to) } }
+        guard isUnharmed(for: length, although: reason) else { return false }
+        var returned: [Int] = []
+        for node in generator.shuffled(Array(nodes)) {
+            for other in returned {
+                cluster.network.unblock(from: node, to: other)
+                cluster.network.unblock(from: other, to: node)
+            }
+            returned.append(node)
+            cluster.advance(to: cluster.now + generator.duration(in: .zero...(.milliseconds(500) / nodes.count)))
+        }
+        return isUnharmed(for: .seconds(5), although: reason)
+    }
+
+    private mutating func keepRunningWithHub() {
         for _ in 0..<1 + generator.below(3) {
             chooseFaults(hub: generator.below(nodes.count))
+            let reason = "one node reaches all"
             // A new ring needs more of the network than the token does.
             if generator.chance(0.5) {
-                cluster.advance(to: cluster.now + generator.duration(in: .zero ... .seconds(2)))
+                guard isUnharmed(for: generator.duration(in: .zero ... .seconds(2)), although: reason) else { return }
                 cluster.feed(generator.below(nodes.count), .newRingRequested)
             }
-            let length = generator.duration(in: .seconds(3)...(.seconds(10)))
-            cluster.advance(by: .milliseconds(50), atMost: length) { [cluster] in harm(cluster) != nil }
-            if let text = harm(cluster) {
-                return report(.brokenPathsAreBridged, "\(text), although one node reaches all")
+            guard isUnharmed(for: generator.duration(in: .seconds(3)...(.seconds(10))), although: reason) else {
+                return
             }
         }
         transport.faults = [:]

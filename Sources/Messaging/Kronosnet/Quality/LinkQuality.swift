@@ -18,6 +18,7 @@ struct LinkQuality {
     /// When the peer first answered on another route since `firstMissAt`.
     private var otherRouteAnsweredAt: Instant?
     private var lastPacketAt: Instant?
+    private var lastPingAt = Instant.origin
     private var lastPaddedAt: Instant?
     private var isPaddedPingAwaited = false
     /// When the most recent ping that has been answered was sent.
@@ -67,7 +68,7 @@ struct LinkQuality {
         let pads = mayPad && isRoutine && lastPaddedAt.map { now - $0 >= Self.paddingInterval } ?? true
         if pads { lastPaddedAt = now }
         isPaddedPingAwaited = isPaddedPingAwaited || pads
-        extraPing = nil
+        (extraPing, lastPingAt) = (nil, now)
         pings.pinged(at: now)
         return pads
     }
@@ -75,7 +76,8 @@ struct LinkQuality {
     /// Records a packet other than a pong. On a silent link, it may mean that the link has been repaired.
     mutating func packetArrived(now: Instant) {
         lastPacketAt = now
-        if isSilent { check(at: now + wait) }
+        guard isSilent else { return }
+        extraPing = earliest(extraPing, max(now, lastPingAt + pings.wait * 4))
     }
 
     mutating func otherRouteAnswered(now: Instant) {

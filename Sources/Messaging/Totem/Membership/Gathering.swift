@@ -31,6 +31,8 @@ struct Gathering: Sendable, Equatable {
     private(set) var joinSenders = NodeSet()
     /// When the last packet from each node arrived while this ring was forming.
     private var lastPacketAt: [NodeID: Instant] = [:]
+    /// When the first packet from each node arrived while this ring was forming.
+    private(set) var firstPacketAt: [NodeID: Instant] = [:]
     /// The nodes that answered only after this ring had been forming for a while, with how long each was silent.
     private(set) var silences: [NodePause] = []
     /// The nodes that each sender reported as failed in its last join message.
@@ -76,8 +78,9 @@ struct Gathering: Sendable, Equatable {
     ///
     /// - Parameter silence: How long the node was silent if this is its first packet; `nil` if it has answered promptly.
     mutating func recordPacket(_ node: NodeID, at now: Instant, silence: Duration? = nil) {
-        guard lastPacketAt.updateValue(now, forKey: node) == nil, let silence else { return }
-        silences.append(NodePause(node, .silence, silence))
+        guard lastPacketAt.updateValue(now, forKey: node) == nil else { return }
+        firstPacketAt[node] = now
+        if let silence { silences.append(NodePause(node, .silence, silence)) }
     }
 
     /// Returns how many of these nodes have sent a packet while this ring was forming.

@@ -13,6 +13,10 @@ internal import ClusterTypes
 ///
 /// A node that is not a member is given up once the link matrix has firmly ruled it out.
 struct MemberDeadlines {
+    /// How long the matrix must say the same before a node is excluded because of it. The reports of all nodes have
+    /// arrived by then.
+    private static let settlingTime: Duration = .seconds(1)
+
     private let ring: RingProtocol
     private let gatheringSince: Instant
 
@@ -31,6 +35,17 @@ struct MemberDeadlines {
             .map { Departure($0, cause(of: $0)) }
     }
 
+    /// The proposed members that the link matrix has ruled out for long enough to be trusted.
+    var ruledOut: NodeSet {
+        ring.gathering.candidates.filter { avoidedSince($0).map { $0 + Self.settlingTime <= ring.now } ?? false }
+    }
+
+    /// Returns since when a node has been avoided. That counts only from its first packet, because at the end of an outage
+    /// Totem hears from a node before the matrix is up to date.
+    private func avoidedSince(_ node: NodeID) -> Instant? {
+        ring.links.avoidedSince[node].map { max($0, ring.gathering.firstPacketAt[node] ?? startedAt) }
+    }
+
     private func cause(of node: NodeID) -> DepartureCause {
         if ring.failureDetector.exitTime(node) != nil { return .daemonGone }
         if ring.links.lost.contains(node) { return .unreachable }
@@ -41,7 +56,7 @@ struct MemberDeadlines {
     private func deadline(of node: NodeID) -> Instant? {
         guard node != ring.settings.node else { return nil }
         guard let lastPacket = ring.failureDetector.lastPacketTime(node) else {
-            return ring.links.avoidedSince[node].map { $0 + PeerLinks.settlingTime }
+            return avoidedSince(node).map { $0 + Self.settlingTime }
         }
         return [usualDeadline(of: node, lastPacket), earlyDeadline(of: node, lastPacket)].compactMap { $0 }.min()
     }
@@ -64,7 +79,7 @@ struct MemberDeadlines {
             let start = early.needsMajority ? ring.gathering.majorityHeardAt : startedAt
         else { return nil }
         // On an idle ring, the token is the only sign of life from most members.
-        let lastUseful = min(lastPacket, ring.links.avoidedSince[node] ?? lastPacket)
+        let lastUseful = min(lastPacket, avoidedSince(node) ?? lastPacket)
         let aliveAt = max(lastUseful, ring.token.lastSeenAt + timeouts.idleHold)
         return max(start, gatheringSince, aliveAt + timeouts.token) + early.wait
     }

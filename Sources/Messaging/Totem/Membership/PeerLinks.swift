@@ -9,10 +9,6 @@ struct PeerLinks: Sendable {
     /// Since when each node has been avoided; see `Connectivity.avoided`.
     private(set) var avoidedSince: [NodeID: Instant] = [:]
 
-    /// How long the matrix must say the same before a node is excluded because of it. The reports of all nodes have
-    /// arrived by then.
-    static let settlingTime: Duration = .seconds(1)
-
     init(reachable: NodeSet) { self.reachable = reachable }
 
     /// Sets the reachable nodes for a transport that does not report link changes.
@@ -20,10 +16,7 @@ struct PeerLinks: Sendable {
 
     func avoids(_ node: NodeID) -> Bool { avoidedSince[node] != nil }
 
-    /// Returns the nodes that have been avoided for at least `settlingTime`.
-    func firmlyAvoided(now: Instant) -> NodeSet {
-        NodeSet(avoidedSince.filter { $0.value + Self.settlingTime <= now }.map(\.key))
-    }
+    var avoided: NodeSet { NodeSet(Array(avoidedSince.keys)) }
 
     /// Replaces the avoided nodes, and returns those that are no longer avoided.
     mutating func avoid(_ nodes: [NodeID], now: Instant) -> NodeSet {

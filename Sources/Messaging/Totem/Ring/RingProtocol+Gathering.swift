@@ -102,8 +102,7 @@ extension RingProtocol {
             timers.set(.consensus, at: now + settings.timeouts.token, now: now, into: &effects)
         } else if !expiredMembers.isEmpty {
             silenceTimerExpired(into: &effects)  // It is due too, and knows the more precise cause.
-        } else if case let avoided = gathering.candidates.intersection(links.firmlyAvoided(now: now)), !avoided.isEmpty
-        {
+        } else if let avoided = MemberDeadlines(self)?.ruledOut, !avoided.isEmpty {
             gathering.fail(avoided, .poorlyConnected)
             enterGather(.consensusTimedOut, into: &effects)
         } else {

@@ -175,7 +175,7 @@ extension RingProtocol {
         let hasListened = gatheringSince.map { now > max($0, gathering.firstReportAt ?? $0) + listening } ?? false
         return gathering.apply(
             join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil,
-            avoided: links.firmlyAvoided(now: now))
+            avoided: links.avoided)
     }
 
     /// The cutoff for deciding that a node is silent: three join intervals before now. A node in the gather phase sends

@@ -49,8 +49,10 @@ extension RingProtocol {
         if wasSuspected, silence >= Self.shortestReportedPause {
             successorMonitor.endedSilence = (NodePause(node, .silence, silence), currentRing)
         }
-        // The token is delayed elsewhere in the ring, so there is no hurry to probe again.
-        if state == .operational { timers.set(.tokenOverdue, at: now + overdueLimit / 2, now: now, into: &effects) }
+        // A suspect may have answered on a new route, which the token has yet to take. Otherwise the token is delayed
+        // elsewhere in the ring, so there is no hurry to probe again.
+        let wait = wasSuspected && settings.timeouts.holdsPromptly ? .zero : overdueLimit / 2
+        if state == .operational { timers.set(.tokenOverdue, at: now + wait, now: now, into: &effects) }
     }
 
     /// Stops probing and suspecting the successor, and returns how long it was silent.
