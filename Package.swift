@@ -33,7 +33,7 @@ let lateLibXML2: [LinkerSetting] = [
 let webFiles = [
     "page.html", "page.css", "alarms.js", "api.js", "cluster.js", "constraints.js", "create.js", "details.js",
     "dialog.js", "dom.js", "fencing.js", "form.js", "graph.js", "health.js", "history.js", "log.js", "main.js",
-    "overview.js", "preview.js", "resources.js", "transition.js",
+    "network.js", "overview.js", "preview.js", "resources.js", "transition.js",
 ]
 
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
@@ -227,8 +227,12 @@ let package = Package(
                 library(
                     "Fencing", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "RegularExpressions", "XMLTree"]),
                 tests("Fencing", ["Agents", "CIBReading", "ClusterTypes", "XMLTree"]),
-                library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "URLText", "XMLTree"]),
-                tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
+                library("NetworkConditions", ["ClusterTypes", "JSONText"]),
+                tests("NetworkConditions", ["ClusterTypes", "JSONText"]),
+                library(
+                    "APIMessages",
+                    ["CIB", "ClusterTypes", "Fencing", "JSONText", "NetworkConditions", "URLText", "XMLTree"]),
+                tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "NetworkConditions", "XMLTree"]),
                 library("PostgreSQLRules", ["CIBReading", "ClusterTypes"]),
                 tests("PostgreSQLRules", ["CIBReading", "ClusterTypes"]),
                 library("Incidents", ["ClusterTypes", "JSONText"]),
@@ -238,13 +242,14 @@ let package = Package(
                     [
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
                         "Incidents", "Invariants",
-                        "JSONText", "RemoteExecution", "Replication", "TransitionGraph", "XMLTree", deque,
+                        "JSONText", "NetworkConditions", "RemoteExecution", "Replication", "TransitionGraph", "XMLTree",
+                        deque,
                     ]),
                 tests(
                     "ResourceManager",
                     [
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
-                        "Incidents", "PacemakerServices",
+                        "Incidents", "NetworkConditions", "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["SchemaCoverage/CIBs", "Samples"]),
@@ -388,7 +393,9 @@ let package = Package(
         layer(
             "Tools",
             [
-                library("ToolReports", ["Agents", "CIBReading", "ClusterTypes", "JSONText", "Scheduler", "XMLTree"]),
+                library(
+                    "ToolReports",
+                    ["Agents", "CIBReading", "ClusterTypes", "JSONText", "NetworkConditions", "Scheduler", "XMLTree"]),
                 tests("ToolReports", ["XMLTree"]),
                 library(
                     "SimulateCommand",
@@ -430,7 +437,8 @@ let package = Package(
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterClient", "ClusterConfiguration",
                         "ClusterStore",
                         "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC",
-                        "Fencing", "Incidents", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
+                        "Fencing", "Incidents", "JSONText", "LocalServices", "NetworkConditions", "Scheduler",
+                        "Supervision", "SystemAccess",
                         "SystemdUnits", "ToolReports", "XMLTree",
                     ]),
                 library(
@@ -458,7 +466,8 @@ let package = Package(
                         "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
                         "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "Incidents", "JSONText",
                         "LocalServices",
-                        "NetworkAddresses", "PostgreSQLAgent", "PostgreSQLRules", "ProcessSupervision",
+                        "NetworkAddresses", "NetworkConditions", "PostgreSQLAgent", "PostgreSQLRules",
+                        "ProcessSupervision",
                         "RegularExpressions", "Scheduler", "SimulateCommand",
                         "Supervision", "SystemAccess", "ToolReports", "VoteSimulation", "XMLTree",
                     ]),
@@ -469,7 +478,7 @@ let package = Package(
                         "ClusterSession",
                         "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Fencing", "Incidents", "JSONText", "NetworkAddresses",
-                        "PacemakerTools",
+                        "NetworkConditions", "PacemakerTools",
                         "Scheduler", "Supervision", "SystemAccess", "ToolReports", "WebConsole", "XMLTree",
                     ],
                     resources: ["Golden"]),
@@ -497,7 +506,8 @@ let package = Package(
                         "AddressOwnership", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux",
                         "ClusterClient", "ClusterCommands", "ClusterConfiguration",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
-                        "JSONText", "NetworkAddresses", "PacemakerTools", "PostgreSQLSetup", "Scheduler",
+                        "JSONText", "NetworkAddresses", "NetworkConditions", "PacemakerTools", "PostgreSQLSetup",
+                        "Scheduler",
                         "SystemAccess", "TLSSessions",
                         "ToolReports", "TransitionGraph", "XMLTree",
                     ]),
@@ -508,7 +518,8 @@ let package = Package(
                         "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses",
-                        "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "Scheduler", "SystemAccess",
+                        "NetworkConditions", "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "Scheduler",
+                        "SystemAccess",
                         "TLSSessions", "ToolReports", "WebServer",
                         "XMLTree",
                     ]),

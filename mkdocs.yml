@@ -73,6 +73,7 @@ nav:
           - how-to/alerts.md
           - History and undo: how-to/history.md
           - how-to/explain.md
+          - Network faults: how-to/network-faults.md
   - Troubleshooting:
       - By symptom: troubleshooting/index.md
       - By message: troubleshooting/messages.md

@@ -27,6 +27,19 @@ paths:
             application/json:
               schema: { $ref: "#/components/schemas/Status" }
         default: { $ref: "#/components/responses/Error" }
+  /v1/network:
+    get:
+      summary: Get the link matrix (docs/how-to/network-faults.md)
+      description: |
+        Both lists are empty if the transport has no link matrix. Nodes whose status the client's ACLs hide are left out, and so
+        are the paths from and to them.
+      responses:
+        "200":
+          description: The link matrix
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Network" }
+        default: { $ref: "#/components/responses/Error" }
   /v1/fencing:
     get:
       summary: List the fencing results that this node has learned of since it joined, oldest first
@@ -587,6 +600,60 @@ components:
         properties:
           node: { type: string }
           reason: { type: string }
+    NetworkFault:
+      type: object
+      description: A fault between each of `nodes` and each of `peers`. If the lists are equal, it is between any two of them.
+      required: [kind, nodes, peers, links, route, relays, other_links, value]
+      properties:
+        kind:
+          type: string
+          enum: [down, one-way, lossy, small-mtu, flapping, slow]
+          description: With `one-way`, the packets from `nodes` to `peers` are lost
+        nodes: { type: array, items: { type: string } }
+        peers: { type: array, items: { type: string } }
+        links: { type: array, items: { type: integer } }
+        route: { type: string, enum: [unreachable, relay, same-link, other-link], description: How the nodes communicate now }
+        relays: { type: array, items: { type: string } }
+        other_links: { type: array, items: { type: integer } }
+        value:
+          type: integer
+          description: The loss in percent, the largest packet in bytes, the number of failures, or the round-trip time in milliseconds
+        interface_mtu: { type: integer, description: Present if the kind is small-mtu }
+    Network:
+      type: object
+      required: [nodes, paths]
+      properties:
+        nodes:
+          type: array
+          items:
+            type: object
+            properties:
+              name: { type: string }
+              running: { type: boolean, description: Whether a running node receives packets from it }
+        paths:
+          type: array
+          description: What each running node measures toward each other node. Corosync and Lockstep 1.0.0 report nothing.
+          items:
+            type: object
+            properties:
+              from: { type: string }
+              to: { type: string }
+              relay: { type: [string, "null"] }
+              links:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    number: { type: integer }
+                    state: { type: string, enum: [up, held, down], description: "A held link answers, but is avoided" }
+                    in_use: { type: boolean }
+                    receives: { type: boolean, description: Whether packets in the other direction arrive }
+                    lossy: { type: boolean, description: Whether so many round trips fail that the link is avoided }
+                    loss_percent: { type: integer, description: The loss in this direction }
+                    round_trip_us: { type: integer, description: 0 if unknown }
+                    mtu: { type: integer, description: The largest IP packet that arrives; 0 if unknown }
+                    interface_mtu: { type: integer, description: The largest IP packet that the kernel sends; 0 if unknown }
+                    recent_failures: { type: integer }
     Status:
       type: object
       required: [node, phase, members, quorate, controller, activity, pending, cib]
@@ -687,6 +754,14 @@ components:
         spare_votes:
           type: integer
           description: How many votes can leave before the others lose quorum. Absent without quorum, or with a witness.
+        network:
+          type: object
+          description: Present if the transport has a link matrix
+          required: [faults, reporting, links]
+          properties:
+            faults: { type: array, items: { $ref: "#/components/schemas/NetworkFault" }, description: The most serious first }
+            reporting: { type: array, items: { type: string }, description: The running nodes that report their links and can relay }
+            links: { type: array, items: { type: integer }, description: The numbers of the configured links }
         witness:
           type: object
           description: Present if the cluster has a witness (docs/how-to/witness.md)

@@ -90,6 +90,9 @@ def test_broken_path_is_bridged_and_named_until_it_is_repaired(power_on):
         watch.until_relay("n2", "n3", "n1")
         watch.until_relay("n3", "n2", "n1")
         assert re.search(r"\bn1\b.*essential|essential.*\bn1\b", " ".join(cluster.nodes["n2"].run("crm", "check", "survive").stdout.split()))
+        for command in (["cluster", "stop", "n1"], ["fencing", "test", "n1", "--for-real", "--yes"]):
+            refusal = cluster.nodes["n2"].run("crm", *command)
+            assert refusal.returncode != 0 and "n1 is an essential relay" in refusal.stderr
 
     watch.until_relay("n2", "n3", None)
     watch.until_relay("n3", "n2", None)
@@ -111,6 +114,7 @@ def test_nodes_stop_and_start_beside_a_broken_path_and_one_that_nobody_hears_is_
         assert cluster.stop_daemons(name)
         cluster.wait_until_online(*(other for other in cluster.nodes if other != name))
         watch.change("n2")
+        assert name != "n4" or not cluster.warns("n1", "n4", "link 0"), "a node that is off is no network fault"
         cluster.start_daemons(name)
         watch.until(f"{name} to return", lambda: cluster.memberships("n2")[-1][1] == 4)
         cluster.wait_until_online(*cluster.nodes)

@@ -68,7 +68,8 @@ def edit_and_undo():
     confirm("restarts", "+ primitive shop-vip: params ip=10.97.0.50")
     wait_for_shop("10.97.0.50")
     assert configuration() == before, configuration()
-    for view, phrase in (("Overview", "Last transition"), ("Fencing", "never tested"), ("History", "operator using web")):
+    for view, phrase in (("Overview", "Last transition"), ("Fencing", "never tested"), ("Network", "No network faults"),
+                         ("History", "operator using web")):
         page.press(view, "nav")
         page.shows("main", phrase)
         page.check_layout(view.lower())

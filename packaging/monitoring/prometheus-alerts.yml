@@ -47,6 +47,15 @@ groups:
         annotations:
           summary: "Link {{ $labels.number }} is down between nodes that are online"
           description: "Run `crm corosync status`."
+      - alert: LockstepNetworkFault
+        expr: |
+          max by (job) (lockstep_network_faults) > 0
+          unless on (job) ALERTS{alertname="LockstepLinkDown"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A link between running nodes is broken, unreliable or slow, or has a wrong MTU"
+          description: "Run `crm cluster network`."
       - alert: LockstepResourceDown
         expr: |
           max by (job, resource) (ha_cluster_pacemaker_resources{status="active", managed="true"}) == 0

@@ -96,6 +96,8 @@ def metrics(tables):
     yield "## Metrics"
     yield ("Every node reports the whole cluster, so combine the nodes' values with `max` or `min`, never with `sum`. Yes is 1 and\n"
            "no is 0. The histograms cover the node's [event timeline](../how-to/history.md), which typically goes back several weeks.")
+    yield ("The metrics with a `peer` label are the exception: each node reports only its own [links](../how-to/network-faults.md).\n"
+           "A link that is down has no loss, round-trip time or MTU.")
     yield ("The `ha_cluster_` metrics have the names and labels of ha_cluster_exporter, the exporter for Pacemaker clusters.\n"
            "Lockstep does not provide that exporter's SBD and DRBD metrics.")
     yield table(["Metric", "Type", "Labels", "Meaning"], [

@@ -46,6 +46,8 @@ enum ComponentEffect {
     /// Sends the node's status in response to a client request. The second value is the client's ACL access, which
     /// filters the status; it is `nil` for an unrestricted client.
     case respondWithStatus(RequestID, NodeStateAccess?)
+    /// Like `respondWithStatus`, but sends the link matrix.
+    case respondWithNetwork(RequestID, NodeStateAccess?)
     case changeFiles(ClusterFileChange, RequestID)
     case runTask(NodeTask, NodeID, RequestID)
     case beginShutdown

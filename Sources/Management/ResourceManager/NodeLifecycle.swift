@@ -2,6 +2,7 @@ internal import APIMessages
 import CIB
 import ClusterTypes
 internal import Executor
+import NetworkConditions
 
 /// Tracks this node from startup to exit, and drives a clean shutdown.
 ///
@@ -45,7 +46,10 @@ struct NodeLifecycle: Sendable {
     /// - Parameters:
     ///   - isMember: Whether this node has finished joining. If not, it first waits up to `joinTimeout` to join.
     ///   - spareVotes: See `QuorumTracker.spareVotes`.
-    mutating func beginShutdown(isMember: Bool, spareVotes: Int?, in cluster: ClusterView) -> [ComponentEffect] {
+    ///   - network: The faults of the network, or `nil` if they are unknown.
+    mutating func beginShutdown(isMember: Bool, spareVotes: Int?, network: NetworkCondition?, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
         if phase == .unstarted { return [.exit(.shutDown)] }
         guard phase == .running else { return [] }
         phase = .leaving
@@ -59,6 +63,11 @@ struct NodeLifecycle: Sendable {
         if spareVotes == 0, !staying.isEmpty {
             let names = staying.map { cluster.name(of: $0) }.joined(separator: ", ")
             effects.append(.log(.warning, "without this node, the remaining nodes may lose quorum: \(names)"))
+        }
+        if let dependence = network?.dependence(
+            of: staying.map { cluster.name(of: $0) }, on: [cluster.settings.nodeName])
+        {
+            effects.append(.log(.warning, "\(dependence); a node may be fenced, or quorum may be lost"))
         }
         if isMember {
             return effects + [.log(.info, "shutting down: moving resources off this node first")]

@@ -1,12 +1,16 @@
 internal import CIB
 import ClusterTypes
 import Fencing
+internal import NetworkConditions
 internal import Replication
 
 // Routes the steps of a clean shutdown, of this node and of others. See `ShutdownSequence`.
 extension ResourceManagerNode {
     mutating func beginShutdown() {
-        perform(lifecycle.beginShutdown(isMember: membership.isEstablished, spareVotes: quorum.spareVotes, in: cluster))
+        perform(
+            lifecycle.beginShutdown(
+                isMember: membership.isEstablished, spareVotes: quorum.spareVotes,
+                network: detection.network.condition(at: now), in: cluster))
     }
 
     mutating func shutdownPermitted() {

@@ -4,6 +4,7 @@ import CIB
 import ClusterTypes
 internal import Executor
 import Fencing
+import NetworkConditions
 internal import Replication
 
 // Collects the node's status from its components.
@@ -65,6 +66,7 @@ extension ResourceManagerNode {
         status.findings = status.findings.filter { access[$0.key] != .none }.mapValues { findings in
             findings.filter { $0.kind != .file && !hiddenPrimitives.contains($0.subject) }
         }
+        status.network?.hideNodes { access[$0] == .none }
         status.pauses.removeAll { access[$0.node] == .none }
         status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
         for (node, _) in status.witness?.problems ?? [:] where access[node] == .none {
@@ -77,6 +79,13 @@ extension ResourceManagerNode {
             access[$0.node] == .none || !access.hiddenResources.isDisjoint(with: $0.resources)
         }
         return status
+    }
+
+    /// Returns the link matrix without the nodes that a client's ACLs hide.
+    func networkMap(visibleWith access: NodeStateAccess?) -> NetworkMap {
+        var map = detection.network.map(name: cluster.name(of:))
+        if let access { map.hideNodes { access[$0] == .none } }
+        return map
     }
 
     private var statusPhase: NodeStatus.Phase {

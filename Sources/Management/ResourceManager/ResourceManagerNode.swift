@@ -230,6 +230,7 @@ package struct ResourceManagerNode: Sendable {
             case .reevaluateRules: if configuration.hasRules { evaluateRules() }
             case .changeForClient(let change, let id, let request): submit(change, for: .client(id, request))
             case .respondWithStatus(let id, let access): emit(.respond(id, .status(status(visibleWith: access))))
+            case .respondWithNetwork(let id, let access): emit(.respond(id, .network(networkMap(visibleWith: access))))
             case .changeFiles(let change, let id): perform(clusterFiles.propose(change, for: id, in: cluster))
             case .beginShutdown: beginShutdown()
             case .depart: perform(lifecycle.depart(ring: channel.view?.ring, in: cluster))

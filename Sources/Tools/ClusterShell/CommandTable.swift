@@ -39,6 +39,9 @@ private let stopCommand = Command(
     "stop-node", [], "Move resources off this node, then stop its daemon"
 ) { session, _ in
     try session.requireCluster(for: "stopping a node")
+    if let activity = try? session.connection().activity() {
+        try requireNoEssentialRelay(among: [activity.node], activity, session)
+    }
     try confirm(session, "Resources will be moved off this node, and its daemon will stop.")
     try session.connection().perform(.shutDown)
 }

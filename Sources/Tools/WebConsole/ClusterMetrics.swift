@@ -4,6 +4,7 @@ internal import ClusterCommands
 internal import ClusterTypes
 internal import Incidents
 internal import JSONText
+internal import NetworkConditions
 internal import PostgreSQLAgent
 internal import PostgreSQLRules
 internal import Scheduler
@@ -23,12 +24,14 @@ struct ClusterMetrics {
     /// The daemon's own status, or `nil` if it is unavailable.
     let activity: NodeStatus?
     var databases: [DatabaseOverview] = []
+    var network = NetworkMap()
 
     var text: String {
         var metrics = MetricsText()
         addNodes(&metrics)
         addResources(&metrics)
         addMessaging(&metrics)
+        addNetwork(&metrics)
         addRecoveries(&metrics)
         addFencing(&metrics)
         addMemberHealth(&metrics)
@@ -220,6 +223,31 @@ struct ClusterMetrics {
                     "ring_id": messaging["ring"]?["id"]?.string ?? "", "node_id": "\(messaging["node"]?.integer ?? 0)",
                     "number": "\(number)", "address": links[number]?.first?["source"]?.string ?? "",
                 ], isHealthy)
+        }
+    }
+
+    /// Adds only this node's row of the link matrix. Otherwise, the series would grow with the cube of the cluster's size.
+    private func addNetwork(_ metrics: inout MetricsText) {
+        guard let activity, let condition = activity.network else { return }
+        metrics.begin(.networkFaults)
+        metrics.add(Double(condition.faults.count))
+        let paths = network.paths.filter { $0.from == activity.node }
+        metrics.begin(.pathRelayed)
+        for path in paths { metrics.add(["peer": path.to], path.relay != nil) }
+        let families: [(Metric, (LinkReading) -> Double?)] = [
+            (.linkUp, { $0.state == .down ? 0 : 1 }), (.linkInUse, { $0.isInUse ? 1 : 0 }),
+            (.linkLoss, { $0.state == .down ? nil : Double($0.lossPercent) / 100 }),
+            (.linkRoundTrip, { $0.state == .down ? nil : Double($0.roundTripMicroseconds) / 1e6 }),
+            (.linkMTU, { $0.state == .down || $0.mtu == 0 ? nil : Double($0.mtu) }),
+            (.linkFailures, { Double($0.recentFailures) }),
+        ]
+        for (metric, value) in families {
+            metrics.begin(metric)
+            for path in paths {
+                for link in path.links {
+                    value(link).map { metrics.add(["peer": path.to, "link": "\(link.number)"], $0) }
+                }
+            }
         }
     }
 

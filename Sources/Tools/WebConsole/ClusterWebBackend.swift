@@ -10,6 +10,7 @@ internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import Glibc
 internal import JSONText
+internal import NetworkConditions
 internal import PostgreSQLAgent
 internal import Synchronization
 internal import ToolReports
@@ -204,7 +205,9 @@ final class ClusterWebBackend: WebBackend {
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? [],
                 fencing: session.fencingReadiness(snapshot), activity: session.connection().activity(),
-                databases: DatabaseOverview.all(in: document.root, session)
+                databases: DatabaseOverview.all(in: document.root, session),
+                // A daemon of release 1.0.0 does not know this request.
+                network: (try? session.connection().network()) ?? NetworkMap()
             ).text
             let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")

@@ -24,6 +24,14 @@ package enum Metric: String, CaseIterable {
     case lastFencing = "lockstep_fencing_last_timestamp_seconds"
     case witnessHealthy = "lockstep_witness_healthy"
     case cibWritable = "lockstep_cib_writable"
+    case networkFaults = "lockstep_network_faults"
+    case pathRelayed = "lockstep_path_relayed"
+    case linkUp = "lockstep_link_up"
+    case linkInUse = "lockstep_link_in_use"
+    case linkLoss = "lockstep_link_loss_ratio"
+    case linkRoundTrip = "lockstep_link_round_trip_seconds"
+    case linkMTU = "lockstep_link_mtu_bytes"
+    case linkFailures = "lockstep_link_recent_failures"
     case databaseState = "lockstep_postgresql_state"
     case databaseTimeline = "lockstep_postgresql_timeline"
     case databaseLag = "lockstep_postgresql_lag_bytes"
@@ -89,6 +97,20 @@ package enum Metric: String, CaseIterable {
         case .witnessHealthy:
             (["node"], "Whether an online node can rely on the witness and its watchdog; absent without a witness")
         case .cibWritable: (["node"], "Whether an online node can write the CIB to its disk")
+        case .networkFaults:
+            ([], "Number of network faults between running nodes; absent if the transport has no link matrix")
+        case .pathRelayed: (["peer"], "Whether this node reaches the peer through a relay")
+        case .linkUp: (["peer", "link"], "Whether the peer answers this node on the link")
+        case .linkInUse: (["peer", "link"], "Whether this node sends data to the peer on the link")
+        case .linkLoss:
+            (["peer", "link"], "Share of this node's recent pings that did not reach the peer, from 0 to 1")
+        case .linkRoundTrip: (["peer", "link"], "Recent round-trip time from this node to the peer")
+        case .linkMTU: (["peer", "link"], "Size of the largest IP packet from this node that reaches the peer")
+        case .linkFailures:
+            (
+                ["peer", "link"],
+                "Number of times that the link has failed and recovered; reset after ten minutes without a failure"
+            )
         case .databaseState:
             (
                 ["resource", "node", "state"],

@@ -25,7 +25,7 @@ enum WebEndpoint: String {
     case configuration
     /// The templates and the installed agents.
     case catalog
-    case form, history, fencing
+    case form, history, fencing, network
     /// The preview of a change, and its execution.
     case plan, `do`
 
@@ -83,6 +83,9 @@ enum WebEndpoint: String {
         case .history:
             return try cluster.history(Int(request["newest"]?.integer ?? .max), HistoryPage.length).json(for: cluster)
         case .fencing: return Self.json(try FencingOverview(cluster.liveSession()))
+        case .network:
+            let live = cluster.liveSession()
+            return try NetworkOverview(live.connection(), programName: live.programName).json
         case .plan: return try WebChange(request, cluster).preview()
         case .do:
             let version = try WebChange(request, cluster).apply(output)

@@ -16,6 +16,7 @@ enum PageFiles {
         "/history.js": PackageResources.history_js,
         "/log.js": PackageResources.log_js,
         "/main.js": PackageResources.main_js,
+        "/network.js": PackageResources.network_js,
         "/overview.js": PackageResources.overview_js,
         "/preview.js": PackageResources.preview_js,
         "/resources.js": PackageResources.resources_js,

@@ -53,6 +53,20 @@ tests:
           - {labels: '{alertname="LockstepLinkDown", number="1"}', value: 1}
           - {labels: '{alertname="LockstepWitnessUnhealthy", node="a"}', value: 1}
           - {labels: '{alertname="LockstepCIBNotWritable", node="b"}', value: 1}
+  - name: A network fault is reported once
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_network_faults{job="lossy", instance="a"}', values: 1+0x7}
+      - {series: 'lockstep_network_faults{job="lossy", instance="b"}', values: 1+0x7}
+      - {series: 'lockstep_network_faults{job="healthy"}', values: 0+0x7}
+      - {series: 'lockstep_network_faults{job="down"}', values: 1+0x7}
+      - {series: 'ha_cluster_corosync_rings{job="down", number="0"}', values: 0+0x7}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="LockstepNetworkFault", job="lossy"}', value: 1}
+          - {labels: '{alertname="LockstepLinkDown", job="down", number="0"}', value: 1}
   - name: Disabled, unmanaged and partly running resources are not down
     interval: 1m
     input_series:

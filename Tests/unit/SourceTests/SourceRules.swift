@@ -8,7 +8,7 @@ import Testing
         "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing",
         "Incidents", "URLText",
-        "JSONText", "PostgreSQLRules", "WitnessProtocol",
+        "JSONText", "NetworkConditions", "PostgreSQLRules", "WitnessProtocol",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
         "ResourceManager", "Scheduler", "Supervision", "Totem",
         "TransitionGraph",

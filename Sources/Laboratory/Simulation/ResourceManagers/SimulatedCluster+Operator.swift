@@ -109,7 +109,7 @@ extension SimulatedCluster {
                     ))
             }
         case .refused(let failure): trace(node, "rejects change-\(request): \(failure)")
-        case .status, .fencingHistory, .elements, .document, .text, .done, .groupsRequired: break
+        case .status, .network, .fencingHistory, .elements, .document, .text, .done, .groupsRequired: break
         }
     }
 

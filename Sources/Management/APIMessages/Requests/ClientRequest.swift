@@ -25,6 +25,8 @@ package struct ClientIdentity: Sendable, Equatable {
 /// A request from a client of this node.
 package enum ClientRequest: Sendable, Equatable {
     case status
+    /// Asks for the link matrix. The answer is `.network`.
+    case network
     /// Asks whether the client may subscribe to the event stream. The answer is `.done` or `.refused`.
     case followEvents
     /// Asks whether the ACLs allow the client to send a request of this size. The answer is `.done` or `.refused`. The

@@ -20,6 +20,7 @@ package struct EncodedRequest: Sendable, Equatable {
         switch request {
         case .checkSize, .awaitCIB: return nil
         case .status: self.init(["status"])
+        case .network: self.init(["network"])
         case .followEvents: self.init(["events"])
         case .fencingHistory: self.init(["fencing"])
         case .fencingConfiguration: self.init(["fencing", "configuration"])

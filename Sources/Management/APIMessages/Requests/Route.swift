@@ -53,6 +53,7 @@ extension Route {
         let candidates: [String: () throws(RouteFailure) -> Route]
         switch (place.count, place.first) {
         case (1, "status"): candidates = ["GET": { () throws(RouteFailure) in .request(.status) }]
+        case (1, "network"): candidates = ["GET": { () throws(RouteFailure) in .request(.network) }]
         case (1, "fencing"): candidates = ["GET": { () throws(RouteFailure) in .request(.fencingHistory) }]
         case (1, "attributes"): candidates = ["GET": { () throws(RouteFailure) in .request(.attributes) }]
         case (2, "fencing") where place.last == "forget":

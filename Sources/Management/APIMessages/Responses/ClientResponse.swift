@@ -1,10 +1,12 @@
 package import CIB
 package import Fencing
+package import NetworkConditions
 package import XMLTree
 
 /// The answer to a `ClientRequest`.
 package enum ClientResponse: Sendable, Equatable {
     case status(NodeStatus)
+    case network(NetworkMap)
     /// The outcomes of past fencing operations, oldest first.
     case fencingHistory([FencingOutcome])
     /// The XML elements that a query selected, in document order.

@@ -2,6 +2,7 @@ internal import CIB
 internal import ClusterTypes
 internal import Fencing
 package import JSONText
+internal import NetworkConditions
 internal import XMLTree
 
 /// An encoded response of the local API.
@@ -40,6 +41,7 @@ package struct EncodedResponse: Sendable, Equatable {
     package init(_ response: ClientResponse, to request: ClientRequest) {
         switch response {
         case .status(let status): self.init(200, json: status.json)
+        case .network(let map): self.init(200, json: map.json())
         case .fencingHistory(let outcomes): self.init(200, json: .array(outcomes.map(\.json)))
         case .elements(let elements):
             if case .queryCIB(xpath: nil) = request, let document = elements.first {
@@ -74,6 +76,7 @@ extension ClientResponse {
         case .status:
             guard let status = NodeStatus(json) else { return nil }
             self = .status(status)
+        case .network: self = .network(NetworkMap(json))
         case .runTask: self = .text(json["output"]?.string ?? "")
         case .fencingHistory: self = .fencingHistory((json.array ?? []).compactMap(FencingOutcome.init))
         default:

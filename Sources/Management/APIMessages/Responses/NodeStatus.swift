@@ -1,6 +1,7 @@
 package import CIB
 package import ClusterTypes
 package import Fencing
+package import NetworkConditions
 
 /// The live cluster state that is not in the CIB, as one node sees it: membership, quorum, the DC's activity and
 /// pending fencing. Commands use it to implement `--wait`.
@@ -97,6 +98,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var shutdownObstacle: ShutdownObstacle?
     /// How many votes can leave before the others lose quorum. It is `nil` without quorum, or with a witness.
     package var spareVotes: Int?
+    /// `nil` if the transport has no link matrix.
+    package var network: NetworkCondition?
     /// `nil` if the cluster has no witness.
     package var witness: Witness?
     /// The members that cannot write the CIB at present.

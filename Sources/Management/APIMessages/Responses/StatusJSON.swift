@@ -2,6 +2,7 @@ internal import CIB
 internal import ClusterTypes
 internal import Fencing
 internal import JSONText
+internal import NetworkConditions
 
 // The JSON forms of `GET /v1/status` and `GET /v1/fencing`, in both directions.
 
@@ -47,7 +48,7 @@ extension NodeStatus {
             "duplicate_nodes": .array(duplicateNodes.map(JSON.string)),
             "late_nodes": .array(lateNodes.map(\.json)),
             "shutdown_waits_for": shutdownObstacle.map { .string($0.rawValue) },
-            "spare_votes": spareVotes.map { .integer(Int64($0)) },
+            "spare_votes": spareVotes.map { .integer(Int64($0)) }, "network": network?.json,
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
             "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
             "cib": .string(cibVersion.description),
@@ -97,6 +98,7 @@ extension NodeStatus {
         lateNodes = (json["late_nodes"]?.array ?? []).compactMap(LateNode.init)
         shutdownObstacle = json["shutdown_waits_for"]?.string.flatMap(ShutdownObstacle.init)
         spareVotes = json["spare_votes"]?.integer.flatMap { Int(exactly: $0) }
+        network = json["network"].map(NetworkCondition.init)
         diskFailures = DiskFailure.all(in: json)
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }

@@ -60,7 +60,7 @@ struct ClientAccess {
             let states = try states(rules)
             permission = isForUnknownNode ? states.section == .write : states[change.node] == .write
             if permission { try dryRun(change) }
-        case .status, .attributes, .fencingHistory, .cleanup, .refresh:
+        case .status, .network, .attributes, .fencingHistory, .cleanup, .refresh:
             _ = try states(rules)
             return
         case .followEvents: permission = try states(rules).hidesNothing
@@ -246,7 +246,7 @@ extension ClientRequest {
     /// is rejected without further checks.
     fileprivate var leastAccess: AccessLevel {
         switch self {
-        case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
+        case .status, .network, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
             .attributes, .runTask:
             .read
         case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .reloadService, .setAttribute,

@@ -47,6 +47,7 @@ struct ClientRequests: Sendable {
         let done = ComponentEffect.respond(id, .done)
         switch request {
         case .status: return [.respondWithStatus(id, try access.nodeStates())]
+        case .network: return [.respondWithNetwork(id, try access.nodeStates())]
         case .followEvents, .checkSize: return [done]
         case .queryCIB(let xpath): return [.respond(id, .elements(try access.elements(at: xpath)))]
         case .awaitCIB(let version):

@@ -66,7 +66,7 @@ package enum RequestLimits {
         case .checkDevice(let device, let target, let member): names = [device, target, member]
         case .fence(let node, _, _, _, _), .confirmFenced(let node): names = [node]
         case .forgetFencing(let node): names = [node]
-        case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
+        case .status, .network, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
             .changeCIB,
             .attributes, .shareSecrets, .changeFiles, .shutDown:
             return

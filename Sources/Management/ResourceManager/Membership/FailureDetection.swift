@@ -3,6 +3,7 @@ internal import CIB
 internal import CIBReading
 import ClusterTypes
 import Fencing
+import NetworkConditions
 
 /// Connects the messaging layer's failure detection to the fencer, and keeps its results: why nodes left, the
 /// longest pauses that nodes have survived, their problems with the witness, and the link matrix.
@@ -30,7 +31,7 @@ struct FailureDetection: Sendable {
     private var announcedRing: RingID?
     /// Why each node cannot rely on the witness, as it last reported.
     private var witnessProblems: [NodeID: String] = [:]
-    private(set) var links = LinkMatrix()
+    private(set) var network = NetworkDiagnosis()
     /// What the messaging layer has last been told.
     private var hints = MembershipHints()
 
@@ -50,7 +51,7 @@ struct FailureDetection: Sendable {
             announcedRing = nil
             return []
         case .linksMeasured(let matrix):
-            links = matrix
+            network.update(matrix, on: cluster.settings.node, now: cluster.now, name: cluster.name(of:))
             return []
         case .departed(let node, let cause):
             causes[node] = cause
@@ -134,6 +135,7 @@ struct FailureDetection: Sendable {
 
     func addState(to status: inout NodeStatus, in cluster: ClusterView) {
         status.tokenTimeout = tokenTimeout
+        status.network = network.condition(at: cluster.now)
         for (pause, time) in pauses where cluster.now - time <= Self.pauseRetention {
             let node = cluster.name(of: pause.node)
             if status.pauses.contains(where: { $0.node == node && $0.kind == pause.kind }) { continue }

@@ -35,7 +35,8 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let activity = try session.connection().activity()
     let findings = activity.map { $0.findings.merging(readinessFindings(of: $0.members, session)) { $1 } } ?? [:]
     let problems = settings?.witness == nil ? nil : activity?.witness?.problems
-    var trial = FailureSimulation(present, settings, witnessProblems: Set((problems ?? [:]).keys))
+    var trial = FailureSimulation(
+        present, settings, network: activity?.network, witnessProblems: Set((problems ?? [:]).keys))
     trial.note(findings)
     let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
     for name in named where !trial.members.contains(name) {
@@ -44,7 +45,7 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     }
     var losses = (named.isEmpty ? trial.members : named).map(FailoverPrediction.Loss.node)
     if arguments.words.isEmpty {
-        losses += session.lostLinks(among: trial.members, settings)
+        losses += session.lostLinks(among: trial.members, settings, activity?.network)
         if settings?.witness != nil, trial.members.count == 2 {
             losses += [.witness(node: nil)] + trial.members.map { .witness(node: $0) }
         }

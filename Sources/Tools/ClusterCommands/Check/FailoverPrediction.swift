@@ -7,6 +7,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import Explanation
 internal import Fencing
+internal import NetworkConditions
 internal import Scheduler
 internal import SimulateCommand
 internal import XMLTree
@@ -56,6 +57,8 @@ struct FailoverPrediction: Equatable {
     var obstacle: String?
     /// Why the race between two partitions may have no winner.
     var shortfall: FencingRace.Shortfall?
+    /// If the failed node is an essential relay, the members that lose contact and what that does to quorum.
+    var lostRelay: String?
 
     /// Whether every resource would keep running, and none twice.
     var isSafe: Bool { shortfall == nil && ends.allSatisfy { $0.lost.isEmpty && $0.duplicated.isEmpty } }
@@ -70,6 +73,8 @@ struct FailureSimulation {
     private var resetsWithoutQuorum = false
     /// The nodes that can win through the witness, in the order in which they try; `nil` if there is no witness.
     private var claimants: [String]?
+    /// The faults that the network already has, or `nil` if they are unknown.
+    var network: NetworkCondition?
     private let present: ClusterSnapshot
     private let before: [String: Places]
     /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
@@ -101,9 +106,13 @@ struct FailureSimulation {
     /// partition is assumed to have quorum.
     ///
     /// - Parameter witnessProblems: The nodes that cannot rely on the witness.
-    init(_ present: ClusterSnapshot, _ settings: ClusterSettings?, witnessProblems: Set<String> = []) {
+    init(
+        _ present: ClusterSnapshot, _ settings: ClusterSettings?, network: NetworkCondition?,
+        witnessProblems: Set<String> = []
+    ) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
+        self.network = network
         resetsWithoutQuorum = settings?.resources.fencesByWatchdog == true || settings?.witness != nil
         guard let settings, settings.witness != nil else { return }
         let places = before.values
@@ -130,8 +139,8 @@ struct FailureSimulation {
 
     func survival(of loss: FailoverPrediction.Loss) -> FailoverPrediction {
         switch loss {
-        case .node(let node): return end(loss, [members.filter { $0 != node }], broken: [])
-        case .device(let device, let node): return end(loss, [members.filter { $0 != node }], broken: [device])
+        case .node(let node): return end(loss, without: node, broken: [])
+        case .device(let device, let node): return end(loss, without: node, broken: [device])
         case .link(_, let parts): return end(loss, parts, broken: [])
         case .witness(let node):
             var without = self
@@ -190,6 +199,24 @@ struct FailureSimulation {
         return Part(
             nodes: nodes, isQuorate: votes.isQuorate, fenced: Set(cluster.fenced), notFenced: cluster.notFenced,
             places: Self.places(readClusterStatus(cluster.input), without: Set(others)), input: input)
+    }
+
+    /// Simulates the failure of a node, which splits the others if it relays between them.
+    private func end(_ loss: FailoverPrediction.Loss, without node: String, broken: Set<String>) -> FailoverPrediction {
+        let others = members.filter { $0 != node }
+        guard let separation = network?.separation(of: members, without: [node]) else {
+            return end(loss, [others], broken: broken)
+        }
+        let groups = separation.partitions(of: others)
+        var survival = end(loss, groups, broken: broken)
+        let quorate = groups.first { own in votes(own, groups.filter { $0 != own }).isQuorate }
+        let outcome = quorate.map { own in
+            "the cluster keeps quorum, but loses \(list(others.filter { !own.contains($0) }, last: "and")) too"
+        }
+        survival.lostRelay = network?.dependence(of: members, on: [node]).map {
+            "\($0); \(outcome ?? "quorum is lost")"
+        }
+        return survival
     }
 
     private func end(_ loss: FailoverPrediction.Loss, _ groups: [[String]], broken: Set<String>) -> FailoverPrediction {

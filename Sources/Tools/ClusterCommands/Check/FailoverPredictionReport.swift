@@ -76,7 +76,7 @@ struct FailoverPredictionReport {
 
     /// Returns one line for each resource that stops and for each node that takes over resources.
     private func details(_ survival: FailoverPrediction) -> [String] {
-        var lines: [String] = []
+        var lines = survival.lostRelay.map { ["  \($0)."] } ?? []
         for service in survival.ends.first?.duplicated ?? [] {
             lines.append("  \(console.styled(service.name, .red)): on \(list(service.after.sorted(), last: "and"))")
         }
@@ -109,6 +109,7 @@ struct FailoverPredictionReport {
         case .device(let device, let node): members = [.init("device", .string(device)), .init("node", .string(node))]
         }
         members.append(.init("survives", .bool(survival.isSafe)))
+        if let relay = survival.lostRelay { members.append(.init("essential_relay", .string(relay))) }
         if let obstacle = survival.obstacle ?? survival.shortfall?.explanation(programName: "crm") {
             members.append(.init("obstacle", .string(obstacle)))
         }

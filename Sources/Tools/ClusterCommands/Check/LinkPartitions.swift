@@ -2,16 +2,24 @@ internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CorosyncClient
+internal import NetworkConditions
 
 extension Session {
     /// Returns one failure scenario for each link in corosync.conf. The result is empty if the cluster has only one
     /// member, or if `settings` is `nil` because the file could not be read.
-    func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [FailoverPrediction.Loss] {
+    func lostLinks(among members: [String], _ settings: ClusterSettings?, _ network: NetworkCondition?)
+        -> [FailoverPrediction.Loss]
+    {
         guard let settings, members.count > 1 else { return [] }
-        return settings.links.map { .link($0.number, parts: parts(without: $0.number, among: members, settings)) }
+        return settings.links.map { link in
+            .link(
+                link.number,
+                parts: network?.partitions(of: members, withoutLink: link.number)
+                    ?? parts(without: link.number, among: members, settings))
+        }
     }
 
-    /// Returns the partitions that would form if `link` failed now, taking into account links that are already down.
+    /// Returns the partitions that would form if `link` failed now, judging only by the links of the local node.
     ///
     /// If the local node would lose contact with several nodes, each of them is assumed to end up alone in its own
     /// partition.
@@ -31,5 +39,13 @@ extension Session {
             if isHeard { together.append(member) } else { alone.append(member) }
         }
         return [together.sorted()] + alone.map { [$0] }
+    }
+}
+
+extension NetworkCondition {
+    /// Returns the partitions that would form if a link failed, or `nil` if a member does not report its links.
+    fileprivate func partitions(of members: [String], withoutLink link: Int) -> [[String]]? {
+        guard members.allSatisfy(reportingNodes.contains) else { return nil }
+        return separation(of: members, link: link)?.partitions(of: members) ?? [members]
     }
 }

@@ -88,7 +88,8 @@ final class ReportCollection {
         let root = session.root.map { ["--root", $0] } ?? []
         let commands: [(file: String, words: [String])] = [
             ("crm_mon.txt", ["status", "full"]), ("messaging.txt", ["messaging"]), ("verify.txt", ["verify"]),
-            ("explain.txt", ["explain"]), ("changes.txt", ["history", "changes"]),
+            ("network.txt", ["cluster", "network", "--all"]), ("explain.txt", ["explain"]),
+            ("changes.txt", ["history", "changes"]),
             ("outages.txt", ["history", "outages", "--since", "@\(Int64(order.period.begin))"]),
         ]
         for (file, words) in commands { capture("/proc/self/exe", root + words, as: file) }

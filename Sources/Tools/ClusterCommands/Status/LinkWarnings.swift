@@ -29,7 +29,7 @@ struct LinkCondition: Equatable {
     }
 
     /// Returns a warning for each link that is down while other links keep the cluster connected. Only root can query
-    /// link states.
+    /// link states. If there is a link matrix, `networkWarnings` names these links, and only missing addresses are left.
     static func warnings(_ activity: NodeStatus, _ session: Session) -> [String] {
         guard session.root != nil || geteuid() == 0, let settings = try? LocalCorosyncConfiguration(session).settings,
             settings.links.count > 1, let own = settings.node(named: activity.node),
@@ -47,6 +47,7 @@ struct LinkCondition: Equatable {
             if link.unreachable.count == peers.count, !address.isEmpty, !addresses.contains(address) {
                 link.missingAddress = address
             }
+            if activity.network != nil { link.unreachable = [] }
             return link.warning(on: activity.node, programName: session.programName)
         }
     }

@@ -33,8 +33,9 @@ package struct StatusWarnings {
             obstacles(present.status, activity) + shutdownWarnings(present.status, activity, programName: programName)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
-            if activity.isSettled { lines += session.survivalWarnings(present) }
+            if activity.isSettled { lines += session.survivalWarnings(present, activity.network) }
         }
+        lines += networkWarnings(activity, programName: programName)
         lines += databases.flatMap { $0.problems(programName: programName) }
         lines += WitnessWarnings(session).witnessWarnings(present.status, activity).filter { !lines.contains($0) }
         lines += activity.diskFailures.map { disk in

@@ -1,6 +1,7 @@
 package import APIMessages
 package import CIB
 package import CommandLineSupport
+package import NetworkConditions
 package import ToolReports
 package import XMLTree
 
@@ -31,6 +32,9 @@ package protocol ClusterConnection: AnyObject {
     /// Returns the daemon's status, including the members and the actions in progress, or `nil` for a CIB file.
     func activity() throws(CommandFailure) -> NodeStatus?
 
+    /// Returns the link matrix. Empty for a file.
+    func network() throws(CommandFailure) -> NetworkMap
+
     /// Returns the fencing history, oldest first, followed by pending actions. Empty for a file.
     func fencing() throws(CommandFailure) -> [FencingEvent]
 
@@ -55,6 +59,8 @@ package protocol ClusterConnection: AnyObject {
 }
 
 extension ClusterConnection {
+    package func network() throws(CommandFailure) -> NetworkMap { NetworkMap() }
+
     package func fencing() throws(CommandFailure) -> [FencingEvent] { [] }
 
     package func ask(_ node: String, _ task: NodeTask) throws(CommandFailure) -> String {

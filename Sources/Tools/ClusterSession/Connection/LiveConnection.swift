@@ -5,6 +5,7 @@ internal import ClusterTypes
 package import CommandLineSupport
 internal import Fencing
 internal import JSONText
+package import NetworkConditions
 package import ToolReports
 package import XMLTree
 
@@ -65,6 +66,10 @@ package final class LiveConnection: ClusterConnection {
 
     package func activity() throws(CommandFailure) -> NodeStatus? {
         try asking { () throws(RequestFailure) in try client.status() }
+    }
+
+    package func network() throws(CommandFailure) -> NetworkMap {
+        if case .network(let map) = try send(.network) { map } else { NetworkMap() }
     }
 
     package func warnOfFailingDisks() {

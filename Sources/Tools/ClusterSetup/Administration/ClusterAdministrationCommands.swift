@@ -39,7 +39,8 @@ package let clusterLevel = CommandLevel(
             session.console.print("Designated controller: \(activity.controller ?? "none yet")")
         },
         Command("health", "Check the configuration, nodes and resources for problems", run: showHealth),
-        clusterStartCommand, clusterStopCommand, clusterRestartCommand, clusterRunCommand, clusterCopyCommand,
+        networkCommand, clusterStartCommand, clusterStopCommand, clusterRestartCommand, clusterRunCommand,
+        clusterCopyCommand,
         bootCommand(enables: true), bootCommand(enables: false),
         Command(
             "wait_for_startup", ["wait-for-startup"], "Wait until the cluster has elected a DC", usage: ["[SECONDS]"]
@@ -124,6 +125,7 @@ private func showHealth(_ session: Session, _ arguments: Arguments) throws {
     let (status, activity) = (present.status, try session.connection().activity())
     var problems = StatusWarnings(session).obstacles(status, activity)
     if let clocks = activity.flatMap(StatusWarnings(session).clockWarning) { problems.append(clocks) }
+    problems += activity.map { networkWarnings($0, programName: session.programName) } ?? []
     if let danger = StatusWarnings(session).danger(in: present.fencing(), status) { problems.append(danger) }
     problems += status.nodes.filter { !$0.isOnline || $0.isUnclean }.map { "\($0.name): \($0.statusWords)" }
     problems += status.failures.map { "\($0.key) on \($0.node) failed" + ($0.exitReason.map { ": \($0)" } ?? "") }

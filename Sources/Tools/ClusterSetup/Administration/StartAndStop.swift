@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import ClusterCommands
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
@@ -18,10 +19,14 @@ let clusterStartCommand = Command(
 
 let clusterStopCommand = Command(
     "stop", "Stop this node or others cleanly, and wait for them", usage: ["[NODE …] [--all]"],
-    details: "Resources are moved to other nodes first. With --all, they are stopped.", options: [allOption],
+    details: """
+        Resources are moved to other nodes first. With --all, they are stopped. A node that relays between members that
+        have no other route is stopped only with --force.
+        """, options: [allOption],
     words: [.node]
 ) { session, arguments in
     let (local, others) = try chosenNodes(arguments, session)
+    try requireNoEssentialRelay(local: local, others, session)
     let names = others + (local ? ["this node"] : [])
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
@@ -34,6 +39,7 @@ let clusterRestartCommand = Command(
     options: [allOption], words: [.node]
 ) { session, arguments in
     let (local, others) = try chosenNodes(arguments, session)
+    try requireNoEssentialRelay(local: local, others, session)
     // Check first that the daemons can be started again.
     if local { try requireStartableDaemon(session) }
     for node in others { _ = try shellOutput(on: node, "lockstepd --check") }
@@ -76,6 +82,11 @@ private func start(local: Bool, _ others: [String], _ session: Session) throws(C
     for node in others { _ = try shellOutput(on: node, "lockstep cluster start") }
 }
 
+private func requireNoEssentialRelay(local: Bool, _ others: [String], _ session: Session) throws(CommandFailure) {
+    guard let activity = try? session.activityIfRunning() else { return }
+    try requireNoEssentialRelay(among: others + (local ? [activity.node] : []), activity, session)
+}
+
 private func stop(local: Bool, _ others: [String], _ session: Session) throws(CommandFailure) {
     guard let activity = try session.activityIfRunning() else {
         if local, isLocked(NodeDirectory(root: session.root).lock) {
@@ -86,7 +97,8 @@ private func stop(local: Bool, _ others: [String], _ session: Session) throws(Co
         } else if local {
             session.console.note("lockstepd is already stopped on this node")
         }
-        for node in others { _ = try shellOutput(on: node, "lockstep cluster stop") }
+        let command = "lockstep \(session.options.forces ? "--force " : "")cluster stop"
+        for node in others { _ = try shellOutput(on: node, command) }
         return
     }
     // A daemon that is busy or still joining may be slow to provide the CIB, which must not delay its shutdown.

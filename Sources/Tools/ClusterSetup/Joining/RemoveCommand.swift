@@ -59,6 +59,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     }
     let change = ClusterFileChange(.remove(NamedNode(id: node.id, name: node.name)), basis: settings.nodeListDigest)
     try requireLastingQuorum(without: node.name, settings)
+    try requireNoEssentialRelay(among: [node.name], activity, session)
     if activity.members.contains(node.name) { try checkResources(on: node.name, session, arguments) }
     let witness = WitnessPairRemoval(of: node.name, from: settings, session)
     try witness?.prepare(isConfirmed: arguments.has("yes"))

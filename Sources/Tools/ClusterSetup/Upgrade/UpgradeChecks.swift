@@ -1,5 +1,7 @@
+internal import APIMessages
 internal import Agents
 internal import CommandLineSupport
+internal import NetworkConditions
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -24,6 +26,12 @@ struct UpgradeChecks {
         risks.append(
             "the cluster would lose quorum without \(node) (\(remaining) of the \(needed) votes that it needs). Add a "
                 + "node or a quorum device, or set two_node in corosync.conf.")
+    }
+
+    /// Checks that the other members can reach each other without the node.
+    mutating func checkRelaying(_ activity: NodeStatus) {
+        guard let dependence = activity.network?.dependence(of: activity.members, on: [node]) else { return }
+        risks.append("\(dependence). Repair the network first; to see its faults, run: lockstep cluster network")
     }
 
     /// Checks that the node's resources can keep running without its daemon.

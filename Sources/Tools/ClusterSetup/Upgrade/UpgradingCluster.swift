@@ -59,6 +59,7 @@ struct UpgradingCluster {
                     remaining: Int(messaging.quorum.totalVotes) - Int(votes), needed: Int(messaging.quorum.quorum))
             }
         }
+        if let activity = try session.connection().activity() { checks.checkRelaying(activity) }
         _ = try node.host.corosyncConfiguration(matching: configuration, session)
         let facts = try node.facts(groups: groups)
         checks.checkInstallation(facts, id: node.id)

@@ -14,7 +14,9 @@ function showVerdict() {
   const isLost = Boolean(known.silent || known.trouble);
   if (status) {
     const all = primitives(status.resources);
-    const down = (known.messaging?.nodes ?? []).flatMap((node) => node.member ? node.links.filter((link) => !link.connected).map((link) => [node, link]) : []);
+    // A warning from the link matrix says more than the state of this node's links.
+    const isExplained = status.obstacles?.some((warning) => warning.endsWith("cluster network"));
+    const down = isExplained ? [] : (known.messaging?.nodes ?? []).flatMap((node) => node.member ? node.links.filter((link) => !link.connected).map((link) => [node, link]) : []);
     lines = [
       ...(status.obstacles ?? []).filter((warning) => !isDown(subjectOf(warning))),
       ...(status.quorate ? [] : ["This partition does not have quorum, so no-quorum-policy applies to its resources"]),

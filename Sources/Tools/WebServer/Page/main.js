@@ -5,6 +5,7 @@ import { ask, follow, known, on, publish } from "./api.js";
 import { $ } from "./dom.js";
 import "./health.js";
 import "./history.js";
+import "./network.js";
 import "./overview.js";
 import "./transition.js";
 

@@ -3,6 +3,7 @@ import CIB
 import ClusterTypes
 import Fencing
 import JSONText
+import NetworkConditions
 import Testing
 import XMLTree
 
@@ -29,7 +30,7 @@ private let fileChanges: [ClusterFileChange] = [
 ]
 
 private let requests: [ClientRequest] = [
-    .status, .fencingHistory, .fencingConfiguration, .attributes, .queryCIB(xpath: nil),
+    .status, .network, .fencingHistory, .fencingConfiguration, .attributes, .queryCIB(xpath: nil),
     .queryCIB(xpath: "//a[@b='c&d']"),
     .registerFencing(element), .changeCIB(operations, expectedVersion: CIBVersion("0.5.3")),
     .cleanup(resource: nil, node: nil), .refresh(resource: "web/1", node: "a b"),
@@ -66,6 +67,7 @@ private let requests: [ClientRequest] = [
         status.tokenTimeout = .seconds(3)
         status.pauses = [.init(node: "beta", kind: .stall, duration: .milliseconds(1700), age: .seconds(9))]
         status.delayedRestarts = [.init(resource: "web", node: "beta", failures: 4, wait: .milliseconds(1500))]
+        status.network = NetworkCondition(reportingNodes: ["beta"], links: [0])
         status.disabledAtBoot = ["beta"]
         status.defects = ["beta": NodeDefects(invariantViolations: 2, daemonCrashTime: 3, schedulerCrashTime: 4)]
         (status.pacemakerNodes, status.excludedNodes, status.clockDifferences) = (["a"], ["c": "silent"], ["beta": -9])
@@ -74,6 +76,7 @@ private let requests: [ClientRequest] = [
             client: "root", completed: WallTime(seconds: 60))
         let pairs: [(ClientRequest, ClientResponse)] = [
             (.status, .status(status)), (.fencingHistory, .fencingHistory([outcome])), (.shutDown, .done),
+            (.network, .network(NetworkMap(nodes: [.init(name: "beta")]))),
             (.changeCIB([.bump], expectedVersion: nil), .changed(.initial, isDurable: false, diskFailures: disks)),
         ]
         for (request, response) in pairs {

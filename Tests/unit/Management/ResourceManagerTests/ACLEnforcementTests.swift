@@ -2,6 +2,7 @@ import APIMessages
 import CIB
 import ClusterTypes
 import Fencing
+import NetworkConditions
 import ResourceManager
 import Testing
 import XMLTree
@@ -87,6 +88,25 @@ import XMLTree
         let request = ClientRequest.changeCIB(
             [.modify(change, in: .section(.resources), allowsCreation: true)], expectedVersion: nil)
         #expect(isForbidden(request, for: ACLSubject(user: "editor"), cluster) == isRefused)
+    }
+
+    @Test func linkMatrixAndItsFaultsOmitHiddenNodes() throws {
+        let cluster = try cluster()
+        for element in [
+            #"<acl_role id="hides"><acl_permission id="h1" kind="deny" xpath="//node_state[@uname='n2']"/></acl_role>"#,
+            #"<acl_target id="partial"><role id="sees"/><role id="hides"/></acl_target>"#,
+        ] { try cluster.configure(1, element, in: .acls) }
+        let links = [LinkReading(number: 0, state: .up), LinkReading(number: 1, state: .down)]
+        let matrix = LinkMatrix(reports: [NodeID(1): LinkReport(paths: [PathReading(peer: NodeID(2), links: links)])])
+        cluster.give(1, .messaging(.failureDetection(.linksMeasured(matrix))))
+        cluster.run(.seconds(5))
+        for (subject, count) in [(reader, 1), (ACLSubject(user: "partial"), 0)] {
+            guard case .network(let map) = cluster.response(1, cluster.request(1, .network, by: subject)),
+                case .status(let status) = cluster.response(1, cluster.request(1, .status, by: subject))
+            else { throw ClientFailure(.failed, "no answer") }
+            #expect(map.paths.count == count && status.network?.faults.count == count)
+        }
+        #expect(isForbidden(.network, for: unknown, cluster))
     }
 
     @Test func userWithoutACLRoleIsDeniedEveryRequest() throws {
