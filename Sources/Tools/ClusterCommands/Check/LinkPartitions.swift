@@ -19,7 +19,7 @@ extension Session {
         }
     }
 
-    /// Returns the partitions that would form if `link` failed now, judging only by the links of the local node.
+    /// Returns the partitions that would form if `link` failed now, based only on the links of the local node.
     ///
     /// If the local node would lose contact with several nodes, each of them is assumed to end up alone in its own
     /// partition.
