@@ -2,6 +2,7 @@ internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CorosyncClient
+internal import CorosyncIPC
 internal import NetworkConditions
 
 extension Session {
@@ -15,22 +16,26 @@ extension Session {
             .link(
                 link.number,
                 parts: network?.partitions(of: members, withoutLink: link.number)
-                    ?? parts(without: link.number, among: members, settings))
+                    ?? settings.parts(without: link.number, among: members, at: socketLocation))
         }
     }
+}
 
+extension ClusterSettings {
     /// Returns the partitions that would form if `link` failed now, based only on the links of the local node.
     ///
     /// If the local node would lose contact with several nodes, each of them is assumed to end up alone in its own
     /// partition.
-    private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
+    fileprivate func parts(without link: Int, among members: [String], at socketLocation: ServiceSocketLocation)
+        -> [[String]]
+    {
         let client = try? CfgClient(at: socketLocation)
         let ownID = (try? client?.localNode()).map { NodeID($0) }
-        let own = ownID.flatMap { settings.node($0)?.name } ?? members.first ?? ""
+        let own = ownID.flatMap { node($0)?.name } ?? members.first ?? ""
         var together = [own]
         var alone: [String] = []
         for member in members where member != own {
-            let node = settings.node(named: member)
+            let node = self.node(named: member)
             let others = (node?.addresses.map(\.link) ?? []).filter { $0 != link }
             let states = node.flatMap { try? client?.status(of: $0.id.rawValue) }?.links
             let isHeard = others.contains { number in

@@ -28,7 +28,7 @@ import Testing
 
     @Test func everyDocumentedEndpointExists() throws {
         let places = try documentedPlaces()
-        #expect(places.count == 29)
+        #expect(places.count == 30)
         for (method, path) in places {
             let target = path.split(separator: "/").map { $0.hasPrefix("{") ? "x" : $0 }.joined(separator: "/")
             do throws(RouteFailure) {

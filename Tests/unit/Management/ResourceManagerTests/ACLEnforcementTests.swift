@@ -21,6 +21,8 @@ import XMLTree
                 <acl_permission id="s2" kind="deny" xpath="//nvpair[@name='passwd']"/></acl_role>\
                 <acl_role id="runs"><acl_permission id="r1" kind="write" xpath="//status"/></acl_role>\
                 <acl_role id="edits"><acl_permission id="e1" kind="write" xpath="//resources"/></acl_role>\
+                <acl_role id="hides"><acl_permission id="h1" kind="deny" xpath="//node_state[@uname='n2']"/></acl_role>\
+                <acl_target id="partial"><role id="sees"/><role id="hides"/></acl_target>\
                 <acl_target id="editor"><role id="sees"/><role id="edits"/></acl_target>\
                 <acl_target id="reader"><role id="sees"/></acl_target>\
                 <acl_group id="operators"><role id="sees"/><role id="runs"/></acl_group></acls>
@@ -92,10 +94,6 @@ import XMLTree
 
     @Test func linkMatrixAndItsFaultsOmitHiddenNodes() throws {
         let cluster = try cluster()
-        for element in [
-            #"<acl_role id="hides"><acl_permission id="h1" kind="deny" xpath="//node_state[@uname='n2']"/></acl_role>"#,
-            #"<acl_target id="partial"><role id="sees"/><role id="hides"/></acl_target>"#,
-        ] { try cluster.configure(1, element, in: .acls) }
         let links = [LinkReading(number: 0, state: .up), LinkReading(number: 1, state: .down)]
         let matrix = LinkMatrix(reports: [NodeID(1): LinkReport(paths: [PathReading(peer: NodeID(2), links: links)])])
         cluster.give(1, .messaging(.failureDetection(.linksMeasured(matrix))))
