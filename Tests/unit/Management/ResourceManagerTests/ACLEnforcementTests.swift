@@ -2,6 +2,7 @@ import APIMessages
 import CIB
 import ClusterTypes
 import Fencing
+import NetworkConditions
 import ResourceManager
 import Testing
 import XMLTree
@@ -20,6 +21,8 @@ import XMLTree
                 <acl_permission id="s2" kind="deny" xpath="//nvpair[@name='passwd']"/></acl_role>\
                 <acl_role id="runs"><acl_permission id="r1" kind="write" xpath="//status"/></acl_role>\
                 <acl_role id="edits"><acl_permission id="e1" kind="write" xpath="//resources"/></acl_role>\
+                <acl_role id="hides"><acl_permission id="h1" kind="deny" xpath="//node_state[@uname='n2']"/></acl_role>\
+                <acl_target id="partial"><role id="sees"/><role id="hides"/></acl_target>\
                 <acl_target id="editor"><role id="sees"/><role id="edits"/></acl_target>\
                 <acl_target id="reader"><role id="sees"/></acl_target>\
                 <acl_group id="operators"><role id="sees"/><role id="runs"/></acl_group></acls>
@@ -87,6 +90,21 @@ import XMLTree
         let request = ClientRequest.changeCIB(
             [.modify(change, in: .section(.resources), allowsCreation: true)], expectedVersion: nil)
         #expect(isForbidden(request, for: ACLSubject(user: "editor"), cluster) == isRefused)
+    }
+
+    @Test func linkMatrixAndItsFaultsOmitHiddenNodes() throws {
+        let cluster = try cluster()
+        let links = [LinkReading(number: 0, state: .up), LinkReading(number: 1, state: .down)]
+        let matrix = LinkMatrix(reports: [NodeID(1): LinkReport(paths: [PathReading(peer: NodeID(2), links: links)])])
+        cluster.give(1, .messaging(.failureDetection(.linksMeasured(matrix))))
+        cluster.run(.seconds(5))
+        for (subject, count) in [(reader, 1), (ACLSubject(user: "partial"), 0)] {
+            guard case .network(let map) = cluster.response(1, cluster.request(1, .network, by: subject)),
+                case .status(let status) = cluster.response(1, cluster.request(1, .status, by: subject))
+            else { throw ClientFailure(.failed, "no answer") }
+            #expect(map.paths.count == count && status.network?.faults.count == count)
+        }
+        #expect(isForbidden(.network, for: unknown, cluster))
     }
 
     @Test func userWithoutACLRoleIsDeniedEveryRequest() throws {
