@@ -219,7 +219,7 @@ extension KronosnetProtocol {
         if !canRelay { pong.arrivals = nil }
         if peers[place].answered(pong, lap: lap, sentAt: now + (.zero - roundTrip), over: link, now: now), canRelay {
             reports.forget(peers[place].id, now: now)
-            // The membership protocol must know the verdict on a new node before it hears from that node.
+            // The membership protocol must know the verdict on a new node before it gets that node's packets.
             updateConnectivity(into: &effects)
         }
         return roundTrip

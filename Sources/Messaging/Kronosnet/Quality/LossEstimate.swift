@@ -19,7 +19,7 @@ struct LossEstimate {
     /// Whether over 10% of the round trips fail. It stays true until less than 3% do.
     private(set) var isLossy = false
 
-    /// Whether there was loss so recently that more pings are needed to judge it.
+    /// Whether there was loss so recently that more pings are needed to measure it.
     var isUnsettled: Bool { isLossy || runs > 0.7 }
 
     /// The share of pings that did not reach the peer, from 0 to 100.
@@ -42,7 +42,7 @@ struct LossEstimate {
         isLossy = isLossy ? unanswered >= sent * 0.03 : runs > 2.5 && unanswered > sent * 0.1
     }
 
-    /// Takes back the loss of a ping whose pong has arrived after that of a later ping.
+    /// Reverts the loss of a ping whose pong has arrived after that of a later ping.
     mutating func recordOvertakenPong() {
         (unanswered, runs) = (max(0, unanswered - 1), max(0, runs - 1))
         undelivered = min(undelivered, unanswered)

@@ -20,7 +20,7 @@ struct ReportExchange {
     private let node: NodeID
     private(set) var matrix = LinkMatrix()
     private var stamps: [NodeID: Stamp] = [:]
-    /// This node's last report. It is also its row in `matrix`, so that all nodes judge by the same values.
+    /// This node's last report. It is also its row in `matrix`, so that all nodes decide by the same values.
     private(set) var own: ReportMessage
     private var limit: TokenBucket
     private var reportAt: Instant?

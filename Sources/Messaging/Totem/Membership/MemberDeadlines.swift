@@ -41,7 +41,7 @@ struct MemberDeadlines {
     }
 
     /// Returns since when a node has been avoided. That counts only from its first packet, because at the end of an outage
-    /// Totem hears from a node before the matrix is up to date.
+    /// Totem receives a node's packets before the matrix is up to date.
     private func avoidedSince(_ node: NodeID) -> Instant? {
         ring.links.avoidedSince[node].map { max($0, ring.gathering.firstPacketAt[node] ?? startedAt) }
     }
