@@ -25,6 +25,7 @@ extension KronosnetProtocol {
     /// Process all packets that arrived by `now` first, or their senders may be considered silent.
     package mutating func advance(now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
+            guard let due = peers[place].deadline(settings.silenceLimit, now: now), due <= now else { continue }
             let late = peers[place].links.map { $0.health.localPause(now: now) }.max() ?? .zero
             peers[place].localNodePaused(by: late, now: now)
             for link in peers[place].links.indices {

@@ -58,7 +58,8 @@ struct LinkHealth: Equatable {
     func timeout(_ parameters: LinkParameters, now: Instant) -> Duration {
         let seconds = (now - initialTimeoutSince).milliseconds / 1000
         let factor = hasBackupLink ? 1 : max(1, Int64(Self.initialTimeoutFactor) - seconds)
-        return parameters.effectiveTimeout * Double(factor) + latency * 2
+        // This runs for every link at every wakeup, and multiplying a Duration is slow.
+        return .nanoseconds(parameters.effectiveTimeout.nanoseconds * factor + latency.nanoseconds * 2)
     }
 
     /// Returns how long the local node was paused (not running), based on how overdue the next ping is. A delay of up

@@ -120,7 +120,7 @@ final class SimulatedCluster {
             Duration.milliseconds(4000 + generator.below(6000)) + faultProfile.time
             + (watchdogFencingTimeouts?.shortestWait ?? .zero) * 2 + (options.hasWitness ? .seconds(15) : .zero)
         faultTime = options.faultTime ?? (options.scope == .wideArea ? .seconds(3600) : drawnFaultTime)
-        waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
+        waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice && !options.hasBrokenNetwork
         // In half of the runs, the 32-bit sequence numbers wrap around.
         firstSequence = generator.chance(0.5) ? 0 : 0xFFFF_FE00
         checksRetransmissions = options.scope != .cluster && !options.runsTransport

@@ -121,7 +121,7 @@ struct BrokenNetworkScenario {
                 guard isUnharmed(for: generator.duration(in: .zero ... .seconds(2)), although: reason) else { return }
                 cluster.feed(generator.below(nodes.count), .newRingRequested)
             }
-            guard isUnharmed(for: generator.duration(in: .seconds(3)...(.seconds(10))), although: reason) else {
+            guard isUnharmed(for: generator.duration(in: .seconds(2)...(.seconds(8))), although: reason) else {
                 return
             }
         }

@@ -60,7 +60,9 @@ extension SimulatedCluster {
     }
 
     func scheduleOperator() {
-        schedule(.operatorActs, after: generator.duration(in: .milliseconds(300)...(.milliseconds(1500))))
+        // A run on a broken network is several times as long as the others.
+        let pause = generator.duration(in: .milliseconds(300)...(.milliseconds(1500)))
+        schedule(.operatorActs, after: options.hasBrokenNetwork ? pause * 4 : pause)
     }
 
     /// Simulates an operator who changes the configuration on a random node.
