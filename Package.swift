@@ -344,7 +344,7 @@ let package = Package(
                 library("AISTypes", ["ClusterTypes", "JSONText", deque]),
                 library("AMFConfiguration", ["AISComponents", "AISTypes", "ClusterTypes", "JSONText"]),
                 tests("AISComponents", ["AISTypes", "ClusterTypes", "JSONText"]),
-                tests("AISNode", ["AISLocks", "AISTypes", "ClusterTypes"]),
+                tests("AISNode", ["AISLocks", "AISTypes", "ClusterTypes", "Replication"]),
                 tests("AMFConfiguration", ["AISComponents", "AISTypes", "ClusterTypes"]),
             ]),
         // The daemon, which combines Messaging, Management and AIS.

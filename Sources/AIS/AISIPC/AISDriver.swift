@@ -25,8 +25,8 @@ package final class AISDriver {
     }
 
     package struct Callbacks: Sendable {
-        /// Sends requests to the messaging layer, in order.
-        package var send: @Sendable ([MessagingRequest]) -> Void = { _ in }
+        /// Sends requests to the messaging layer, in order, and with safe delivery if `isSafe` is set.
+        package var send: @Sendable ([MessagingRequest], _ isSafe: Bool) -> Void = { _, _ in }
         /// Looks up the rank of a user other than root and the daemon's own. It must arrive as `Message.authorized`.
         package var authorize: @Sendable (_ user: UInt32, _ group: UInt32) -> Void = { _, _ in }
         /// Called once, when the services are first needed. From then on they need `AISNode.Event.fencingChanged`.
@@ -87,7 +87,7 @@ package final class AISDriver {
             guard let events = activation.receive(event) else { return }
             node = AISNode(settings)
             callbacks.activated()
-            callbacks.send([.witness(.applicationsConnected)])
+            callbacks.send([.witness(.applicationsConnected)], false)
             for event in events { node?.receive(event, at: now, wallTime: wallTime) }
         } else {
             node?.receive(event, at: now, wallTime: wallTime)
@@ -102,9 +102,12 @@ package final class AISDriver {
 
     private func flush() {
         var requests: [MessagingRequest] = []
+        var needsSafeDelivery = false
         for effect in node?.flush(at: .now(), wallTime: .now()) ?? [] {
             switch effect {
-            case .multicast(let payload): requests.append(.multicast(.ais, payload))
+            case .multicast(let payload, let isSafe):
+                requests.append(.multicast(.ais, payload))
+                needsSafeDelivery = needsSafeDelivery || isSafe
             case .send(let frame, let session): server?.send(frame, to: session)
             case .setReading(let session, let isReading): server?.setReading(session, isReading)
             case .disconnect(let session): server?.disconnect(session)
@@ -114,7 +117,7 @@ package final class AISDriver {
             case .exit(let reason): callbacks.exit(reason)
             }
         }
-        if !requests.isEmpty { callbacks.send(requests) }
+        if !requests.isEmpty { callbacks.send(requests, needsSafeDelivery) }
         server?.flush()
         if afterRevocation != nil, node?.hasRevokedSessions == false { afterRevocation.take()?() }
         if afterLeaving != nil, node?.hasLeft == true { afterLeaving.take()?() }

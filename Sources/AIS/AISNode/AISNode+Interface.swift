@@ -11,6 +11,8 @@ extension AISNode {
         package var services: [any Service.Type]
         /// Whether `Event.fencingChanged` will arrive. If not, no node is ever known to have been fenced.
         package var hasResourceManager = true
+        /// Whether the messaging layer can deliver multicasts safely, and reports that with `Event.deliveriesSafe`.
+        package var hasSafeDelivery = false
         /// The last number that `Effect.storeReservation` stored, or 0 on a new node.
         package var storedReservation: UInt64 = 0
         package var replication = ReplicationSettings(versions: AISMessage.versions)
@@ -25,6 +27,9 @@ extension AISNode {
     package enum Event: Sendable {
         /// A quorum change, or an event of the process group `GroupName.ais`. The caller has joined that group.
         case messaging(MessagingEvent)
+        /// The messaging layer of every member has all messages that were delivered so far, and will deliver them unless
+        /// its node fails. This follows each safe multicast, unless a new ring forms first.
+        case deliveriesSafe
         case fencingChanged(FencingState)
         case nodesConfigured(clusterName: String, [NodeList.Node])
         case reservationStored(UInt64)
@@ -40,8 +45,8 @@ extension AISNode {
     }
 
     package enum Effect: Sendable, Equatable {
-        /// Multicast this payload to `GroupName.ais`.
-        case multicast([UInt8])
+        /// Multicast this payload to `GroupName.ais`. With `isSafe`, it needs Totem's safe delivery.
+        case multicast([UInt8], isSafe: Bool)
         case send(ServerFrame, to: SessionID)
         /// Resume (`true`) or pause (`false`) reading requests from a client.
         case setReading(SessionID, Bool)

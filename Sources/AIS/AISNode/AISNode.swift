@@ -39,7 +39,7 @@ package struct AISNode: Sendable {
         replica = Replica(
             member: member, incarnation: settings.incarnation,
             services: settings.services.compactMap { $0 as? any ReplicatedService.Type },
-            reservation: settings.storedReservation)
+            reservation: settings.storedReservation, hasSafeDelivery: settings.hasSafeDelivery)
         knowledge = ClusterKnowledge(
             nodes: NodeList(clusterName: "", configured: []), hasResourceManager: settings.hasResourceManager)
         clients = ClientGateway(node: member.node, incarnation: settings.incarnation)
@@ -102,6 +102,7 @@ package struct AISNode: Sendable {
         setTime(now, wallTime)
         switch event {
         case .messaging(let event): handle(event)
+        case .deliveriesSafe: replica.deliveriesSafe()
         case .fencingChanged(let state):
             knowledge.fencing = state
             isStandingOutdated = true
@@ -135,10 +136,10 @@ package struct AISNode: Sendable {
         changeStart = availability == .changing ? changeStart ?? now : nil
         if nextTick.map({ $0 <= now }) == true { clients.submitTick() }
         while isAvailable, let entry = clients.nextEntry(time: replica.clock.time(at: now), wallTime: self.wallTime) {
-            perform(channel.send(.entry(entry)))
+            send(entry)
         }
         if clients.isWaiting, let refusal { effects += clients.refuseWaiting(reason: refusal) }
-        while let payload = window.next() { effects.append(.multicast(payload)) }
+        while let (payload, isSafe) = window.next() { effects.append(.multicast(payload, isSafe: isSafe)) }
         defer { effects = [] }
         return effects
     }
@@ -155,6 +156,7 @@ package struct AISNode: Sendable {
             window.dropWaiting()
             perform(channel.groupChanged(configuration, at: now))
         case .quorumChanged(let view):
+            if view.ring != knowledge.nodes.quorum?.ring { replica.ringChanged() }
             knowledge.nodes.quorum = view
             nodesChanged()
             if !view.isQuorate { effects += clients.revoke(reason: "this partition has lost quorum") }
@@ -174,7 +176,7 @@ package struct AISNode: Sendable {
         isStandingOutdated = false
         var standing = knowledge.standing(among: replica.members, configurations: replica.log.configurations)
         standing.hasRevokedSessions = hasRevokedSessions
-        perform(replica.announce(standing))
+        perform(replica.announce(standing, wallTime: wallTime))
     }
 
     // MARK: - Clients
@@ -235,10 +237,14 @@ package struct AISNode: Sendable {
 
     // MARK: - Replication
 
-    private mutating func perform(_ channelEffects: [GroupChannel<AISMessage>.Effect]) {
+    private mutating func send(_ entry: LogEntry) {
+        perform(channel.send(.entry(entry)), isSafe: replica.needsSafeDelivery(entry))
+    }
+
+    private mutating func perform(_ channelEffects: [GroupChannel<AISMessage>.Effect], isSafe: Bool = false) {
         for effect in channelEffects {
             switch effect {
-            case .multicast(let payload): window.append(payload)
+            case .multicast(let payload): window.append(payload, isSafe: isSafe)
             case .armHeartbeat(let delay): heartbeatTime = now + delay
             case .viewChanged(let view): perform(replica.viewChanged(view, now: now, wallTime: wallTime))
             case .delivered(let message, let sender): deliver(message, from: sender)
@@ -287,7 +293,7 @@ package struct AISNode: Sendable {
                 effects.append(.log(.error, text))
             case .configured:
                 channel.beginServing(at: now)
-                for entry in clients.entries(missingFrom: replica.log) { perform(channel.send(.entry(entry))) }
+                for entry in clients.entries(missingFrom: replica.log) { send(entry) }
             }
         }
     }

@@ -26,7 +26,7 @@ package struct Activation: Sendable {
             return [nodes, quorum].compactMap { $0 } + changes.map { .messaging(.groupChanged($0)) } + shutdown + [
                 event
             ]
-        case .messaging, .fencingChanged, .reservationStored, .requested, .disconnected: break
+        case .messaging, .deliveriesSafe, .fencingChanged, .reservationStored, .requested, .disconnected: break
         }
         return nil
     }

@@ -11,7 +11,7 @@ package struct MessagingDaemon: Sendable {
     package enum Event: Sendable {
         case messaging(MessagingNode.Event)
         /// A batch of requests, in order, from a client that runs inside this daemon, such as the resource manager.
-        case inProcessClientRequested([MessagingRequest], processID: UInt32)
+        case inProcessClientRequested([MessagingRequest], processID: UInt32, Guarantee = .agreed)
         case clientConnected(LocalClient)
         /// A batch of encoded requests, in order, from another process on this host that is connected through IPC.
         case clientRequested(ByteStrings, by: LocalClient)
@@ -132,7 +132,7 @@ package struct MessagingDaemon: Sendable {
                 witness.start(at: now, into: &asked)
             }
             process(event, at: now, into: &effects)
-        case .inProcessClientRequested(let requests, let processID):
+        case .inProcessClientRequested(let requests, let processID, let guarantee):
             for case .reportFailure(let suspicion, let evidence) in requests {
                 asked.append(.messaging(.failureProved(suspicion, evidence)))
             }
@@ -141,7 +141,7 @@ package struct MessagingDaemon: Sendable {
                 witness.received(hint, node)
                 advanceWitness(at: now)
             }
-            asked += GroupRequest.joining(requests, of: processID).map { .messaging(.groupRequested($0)) }
+            asked += GroupRequest.joining(requests, of: processID).map { .messaging(.groupRequested($0, guarantee)) }
         case .clientConnected(let client): connect(client)
         case .clientRequested(let requests, let client): answer(requests, client)
         case .clientDisconnected(let client): disconnect(client)
@@ -268,8 +268,7 @@ package struct MessagingDaemon: Sendable {
             case .administration(let message, let sender): notify(.administration(message, from: sender), at: now)
             case .configurationVersion(let version, let node): notify(.configurationVersion(version, of: node), at: now)
             case .send, .broadcast, .rebroadcast, .describeNode, .probe, .arm, .cancel, .deliver, .storeRingSequence,
-                .storeExpectedVotes,
-                .configurationOutdated, .report:
+                .deliveriesSafe, .storeExpectedVotes, .configurationOutdated, .report:
                 effects.append(.messaging(effect))
             }
         }

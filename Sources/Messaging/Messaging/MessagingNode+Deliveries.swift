@@ -90,4 +90,30 @@ extension MessagingNode {
             effects.append(effect)
         }
     }
+
+    /// Performs the effects of the process groups.
+    mutating func perform(
+        _ asked: [ProcessGroups.Effect], _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane, at now: Instant,
+        into effects: inout [Effect]
+    ) {
+        for effect in asked {
+            switch effect {
+            case .multicast(let message):
+                send(message.head(source: localNode), tail: message.tail, lane: lane, at: now)
+            case .deliver(let processID, let event):
+                deliver(.deliver(event, processID: processID), to: processID, into: &effects)
+            case .multicastBatch(let group, let processID, let payloads):
+                let run = CPGMessage.run(group, processID: processID, payloads, source: localNode)
+                send(run, guarantee, lane: lane, at: now)
+            case .pacemakerGroupChanged:
+                // This event is never delayed, because a client needs it before it acts on the quorum of a new ring.
+                let event = MessagingEvent.pacemakerNodesChanged(groups.pacemakerNodes)
+                for client in clients { effects.append(.deliver(event, processID: client)) }
+            case .deliverMessages(let processIDs, let messages): deliver(messages, to: processIDs, into: &effects)
+            case .deliverFragment(let processID, let piece):
+                deliver(.deliverFragment(piece, processID: processID), to: processID, into: &effects)
+            case .report(let report): effects.append(.report(report))
+            }
+        }
+    }
 }

@@ -25,14 +25,13 @@ extension MessagingNode {
         case clientConnected(processID: UInt32)
         case clientDisconnected(processID: UInt32)
         /// A group request from an in-process client or a libcpg client.
-        case groupRequested(GroupRequest)
+        case groupRequested(GroupRequest, Guarantee = .agreed)
         /// A request to send a cfg service message, such as a reload or shutdown, to all nodes. Every node, including
         /// this one, delivers it as an `administration` effect.
         case administered(CfgMessage)
         /// The configuration was reloaded, with these ring settings and this `config_version`.
         case reconfigured(RingSettings, version: UInt64)
-        /// Multicasts a message that no service reads, for tests that observe the ring. It is the only way to request
-        /// Totem's safe delivery guarantee; the services, like Corosync's, use only agreed delivery.
+        /// Multicasts a message that no service reads, for tests that observe the ring.
         case probeRequested([UInt8], Guarantee)
         /// Forces a new ring to form even though the membership has not changed.
         case newRingRequested
@@ -72,6 +71,9 @@ extension MessagingNode {
         /// Delivers one fragment of a message that was too large for libcpg to send in one piece. The client
         /// reassembles the message.
         case deliverFragment(GroupMessageFragment, processID: UInt32)
+        /// Every node of the ring has received all messages that were delivered so far, and will deliver them unless it
+        /// fails. This follows a message with the guarantee `safe`, unless its ring ends first.
+        case deliveriesSafe
         /// A new ring is ready for use: its members have exchanged the state of all services, and the resulting process
         /// group changes have been delivered.
         case synchronized(NodeMembership)

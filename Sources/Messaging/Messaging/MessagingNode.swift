@@ -169,8 +169,8 @@ package struct MessagingNode: Sendable {
             clients.removeAll { $0 == processID }
             held.removeAll { $0.processID == processID }
             perform(groups.disconnect(processID: processID), lane: .application, at: now, into: &effects)
-        case .groupRequested(let request):
-            perform(groups.answer(request), lane: .application, at: now, into: &effects)
+        case .groupRequested(let request, let guarantee):
+            perform(groups.answer(request), guarantee, lane: .application, at: now, into: &effects)
         }
         processPending(at: now, into: &effects)
     }
@@ -248,6 +248,9 @@ extension MessagingNode {
                 observations?.append(.configurationChanged(configuration))
                 enter(configuration, at: now, into: &effects)
             case .deliver(let sender, let messages): delivered(messages, from: sender, at: now, into: &effects)
+            case .deliveriesSafe:
+                // Until the group changes are known, the clients would relate this to the members of an earlier ring.
+                if membership?.ring == ring.configuration?.ring { effects.append(.deliveriesSafe) }
             }
         }
         pending.removeAll(keepingCapacity: true)
@@ -336,14 +339,14 @@ extension MessagingNode {
     /// Multicasts `message`, followed by `tail`, through the ring's send queue `lane`. A message for the
     /// synchronization queue is dropped if a newer ring has formed in the meantime, because that ring's synchronization
     /// sends its own messages.
-    private mutating func send(
+    mutating func send(
         _ message: [UInt8], tail: ArraySlice<UInt8> = [], _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane,
         at now: Instant
     ) {
         send(MessageBatch(message, tail: tail), guarantee, lane: lane, at: now)
     }
 
-    private mutating func send(
+    mutating func send(
         _ run: MessageBatch, _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane, at now: Instant
     ) {
         if lane == .synchronization, ring.configuration?.ring != synchronization.ring { return }
@@ -354,30 +357,6 @@ extension MessagingNode {
 }
 
 extension MessagingNode {
-    mutating func perform(
-        _ asked: [ProcessGroups.Effect], lane: PackedRing.Lane, at now: Instant, into effects: inout [Effect]
-    ) {
-        for effect in asked {
-            switch effect {
-            case .multicast(let message):
-                send(message.head(source: localNode), tail: message.tail, lane: lane, at: now)
-            case .deliver(let processID, let event):
-                deliver(.deliver(event, processID: processID), to: processID, into: &effects)
-            case .multicastBatch(let group, let processID, let payloads):
-                let run = CPGMessage.run(group, processID: processID, payloads, source: localNode)
-                send(run, lane: lane, at: now)
-            case .pacemakerGroupChanged:
-                // This event is never delayed, because a client needs it before it acts on the quorum of a new ring.
-                let event = MessagingEvent.pacemakerNodesChanged(groups.pacemakerNodes)
-                for client in clients { effects.append(.deliver(event, processID: client)) }
-            case .deliverMessages(let processIDs, let messages): deliver(messages, to: processIDs, into: &effects)
-            case .deliverFragment(let processID, let piece):
-                deliver(.deliverFragment(piece, processID: processID), to: processID, into: &effects)
-            case .report(let report): effects.append(.report(report))
-            }
-        }
-    }
-
     mutating func perform(
         _ asked: [VoteQuorum.Effect], lane: PackedRing.Lane, at now: Instant, into effects: inout [Effect]
     ) {

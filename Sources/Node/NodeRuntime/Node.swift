@@ -150,7 +150,7 @@ final class Node {
             }
             log.notice("the resource manager is disabled (resource_manager: none)")
             let messaging = try starter.startBuiltIn(
-                transport, own, deliver: { Self.deliver($0, ais: ais, manager: nil) },
+                transport, own, ais: ais, manager: nil,
                 ringFormed: { ring, _ in own.post(.ringFormed(ring)) })
             self.messaging = messaging
             messaging.start()
@@ -161,7 +161,7 @@ final class Node {
         let messaging =
             if let transport = settings.transport {
                 try starter.startBuiltIn(
-                    transport, own, deliver: { Self.deliver($0, ais: ais, manager: manager) },
+                    transport, own, ais: ais, manager: manager,
                     ringFormed: { ring, interruption in
                         manager.post(.ringFormed(ring, interruption: interruption))
                         own.post(.ringFormed(ring))

@@ -31,9 +31,11 @@ struct ReplicatedLog: Sendable {
 
     mutating func append(_ entry: LogEntry) { tail.append((entry, end.advanced(by: entry))) }
 
-    /// Returns the index of the last entry whose fencing token is at most `ceiling`, or else of the applied state.
+    /// Returns the index of the last entry whose fencing token is at most `ceiling`; 0 if even the applied state has
+    /// a higher one.
     func lastIndex(withTokenAtMost ceiling: UInt64) -> UInt64 {
-        tail.last { $0.position.token <= ceiling }?.position.index ?? state.position.index
+        tail.last { $0.position.token <= ceiling }?.position.index
+            ?? (state.position.token <= ceiling ? state.position.index : 0)
     }
 
     /// Applies the first unapplied entry if its index is at most `limit`.

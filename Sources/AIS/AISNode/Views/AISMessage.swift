@@ -11,10 +11,11 @@ enum AISMessage: ReplicatedMessage {
     /// Sent once the logs are equal, and again on every change.
     case standing(Standing)
     case entry(LogEntry)
-    /// The sender has all entries up to this index in its log.
+    /// The sender has all entries up to this index in its log. See ``Confirmations`` for what else this promises.
     case confirmation(UInt64)
 
-    static let versions: ClosedRange<ProtocolVersion> = 1...1
+    /// Version 1 is that of release 1.0.0. Version 2 adds `Summary.hasSafeDelivery` and `Standing.tokenFloor`.
+    static let versions: ClosedRange<ProtocolVersion> = 1...2
 
     struct Summary: Sendable {
         var incarnation: UInt64
@@ -22,6 +23,8 @@ enum AISMessage: ReplicatedMessage {
         /// The larger of the member's stored token reservation and its wall clock in microseconds.
         var tokenFloor: UInt64
         var time: Instant
+        /// Whether the member offers to let safe delivery confirm entries. That takes effect if all members do.
+        var hasSafeDelivery: Bool
     }
 
     struct Transfer: Sendable {
@@ -43,6 +46,8 @@ enum AISMessage: ReplicatedMessage {
         var hasRevokedSessions = false
         /// The absent nodes that are not known to be down.
         var unreachable: [NodeID] = []
+        /// The member's wall clock in microseconds when it sent this; 0 in version 1.
+        var tokenFloor: UInt64 = 0
     }
 
     var lifetime: MessageLifetime { if case .summary = self { .state } else { .view } }
@@ -55,6 +60,7 @@ enum AISMessage: ReplicatedMessage {
             summary.log.write(to: &writer)
             writer.write(summary.tokenFloor)
             writer.write(summary.time.nanoseconds)
+            if version >= 2 { writer.write(summary.hasSafeDelivery) }
         case .transfer(let transfer):
             writer.write(UInt8(2))
             transfer.start.write(to: &writer)
@@ -68,6 +74,7 @@ enum AISMessage: ReplicatedMessage {
                 writer.write(flag)
             }
             writer.writeNodes(standing.unreachable)
+            if version >= 2 { writer.write(standing.tokenFloor) }
         case .entry(let entry):
             writer.write(UInt8(4))
             entry.write(to: &writer)
@@ -83,7 +90,8 @@ enum AISMessage: ReplicatedMessage {
             self = .summary(
                 try Summary(
                     incarnation: reader.read(), log: LogOutline(from: &reader), tokenFloor: reader.read(),
-                    time: Instant(nanoseconds: reader.read())))
+                    time: Instant(nanoseconds: reader.read()), hasSafeDelivery: version >= 2 ? reader.readFlag() : false
+                ))
         case 2:
             self = .transfer(
                 try Transfer(
@@ -93,7 +101,8 @@ enum AISMessage: ReplicatedMessage {
             self = .standing(
                 try Standing(
                     isQuorate: reader.readFlag(), isCurrent: reader.readFlag(), isFencingEnabled: reader.readFlag(),
-                    hasRevokedSessions: reader.readFlag(), unreachable: reader.readList(NodeID.init)))
+                    hasRevokedSessions: reader.readFlag(), unreachable: reader.readList(NodeID.init),
+                    tokenFloor: version >= 2 ? reader.read() : 0))
         case 4: self = .entry(try LogEntry(from: &reader))
         case 5: self = .confirmation(try reader.read())
         case let other: throw reader.failure("unknown AIS message type \(other)")

@@ -26,6 +26,7 @@ struct Replica: Sendable {
 
     private let member: GroupMember
     private let incarnation: UInt64
+    private let hasSafeDelivery: Bool
     private(set) var log: ReplicatedLog
     private(set) var clock = ClusterClock()
     private var reservation: TokenReservation
@@ -34,12 +35,17 @@ struct Replica: Sendable {
     private var agreement: ViewAgreement?
     /// The index of this view's first configuration entry.
     private var configuredIndex: UInt64 = 0
-    private var confirmations = Confirmations()
+    private var confirmations: Confirmations
     private var sentStanding: AISMessage.Standing?
 
-    init(member: GroupMember, incarnation: UInt64, services: [any ReplicatedService.Type], reservation: UInt64) {
+    init(
+        member: GroupMember, incarnation: UInt64, services: [any ReplicatedService.Type], reservation: UInt64,
+        hasSafeDelivery: Bool
+    ) {
         self.member = member
         self.incarnation = incarnation
+        self.hasSafeDelivery = hasSafeDelivery
+        confirmations = Confirmations(of: member)
         log = ReplicatedLog(services: services)
         self.reservation = TokenReservation(stored: reservation)
     }
@@ -47,31 +53,44 @@ struct Replica: Sendable {
     var availability: Availability { agreement?.availability ?? .changing }
 
     /// Whether `advance` has left confirmed entries unapplied.
-    var hasBacklog: Bool { min(confirmations.common, log.end.index) > log.state.position.index }
+    var hasBacklog: Bool { min(confirmations.limit, log.end.index) > log.state.position.index }
 
     var members: [GroupMember] { transfer.view?.members ?? [] }
 
     mutating func viewChanged(_ view: GroupView?, now: Instant, wallTime: Int64) -> [Effect] {
         _ = transfer.begin(in: view)
         (agreement, sentStanding) = (nil, nil)
-        confirmations = Confirmations(members: members)
+        confirmations = Confirmations(of: member)
         if view == nil { return [] }
         let summary = AISMessage.Summary(
             incarnation: incarnation, log: log.outline,
-            tokenFloor: max(reservation.stored, UInt64(clamping: wallTime / 1000)), time: clock.time(at: now))
+            tokenFloor: max(reservation.stored, UInt64(clamping: wallTime / 1000)), time: clock.time(at: now),
+            hasSafeDelivery: hasSafeDelivery)
         return [.send(.summary(summary))]
     }
 
     /// Returns the message that announces this member's standing, unless the others already know it.
-    mutating func announce(_ standing: AISMessage.Standing) -> [Effect] {
+    mutating func announce(_ standing: AISMessage.Standing, wallTime: Int64) -> [Effect] {
         guard agreement != nil, standing != sentStanding else { return [] }
         sentStanding = standing
-        return [.send(.standing(standing))]
+        var stamped = standing
+        stamped.tokenFloor = UInt64(clamping: wallTime / 1000)
+        return [.send(.standing(stamped))]
     }
 
     var needsStanding: Bool { agreement != nil && sentStanding == nil }
 
     mutating func reservationStored(_ ceiling: UInt64) { reservation.didStore(ceiling) }
+
+    func needsSafeDelivery(_ entry: LogEntry) -> Bool { confirmations.acceptsSafeDelivery(of: entry) }
+
+    /// See `AISNode.Event.deliveriesSafe`.
+    mutating func deliveriesSafe() {
+        if agreement?.configuration != nil { confirmations.reachedAllNodes(upTo: log.end.index) }
+    }
+
+    /// Handles a new ring, which may have the same view. The old ring's last messages were delivered without safety.
+    mutating func ringChanged() { confirmations.requireConfirmation(upTo: log.end.index) }
 
     mutating func receive(
         _ message: AISMessage, from sender: GroupMember, now: Instant
@@ -98,11 +117,11 @@ struct Replica: Sendable {
         var effects = reservation.extend(beyond: log.end.token).map { [Effect.storeReservation($0)] } ?? []
         // Entries from earlier views are confirmed only together with this view's configuration, so that no member can
         // apply one while another member still has an older epoch.
-        let index = log.lastIndex(withTokenAtMost: reservation.stored)
-        if index >= configuredIndex, confirmations.record(index, from: member), members.count > 1 {
+        let index = log.lastIndex(withTokenAtMost: reservation.stored - min(reservation.stored, confirmations.lead))
+        if index >= configuredIndex, confirmations.confirm(upTo: index), members.count > 1 {
             effects.append(.send(.confirmation(index)))
         }
-        let limit = min(confirmations.common, log.state.position.index &+ Self.batchLimit.entries)
+        let limit = min(confirmations.limit, log.state.position.index &+ Self.batchLimit.entries)
         var outputSize = 0
         while outputSize < Self.batchLimit.bytes,
             let (entry, context) = log.applyNext(upTo: limit, localNode: member.node)
@@ -111,7 +130,7 @@ struct Replica: Sendable {
                 log.state.position.token <= reservation.stored,
                 "token \(log.state.position.token) was issued, but only \(reservation.stored) is on disk")
             invariant(
-                confirmations.common >= configuredIndex,
+                confirmations.limit >= configuredIndex,
                 "an entry was applied before all members had this view's configuration")
             for output in context.outputs { outputSize += output.frame.body.count }
             effects.append(.applied(entry, context))
@@ -122,6 +141,7 @@ struct Replica: Sendable {
     private mutating func append(_ entry: LogEntry, now: Instant) {
         invariant(transfer.phase == .synchronized, "an entry is appended before the members have equal logs")
         log.append(entry)
+        confirmations.appended(entry, at: log.end.index)
         clock.observe(log.end.time, at: now)
     }
 
@@ -167,5 +187,8 @@ struct Replica: Sendable {
         _ = transfer.finish()
         agreement = ViewAgreement(view: view, summaries: transfer.summaries.all, chosen: chosen.report.log)
         configuredIndex = log.end.index &+ 1
+        confirmations = Confirmations(
+            of: member, among: members,
+            usesSafeDelivery: members.count > 1 && transfer.summaries.all.allSatisfy(\.report.hasSafeDelivery))
     }
 }

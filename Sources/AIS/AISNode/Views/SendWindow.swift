@@ -6,10 +6,10 @@ struct SendWindow: Sendable {
     /// The most bytes that may have been multicast without being delivered back.
     private static let size = 1 << 20
 
-    private var waiting = Deque<[UInt8]>()
+    private var waiting = Deque<(payload: [UInt8], isSafe: Bool)>()
     private var bytesInFlight = 0
 
-    mutating func append(_ payload: [UInt8]) { waiting.append(payload) }
+    mutating func append(_ payload: [UInt8], isSafe: Bool) { waiting.append((payload, isSafe)) }
 
     mutating func delivered(_ payload: [UInt8]) { bytesInFlight = max(0, bytesInFlight - payload.count) }
 
@@ -17,9 +17,9 @@ struct SendWindow: Sendable {
     mutating func dropWaiting() { waiting = [] }
 
     /// Returns the next payload if it may be multicast now.
-    mutating func next() -> [UInt8]? {
-        guard bytesInFlight < Self.size, let payload = waiting.popFirst() else { return nil }
-        bytesInFlight += payload.count
-        return payload
+    mutating func next() -> (payload: [UInt8], isSafe: Bool)? {
+        guard bytesInFlight < Self.size, let next = waiting.popFirst() else { return nil }
+        bytesInFlight += next.payload.count
+        return next
     }
 }

@@ -24,7 +24,8 @@ enum Availability: Sendable, Equatable {
 struct ViewAgreement: Sendable {
     private let view: GroupView
     private let participants: [Participant]
-    private let tokenFloor: UInt64
+    /// The lowest fencing token of this view; 0 if the tokens simply continue.
+    private var tokenFloor: UInt64
     private let time: Instant
     private var epoch: Epoch
     private var hasMajority: Bool
@@ -49,6 +50,8 @@ struct ViewAgreement: Sendable {
     /// Records a member's standing. Returns the configuration entry to append to the log, if there is a new one.
     mutating func record(_ standing: AISMessage.Standing, from member: GroupMember) -> LogEntry? {
         standings[member] = standing
+        // Until an absent node has been fenced, it may issue tokens that are above the clocks in the summaries.
+        if tokenFloor > 0, configuration?.mayGrant != true { tokenFloor = max(tokenFloor, standing.tokenFloor &+ 1) }
         let all = Array(standings.values)
         let unreachable = Set(all.flatMap(\.unreachable)).sorted()
         if !all.allSatisfy(\.isQuorate) {
@@ -79,23 +82,5 @@ struct ViewAgreement: Sendable {
             lowestToken: tokenFloor)
         configuration = next
         return LogEntry(id: view.id.rawValue &+ epoch.number, time: time, wallTime: 0, content: .configuration(next))
-    }
-}
-
-/// Tracks how much of the log each member of a view has confirmed.
-struct Confirmations: Sendable {
-    private var indices: [GroupMember: UInt64]
-
-    init(members: [GroupMember] = []) { indices = Dictionary(members.map { ($0, 0) }) { first, _ in first } }
-
-    /// The index up to which all members have the log.
-    var common: UInt64 { indices.values.min() ?? 0 }
-
-    /// Records a confirmation, and returns whether it is new.
-    @discardableResult
-    mutating func record(_ index: UInt64, from member: GroupMember) -> Bool {
-        guard let known = indices[member], known < index else { return false }
-        indices[member] = index
-        return true
     }
 }

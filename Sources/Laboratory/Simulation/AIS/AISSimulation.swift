@@ -5,6 +5,7 @@ internal import AISQueues
 internal import AISTypes
 internal import ClusterTypes
 internal import Messaging
+internal import Replication
 internal import ResourceManager
 
 /// Runs the AIS services and their clients on the nodes of a simulated cluster, as `AISDriver` does in the daemon.
@@ -121,6 +122,8 @@ final class AISSimulation {
         return true
     }
 
+    func deliveriesSafe(on node: Int) { post(.deliveriesSafe, to: node) }
+
     private func post(_ event: AISNode.Event, to node: Int) {
         guard let daemon = daemons[node] else { return }
         daemon.inbox.append(event)
@@ -149,6 +152,9 @@ final class AISSimulation {
                     member: daemon.member, incarnation: generator.next(),
                     services: [CheckpointService.self, LockService.self, QueueService.self])
                 settings.storedReservation = reservations[node]
+                // Some daemons stand for release 1.0.0, or for one that uses Corosync for messaging.
+                if generator.chance(0.05) { settings.replication.versions = 1...1 }
+                settings.hasSafeDelivery = generator.chance(0.95)
                 daemon.core = AISNode(settings)
                 managerChanged(node)
             }
@@ -166,7 +172,8 @@ final class AISSimulation {
 
     private func perform(_ effect: AISNode.Effect, of daemon: Daemon, on node: Int) {
         switch effect {
-        case .multicast(let payload): cluster.request([.multicast(.ais, payload)], by: daemon.member, on: node)
+        case .multicast(let payload, let isSafe):
+            cluster.request([.multicast(.ais, payload)], by: daemon.member, on: node, isSafe: isSafe)
         case .send(let frame, let session):
             guard let application = application(session) else { return }
             if frame.kind == .reply { application.receive(frame) }

@@ -2,14 +2,15 @@ internal import ClusterTypes
 internal import LocalServices
 internal import Messaging
 internal import ResourceManager
+internal import Totem
 
 // Drives the `MessagingDaemon` of each node, as `MessagingDriver` does in the daemon.
 extension SimulatedCluster {
     func feed(_ node: Int, _ event: MessagingNode.Event) { feedDaemon(node, .messaging(event)) }
 
     /// Submits requests from an in-process client.
-    func request(_ requests: [MessagingRequest], by member: GroupMember, on node: Int) {
-        feedDaemon(node, .inProcessClientRequested(requests, processID: member.processID))
+    func request(_ requests: [MessagingRequest], by member: GroupMember, on node: Int, isSafe: Bool = false) {
+        feedDaemon(node, .inProcessClientRequested(requests, processID: member.processID, isSafe ? .safe : .agreed))
     }
 
     /// Passes an event to a node's messaging daemon and performs the resulting effects.
@@ -77,6 +78,7 @@ extension SimulatedCluster {
                 .ringSequenceStored(node: node, incarnation: nodes[node].incarnation, sequence),
                 after: nodes[node].diskIsFreeAt - now)
         case .deliver(let event, let processID): deliver(event, to: processID, on: node)
+        case .deliveriesSafe: ais?.deliveriesSafe(on: node)
         case .synchronized(let membership):
             departureChecker.synchronized(membership.ring, on: nodes[node].id, at: now)
         // These effects are only for IPC clients.
@@ -139,7 +141,7 @@ extension SimulatedCluster {
                 "packet of type \(packet.dropFirst(3).first ?? 0) from \(sender?.description ?? "?"), \(packet.count) bytes"
             )
         case .messaging(let event): trace(node, "event \(event)")
-        case .inProcessClientRequested(let requests, let processID):
+        case .inProcessClientRequested(let requests, let processID, _):
             trace(node, "process \(processID) makes \(requests.count) requests")
         default: trace(node, "event \(event)")
         }

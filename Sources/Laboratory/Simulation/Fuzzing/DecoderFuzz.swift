@@ -137,7 +137,7 @@ struct DecoderFuzz {
         case .deliver: outcome.deliveredCount += 1
         case .deliverMessages, .deliverFragment, .synchronized, .votingBegan, .quorumChanged, .flowControlChanged,
             .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .probe, .describeNode,
-            .report:
+            .deliveriesSafe, .report:
             break
         }
     }

@@ -8,6 +8,7 @@ struct FrameQueue: Sendable, Equatable {
 
     var count: Int { packets.count }
     var isEmpty: Bool { packets.isEmpty }
+    var first: [UInt8]? { packets.first }
 
     mutating func append(_ packet: consuming [UInt8]) {
         byteCount += packet.count

@@ -12,6 +12,8 @@ struct SendQueues: Sendable {
     /// The number of frames in the queue that may currently send.
     var count: Int { isSynchronizing ? synchronization.count : application.count }
     var applicationByteCount: Int { application.byteCount }
+    /// The frame that will be sent next.
+    var first: [UInt8]? { isSynchronizing ? synchronization.first : application.first }
 
     mutating func append(_ frame: consuming [UInt8], to lane: PackedRing.Lane) {
         switch lane {

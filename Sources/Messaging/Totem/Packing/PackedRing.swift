@@ -53,6 +53,9 @@ package struct PackedRing: Sendable {
         case cancel(RingTimer)
         /// Delivers a batch of complete messages from one sender. All members deliver messages in the same order.
         case deliver(from: NodeID, ByteStrings)
+        /// Every member has received all messages that were delivered so far in this ring, and will deliver them unless
+        /// it fails. This follows each safe message, except those that are delivered because their ring has ended.
+        case deliveriesSafe
         case configurationChanged(RingConfiguration)
         /// Asks the caller to write the ring sequence number to disk, and then to pass in the `ringSequenceStored`
         /// event. The protocol waits for that event only at startup, before it forms its first ring.
@@ -203,6 +206,7 @@ package struct PackedRing: Sendable {
             } catch {
                 effects.append(.report(.packetRejected(from: sender, error)))
             }
+        case .deliveriesSafe: effects.append(.deliveriesSafe)
         case .send, .broadcast, .rebroadcast, .arm, .cancel, .storeRingSequence, .probe, .detected, .report:
             invariant(false, "a deferred effect is neither a delivery nor a membership change")
         }
@@ -273,7 +277,7 @@ package struct PackedRing: Sendable {
             if case .gathering(let reason) = report { ring.statistics.gathered(because: reason) }
             if case .packetRejected = report { ring.statistics.rejectedPackets &+= 1 }
             effects.append(.report(report))
-        case .configurationChanged, .deliver: arrived.append(effect)
+        case .configurationChanged, .deliver, .deliveriesSafe: arrived.append(effect)
         }
     }
 

@@ -18,6 +18,7 @@ struct RestartableQueue: Sendable, Equatable {
 
     var count: Int { queue.count }
     var byteCount: Int { queue.byteCount }
+    var first: [UInt8]? { queue.first }
 
     mutating func append(_ frame: consuming [UInt8]) { queue.append(frame) }
 

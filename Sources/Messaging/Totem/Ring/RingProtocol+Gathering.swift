@@ -12,7 +12,7 @@ extension RingProtocol {
     ) {
         let since = gatheringSince ?? now
         enter(.gathering(since: since, linkDeadline: linkDeadline, interruptedAt: interruptedAt))
-        token.isHeld = false
+        token.endPause()
         token.forwarded = []
         gathering.startedAt = gathering.startedAt ?? now
         gathering.add(settings.node)

@@ -193,7 +193,7 @@ extension RingProtocol {
         switch state {
         case .operational, .recovering:
             token.endIdleness()
-            if isRepresentative, token.isHeld { releaseHeldToken(into: &effects) }
+            if pausesToken { releaseHeldToken(into: &effects) }
         case .committing, .gathering, .idle, .left:
             return
         }

@@ -8,10 +8,11 @@ extension RingProtocol {
             // Packets that arrived while this process was paused, possibly including the token, must be read first.
             return timers.set(timer, at: now + settings.timeouts.join, now: now, into: &effects)
         }
+        token.kept = nil  // Several timers send a copy of the token.
         switch timer {
         case .tokenLoss: tokenLossTimerExpired(into: &effects)
         case .tokenRetransmit: repeatToken(into: &effects)
-        case .tokenHold: if token.isHeld { resendToken(into: &effects) }
+        case .tokenHold: if pausesToken { resendToken(into: &effects) }
         case .join: joinTimerExpired(into: &effects)
         case .consensus: consensusTimerExpired(into: &effects)
         case .mergeDetect: mergeDetectTimerExpired(into: &effects)

@@ -17,19 +17,15 @@ extension RingProtocol {
         tokenReturned(into: &effects)
         if state == .operational { token.noteLateness(settings.timeouts, at: now) }
         let isQuiet = state == .operational && !queues.isSynchronizing
+        let hasSafeMessage = state == .operational && noteSafety(of: arrived)
         token.noteIdleness(of: visiting, isQuiet: isQuiet, isRepresentative: isRepresentative, settings)
+        if hasSafeMessage { token.endPause() }
         if !token.isHeld { timers.clear(.tokenHold) }
         token.arrived(at: now)
         if ringMembers.count > 1 { token.lastShared = .init(ring: currentRing.sequence, at: now) }
         let previousAllReceived = token.lastAllReceivedUpTo
         token.lastAllReceivedUpTo = visiting.allReceivedUpTo
-        if state == .operational {
-            // A message that the token acknowledged in two consecutive visits is safe: all members know that all have
-            // it.
-            let everywhere = min(visiting.allReceivedUpTo, previousAllReceived)
-            safeUpTo = max(safeUpTo, min(everywhere, installed.allReceivedUpTo))
-            installed.release(upTo: everywhere)
-        }
+        if state == .operational { installed.release(upTo: min(visiting.allReceivedUpTo, previousAllReceived)) }
         var allowance = budget.allowance(for: visiting, backlog: backlog, windowBase: log.window.base)
         let repeated = retransmitRequestedMessages(in: &visiting, limit: allowance, into: &effects)
         allowance -= repeated
@@ -47,6 +43,7 @@ extension RingProtocol {
             enterGather(.failedToReceive, into: &effects)
             return
         }
+        token.linger(with: visiting, if: hasSafeMessage && sent == 0 && ringMembers.count == 2, safeUpTo: safeUpTo)
         token.lastVisit = arrived.visit
         visiting.visit = arrived.visit.next
         if phase.withRecovery({ $0.visit(&visiting) }) == true { install(into: &effects) }
@@ -68,7 +65,7 @@ extension RingProtocol {
     /// ring.
     private var log: MessageLog { if case .recovering(let recovery, _) = phase { recovery.log } else { installed } }
 
-    private var backlog: Int {
+    var backlog: Int {
         switch phase {
         case .recovering(let recovery, _): recovery.queue.count
         case .operational: queues.count
@@ -82,6 +79,9 @@ extension RingProtocol {
     /// Whether the token is held for so long that moving a real timer is cheaper than the wakeup that an outdated one
     /// would cause.
     var isResting: Bool { settings.timeouts.holdsPromptly && holdTime >= TotemTimeouts.usualIdleHold }
+
+    /// Whether the token waits at this node, rather than at another one or not at all.
+    var pausesToken: Bool { isRepresentative && token.isHeld || token.lingering == .here }
 
     /// Serves the retransmission requests in the token. Each requested message that this node has is broadcast again,
     /// up to `limit` messages, and its request is removed from the token. Returns the number of retransmitted messages.
@@ -126,7 +126,7 @@ extension RingProtocol {
         if added > 0 { effects.append(.report(.retransmitRequested(count: added))) }
     }
 
-    private mutating func sendQueued(
+    mutating func sendQueued(
         limit: Int, numbering visiting: inout Token, into effects: inout [Effect]
     ) -> Int {
         var count = 0
@@ -159,11 +159,11 @@ extension RingProtocol {
     // MARK: Forwarding
 
     /// Sends the token to the next member, or holds it while the ring is idle.
-    private mutating func passOn(_ visiting: Token, into effects: inout [Effect]) {
+    mutating func passOn(_ visiting: Token, into effects: inout [Effect]) {
         if state == .operational, ringMembers.count == 1 {
             token.isHeld = backlog == 0 && visiting.sequence <= safeUpTo
         }
-        let keeps = isRepresentative && token.isHeld && state != .gathering
+        let keeps = pausesToken && state != .gathering
         forward(visiting, keeping: keeps, into: &effects)
         guard ringMembers.count > 1 else {
             for timer in RingTimer.needingRing where timer != .mergeDetect { timers.clear(timer) }
@@ -181,6 +181,8 @@ extension RingProtocol {
         let next = ringMembers.successor(of: settings.node)
         token.forwarded = visiting.packet(to: next)
         token.forwardedTo = next
+        token.forwardedAllReceived = visiting.allReceivedUpTo
+        token.kept = keeping ? visiting : nil
         token.forwardedAt = keeping ? nil : now
         token.wasHeld = token.isHeld
         if !keeping { sendToNext(token.forwarded, next, into: &effects) }
@@ -190,6 +192,7 @@ extension RingProtocol {
 
     mutating func resendToken(into effects: inout [Effect]) {
         guard !token.forwarded.isEmpty else { return }
+        token.kept = nil
         switch state {
         case .committing, .recovering, .operational:
             sendToNext(token.forwarded, token.forwardedTo, into: &effects)
@@ -201,8 +204,7 @@ extension RingProtocol {
     }
 
     mutating func releaseHeldToken(into effects: inout [Effect]) {
-        token.isHeld = false
-        token.endIdleness()
+        token.endPause()
         timers.clear(.tokenHold)
         token.forwardedAt = now
         resendToken(into: &effects)
@@ -229,20 +231,23 @@ extension RingProtocol {
     /// ring's representative. If that is this node, it forwards the token; otherwise it asks the representative to do
     /// so.
     mutating func wakeToken(into effects: inout [Effect]) {
-        guard state == .operational, token.isHeld, backlog > 0 else { return }
-        if isRepresentative {
-            releaseHeldToken(into: &effects)
+        guard isTokenHeld, backlog > 0 else { return }
+        if pausesToken {
+            if !sendWithKeptToken(into: &effects) { releaseHeldToken(into: &effects) }
         } else {
             token.isHeld = false
+            token.lingering = nil
             let cancel = TokenHoldCancel(sender: settings.node, ring: currentRing).packet()
-            effects.append(
-                settings.timeouts.holdsPromptly ? .send(cancel, to: currentRing.representative) : .broadcast(cancel))
+            // In a pair, the token may also be waiting at the other member.
+            let isForOne = settings.timeouts.holdsPromptly && ringMembers.count > 2
+            effects.append(isForOne ? .send(cancel, to: currentRing.representative) : .broadcast(cancel))
         }
     }
 
     mutating func deliverInOrder(into effects: inout [Effect]) {
         while let (message, packet) = installed.nextDeliverable(safeUpTo: safeUpTo) {
             deliver(message, packet, into: &effects)
+            if message.guarantee == .safe { effects.append(.deliveriesSafe) }
         }
     }
 

@@ -11,7 +11,7 @@ package import ClusterTypes
 /// - A node that stops answering is suspected at once, and evidence that it is down ends the wait for the token.
 /// - A join message that matches the lists that this node has just learned counts as agreement immediately.
 /// - Each recovered message is sent by one member instead of all.
-/// - Safe delivery is implemented.
+/// - Safe delivery is implemented. In a pair, the token then waits briefly at the sender of the message.
 /// - A single node holds its token instead of rotating it.
 /// - The link matrix prevents merges that cannot succeed, and chooses which node leaves.
 /// - Without Corosync or 1.0.0 nodes, an idle ring rests sooner, and timeouts do not grow with it; see `RingTiming`.
@@ -51,6 +51,8 @@ package struct RingProtocol: Sendable {
         case cancel(RingTimer)
         /// Delivers the payload of a message, along with the sender's byte order.
         case deliver(from: NodeID, ArraySlice<UInt8>, ByteOrder)
+        /// See `PackedRing.Effect.deliveriesSafe`.
+        case deliveriesSafe
         case configurationChanged(RingConfiguration)
         case storeRingSequence(UInt64)
         /// Asks the transport to ping a node at once. A transport that cannot do so ignores this.
@@ -164,8 +166,8 @@ package struct RingProtocol: Sendable {
         RingInvariants.checkAfterEvent(self)
     }
 
-    /// Whether the representative is holding the token because the ring is idle. Queuing a frame releases it.
-    package var isTokenHeld: Bool { state == .operational && token.isHeld }
+    /// Whether a member is holding the token because the ring is idle. Queuing a frame releases it.
+    package var isTokenHeld: Bool { state == .operational && (token.isHeld || token.lingering != nil) }
 
     /// Whether the send queue has fewer frames than this node may send with one token (`max_messages`). If so, a partly
     /// filled frame should be queued too, instead of waiting for more messages.

@@ -2,6 +2,9 @@ internal import ClusterTypes
 
 /// What a node remembers about the token. Each arrival of the token at this node is called a visit.
 struct TokenTracking: Sendable, Equatable {
+    /// Where the token of a pair waits briefly after a safe message.
+    enum Lingering: Sendable { case here, atPeer }
+
     /// The `Token.visit` number of the last accepted token. A token with this number or a lower one is a duplicate.
     var lastVisit = SequenceNumber(0)
     var lastSequence = SequenceNumber(0)
@@ -36,6 +39,11 @@ struct TokenTracking: Sendable, Equatable {
     /// The token or commit token as it was forwarded, kept for retransmission.
     var forwarded: [UInt8] = []
     var forwardedTo = NodeID(0)
+    /// `Token.allReceivedUpTo` as this node forwarded it.
+    var forwardedAllReceived = SequenceNumber(0)
+    /// The token, as long as no copy of it has been sent. Only then may this node still add messages to it.
+    var kept: Token?
+    var lingering: Lingering?
     /// The total number of messages that this node has sent, in this and earlier rings. The count is written into the
     /// header of each message.
     var sentCount: UInt32 = 0
@@ -83,6 +91,26 @@ struct TokenTracking: Sendable, Equatable {
     /// Records that a member has asked for the token.
     mutating func endIdleness() { (idleVisitCount, settledVisitCount) = (0, 0) }
 
+    /// Updates `lingering` at the end of a visit. Both members of a pair have delivered a safe message once the token is
+    /// back at its sender, which is likely to send the next one too.
+    ///
+    /// - Parameter deliversSafely: Whether this member of a pair delivers a safe message now, and has sent nothing.
+    mutating func linger(with visiting: Token, if deliversSafely: Bool, safeUpTo: SequenceNumber) {
+        if !deliversSafely || safeUpTo != visiting.sequence {
+            lingering = nil
+        } else if forwardedAllReceived != visiting.sequence {
+            lingering = .atPeer
+        } else {
+            lingering = visiting.backlog == 0 && visiting.requests.isEmpty ? .here : nil
+        }
+    }
+
+    /// Records that the token must move on, because there is something to send or deliver.
+    mutating func endPause() {
+        (isHeld, lingering) = (false, nil)
+        endIdleness()
+    }
+
     /// How long the ring's representative holds the token before forwarding it; zero unless the ring is idle. The other
     /// members calculate the same value to know when to expect the token.
     ///
@@ -93,6 +121,7 @@ struct TokenTracking: Sendable, Equatable {
     /// full speed in between would take a significant share of the CPU from them. Corosync nodes do not expect the
     /// short holds, so their messages can be delayed by one such hold.
     func holdTime(_ settings: RingSettings) -> Duration {
+        if lingering != nil { return min(.milliseconds(2), settings.timeouts.idleHold) }
         guard isHeld else { return .zero }
         let isLong =
             idleVisitCount >= settings.idleRotationsBeforeHold
@@ -117,6 +146,7 @@ struct TokenTracking: Sendable, Equatable {
         lastVisit = first.previous
         lastSequence = first
         lastAllReceivedUpTo = first
+        forwardedAllReceived = first
         lastSeenAt = now
     }
 }

@@ -74,7 +74,7 @@ final class AISThread {
             loop: loopWorker.loop, callbacks: callbacks)
         driver.receive(Self.configuration(settings))
         loopWorker.setReceiver { driver.receive($0) }
-        messaging.sendAIS([.join(.ais)])
+        messaging.sendAIS([.join(.ais)], false)
         return try LoopWorker.start(loopWorker, name: "AIS")
     }
 
@@ -112,6 +112,7 @@ final class AISThread {
                 ComponentService.self, ProtectionGroupService.self,
             ])
         result.hasResourceManager = settings.cluster.lockstep.runsResourceManager
+        result.hasSafeDelivery = settings.transport != nil
         result.storedReservation = storedReservation
         result.replication.release = lockstepVersion
         result.replication.memberTimeout = settings.cluster.lockstep.memberTimeout

@@ -13,6 +13,8 @@ extension MessagingDriver {
         case start(TransportSettings)
         /// A batch of requests from the resource manager or the AIS services.
         case requests([MessagingRequest])
+        /// The same, with safe delivery for the multicasts.
+        case safeRequests([MessagingRequest])
         case checkAccess(user: UInt32, group: UInt32, @Sendable (Bool) -> Void)
         case quorumChange(QuorumChange)
         case quorumRulesChanged(QuorumRules)
@@ -47,6 +49,8 @@ extension MessagingDriver {
     struct Callbacks: Sendable {
         /// Delivers membership changes and messages to the resource manager and the AIS services, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
+        /// Tells the AIS services that every node has received the messages that were delivered so far.
+        var deliveriesSafe: @Sendable () -> Void
         /// Called for each new Totem ring. The string lists the ring's members and explains why any nodes left. The
         /// duration is how long there was no working ring.
         var ringFormed: @Sendable (String, Duration) -> Void

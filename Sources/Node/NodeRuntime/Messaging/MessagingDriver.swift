@@ -96,6 +96,8 @@ final class MessagingDriver {
         switch message {
         case .start(let settings): start(settings)
         case .requests(let requests): process(.inProcessClientRequested(requests, processID: roles.processID))
+        case .safeRequests(let requests):
+            process(.inProcessClientRequested(requests, processID: roles.processID, .safe))
         case .checkAccess(let user, let group, let answer):
             answer(daemon.configurationMap.permits(user: user, group: group))
         case .quorumChange(let change): process(.quorumChangeRequested(change))
@@ -272,6 +274,7 @@ final class MessagingDriver {
         case .cancel(let timer):
             if let running = timers.removeValue(forKey: timer) { loop.cancel(running) }
         case .deliver(let event, _): callbacks.deliver(event)
+        case .deliveriesSafe: callbacks.deliveriesSafe()
         case .storeRingSequence(let sequence): callbacks.storeRingSequence(sequence)
         case .storeExpectedVotes(let votes): callbacks.storeExpectedVotes(votes)
         case .configurationOutdated(let own, let newest):

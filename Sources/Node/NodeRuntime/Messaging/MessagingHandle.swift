@@ -6,8 +6,8 @@ struct MessagingHandle: Sendable {
     var start: @Sendable () -> Void
     /// Sends a batch of the resource manager's requests to the messaging layer, in order.
     var send: @Sendable ([MessagingRequest]) -> Void
-    /// The same for the requests of the AIS services.
-    var sendAIS: @Sendable ([MessagingRequest]) -> Void
+    /// The same for the requests of the AIS services. Only the built-in layer offers safe delivery.
+    var sendAIS: @Sendable ([MessagingRequest], _ isSafe: Bool) -> Void
     /// Calls the closure with whether `uidgid` in corosync.conf or the configuration map admits a user or group.
     var checkAccess: @Sendable (_ user: UInt32, _ group: UInt32, @escaping @Sendable (Bool) -> Void) -> Void
     /// Passes on the result of a reload, with the ID of the client that requested it.

@@ -60,8 +60,8 @@ final class MessagingThreads {
 
     /// Starts the built-in messaging layer.
     func startBuiltIn(
-        _ transport: TransportSettings, _ own: Mailbox<Node.Message>,
-        deliver: @escaping @Sendable (MessagingEvent) -> Void,
+        _ transport: TransportSettings, _ own: Mailbox<Node.Message>, ais: Mailbox<AISDriver.Message>,
+        manager: Mailbox<ManagerDriver.Message>?,
         ringFormed: @escaping @Sendable (String, Duration) -> Void
     ) throws -> MessagingHandle {
         let ringDiskFiles = RingStateStore(directory: settings.directory.ring)
@@ -73,7 +73,9 @@ final class MessagingThreads {
         try startMessaging(
             loopWorker, stored: stored,
             MessagingDriver.Callbacks(
-                deliver: deliver, ringFormed: ringFormed, storeRingSequence: { ringDisk.post(.ringSequence($0)) },
+                deliver: { Node.deliver($0, ais: ais, manager: manager) },
+                deliveriesSafe: { ais.post(.event(.deliveriesSafe)) }, ringFormed: ringFormed,
+                storeRingSequence: { ringDisk.post(.ringSequence($0)) },
                 storeExpectedVotes: { ringDisk.post(.expectedVotes($0)) },
                 failed: { own.post(.messagingFailed($0.description)) }, nodeRequest: { own.post(.nodeRequest($0)) },
                 watchdog: try startWatchdog(messaging), storeWitnessMemory: { ringDisk.post(.witness($0, $1)) },
@@ -83,7 +85,7 @@ final class MessagingThreads {
                 stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },
-            sendAIS: { messaging.post(.requests($0)) },
+            sendAIS: { requests, isSafe in messaging.post(isSafe ? .safeRequests(requests) : .requests(requests)) },
             checkAccess: { messaging.post(.checkAccess(user: $0, group: $1, $2)) },
             reloaded: { messaging.post(.reloaded($0, requester: $1)) }, tuned: { messaging.post(.tuned($0)) },
             call: { messaging.post(.livenessCheck($0)) }, stop: { messaging.post(.stop($0)) })
@@ -107,7 +109,7 @@ final class MessagingThreads {
         threads.append(try LoopWorker.start(loopWorker, name: "messaging"))
         return MessagingHandle(
             start: { mailbox.post(.start) }, send: { mailbox.post(.requests($0)) },
-            sendAIS: { mailbox.post(.aisRequests($0)) },
+            sendAIS: { requests, _ in mailbox.post(.aisRequests(requests)) },
             checkAccess: { mailbox.post(.checkAccess(user: $0, group: $1, $2)) }, reloaded: { _, _ in },
             tuned: { _ in }, call: { mailbox.post(.livenessCheck($0)) }, stop: { _ in mailbox.post(.stop) })
     }

@@ -97,6 +97,19 @@ import Testing
         #expect(cluster.holds(session))
     }
 
+    @Test func tokensOfRestartedNodeStartAboveTheTimeAtWhichItsPeerWasFenced() {
+        var cluster = TestCluster(nodeCount: 2)
+        cluster.split([[0]])
+        cluster.wallTime = WallTime(seconds: 60)
+        var fencing = FencingState(
+            ring: RingID(representative: NodeID(1), sequence: 4), isQuorate: true, isFencingEnabled: true,
+            members: [NodeID(1)], down: [NodeID(2)])
+        fencing.recorded = [NodeID(1), NodeID(2)]
+        cluster.post(.fencingChanged(fencing), to: 0)
+        cluster.settle()
+        #expect(cluster.effects.contains(.storeReservation(60_000_001 + 100_000)))
+    }
+
     @Test func clientWithManyPendingRequestsIsPausedAndResumed() {
         var cluster = cluster(of: 2)
         let session = cluster.lock("a", on: 0)

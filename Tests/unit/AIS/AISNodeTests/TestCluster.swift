@@ -10,14 +10,24 @@ struct TestCluster {
     var effects: [AISNode.Effect] = []
     var isFencingEnabled = true
     var isDiskWorking = true
+    var wallTime = WallTime(seconds: 1)
+    /// Whether safe multicasts are reported as such. Those that are delivered because their ring ends are not.
+    var reportsSafety = true
+    /// The nodes whose AIS thread receives events, but does nothing.
+    var stalled: Set<Int> = []
+    private(set) var multicastCount = 0
     private var partitions: [[Int]] = []
     private var ring: UInt64 = 0
     private var now = Instant.origin
     private var lastNumber: UInt64 = 0
 
-    init(nodeCount: Int) {
-        nodes = (0..<nodeCount).map {
-            AISNode(.init(member: Self.member($0), incarnation: UInt64($0 + 1) << 32, services: [LockService.self]))
+    init(nodeCount: Int, adjust: (_ node: Int, inout AISNode.Settings) -> Void = { _, _ in }) {
+        nodes = (0..<nodeCount).map { node in
+            var settings = AISNode.Settings(
+                member: Self.member(node), incarnation: UInt64(node + 1) << 32, services: [LockService.self])
+            settings.hasSafeDelivery = true
+            adjust(node, &settings)
+            return AISNode(settings)
         }
         let list = nodes.indices.map { NodeList.Node(id: Self.member($0).node, name: "n\($0 + 1)") }
         for node in nodes.indices { post(.nodesConfigured(clusterName: "test", list), to: node) }
@@ -50,8 +60,19 @@ struct TestCluster {
         settle(rounds: rounds)
     }
 
+    /// Forms a new ring of all nodes, which leaves the process group unchanged.
+    mutating func renewRing() {
+        ring += 4
+        let members = nodes.indices.map { Self.member($0).node }
+        let view = QuorumView(
+            isQuorate: true, ring: RingID(representative: members[0], sequence: ring), members: members,
+            votes: nodes.count, expectedVotes: nodes.count, quorum: 1)
+        for node in nodes.indices { post(.messaging(.quorumChanged(view)), to: node) }
+        settle()
+    }
+
     mutating func post(_ event: AISNode.Event, to node: Int) {
-        nodes[node].receive(event, at: now, wallTime: WallTime(seconds: 1))
+        nodes[node].receive(event, at: now, wallTime: wallTime)
     }
 
     /// Runs the nodes until they have nothing more to do, or until each has been flushed `rounds` times.
@@ -62,8 +83,8 @@ struct TestCluster {
             guard isActive else { return }
             isActive = false
             for partition in partitions {
-                for node in partition {
-                    for effect in nodes[node].flush(at: now, wallTime: WallTime(seconds: 1)) {
+                for node in partition where !stalled.contains(node) {
+                    for effect in nodes[node].flush(at: now, wallTime: wallTime) {
                         isActive = true
                         perform(effect, on: node, in: partition)
                     }
@@ -73,14 +94,18 @@ struct TestCluster {
     }
 
     private mutating func perform(_ effect: AISNode.Effect, on node: Int, in partition: [Int]) {
-        guard case .multicast(let payload) = effect else {
+        guard case .multicast(let payload, let isSafe) = effect else {
             if case .storeReservation(let ceiling) = effect, isDiskWorking {
                 post(.reservationStored(ceiling), to: node)
             }
             return effects.append(effect)
         }
         let message = GroupMessage(group: .ais, sender: Self.member(node), payload: payload)
-        for receiver in partition { post(.messaging(.messageDelivered(message)), to: receiver) }
+        multicastCount += 1
+        for receiver in partition {
+            post(.messaging(.messageDelivered(message)), to: receiver)
+            if isSafe, reportsSafety { post(.deliveriesSafe, to: receiver) }
+        }
     }
 
     /// Connects a client that requests the lock `name` with request ID 2.

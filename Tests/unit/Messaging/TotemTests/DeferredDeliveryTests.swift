@@ -21,8 +21,7 @@ import Testing
                     events.append(.synchronizationCompleted(change.ring))
                 case .arm(let timer, _) where ring.configuration == nil: events.append(.timerFired(timer))
                 case .arm, .send, .broadcast, .rebroadcast, .cancel, .deliver, .configurationChanged,
-                    .flowControlChanged, .probe,
-                    .detected, .report:
+                    .flowControlChanged, .probe, .detected, .report, .deliveriesSafe:
                     break
                 }
             }

@@ -50,6 +50,8 @@ struct RingNetwork {
         var armed: [UInt64] = Array(repeating: 0, count: RingTimer.allCases.count)
         var barriers: Set<NodeID> = []
         var sentCount = 0
+        /// How often the ring has reported that its deliveries are safe.
+        var safeCount = 0
         var seenUp: Set<NodeID> = []
         var pausedUntil = Instant.origin
     }
@@ -290,6 +292,7 @@ struct RingNetwork {
             histories.withLast(of: id) { $0.reports.append((now, report)) }
         case .probe(let target): carry(.probe(from: id), from: id, to: target)
         case .detected(let event): histories.withLast(of: id) { $0.detections.append(event) }
+        case .deliveriesSafe: nodes[id]?.safeCount += 1
         case .flowControlChanged:
             break
         }
