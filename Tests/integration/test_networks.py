@@ -13,7 +13,7 @@ import tempfile
 
 import pytest
 
-from harness import REPOSITORY, SKIPPED, services
+from harness import REPOSITORY, SKIPPED, read_file, services
 from harness.layer import Layer
 from harness.network import both_ways
 
@@ -101,6 +101,9 @@ def test_broken_path_is_bridged_and_named_until_it_is_repaired(power_on):
     with cluster.network.dropping([("n1", "n2")]):
         watch.until_named(cluster.nodes, "n1", "n2", "through n3")
         watch.change("n1", "n2")
+        watch.until_named(["n3"], "n3", "essential")
+        cluster.nodes["n1"].run("crm", "cluster", "stop", "--all").check_returncode()
+        assert not any("unclean" in read_file(node.log) for node in cluster.nodes.values())
 
 
 def test_nodes_stop_and_start_beside_a_broken_path_and_one_that_nobody_hears_is_fenced(power_on):
@@ -137,6 +140,23 @@ def test_nodes_that_reach_only_a_hub_keep_running(power_on):
     for sender, receiver in spokes:
         watch.until_relay(sender, receiver, "n5")
     watch.change(*cluster.nodes)
+
+
+@pytest.mark.long
+def test_end_of_a_chain_without_resources_leaves_and_returns_only_after_the_repair(power_on):
+    cluster = power_on(4, homes=["n4"])
+    cluster.form()
+    assert cluster.nodes["n4"].run("crm", "--wait", "node", "standby", "n1").returncode == 0
+    with cluster.network.dropping(both_ways(["n1"], ["n3", "n4"]) + both_ways(["n2"], ["n4"])):
+        cluster.expect("a node to be fenced", lambda: cluster.change("n3") and cluster.fenced())
+        cluster.wait_until_online("n2", "n3", "n4")
+        rings = len(cluster.memberships("n3"))
+        cluster.power_on("n1")
+        cluster.start_daemons("n1")
+        cluster.expect("the reason to be named", lambda: cluster.warns("n3", "n1", "n4", "no node can relay"))
+        assert len(cluster.memberships("n3")) == rings
+    cluster.expect("n1 to return", lambda: cluster.memberships("n3")[-1][1] == 4)
+    assert (cluster.fenced(), cluster.stopped()) == (["n1"], [])
 
 
 def test_lossy_first_link_is_named_and_left_alone(power_on):

@@ -25,7 +25,7 @@ extension ResourceManagerNode {
             isBusy: transitions.inFlight.hasDelivered(on: settings.node) || fencing.fencer.isFencingHere,
             owesResponse: lifecycle.lastOwedChange.map(pendingChanges.hasClientChange(upTo:)) ?? false,
             hasHadQuorum: quorum.hasHadQuorum, failingDisks: replica.diskFailures.map(\.node),
-            resourcesThatMayRun: operations.resourcesThatMayRun)
+            resourcesThatMayRun: operations.resourcesThatMayRun, network: detection.network.condition(at: now))
         let view = cluster
         perform(lifecycle.shutdown.advance(facts, in: view))
     }

@@ -64,6 +64,11 @@ extension KronosnetProtocol {
     /// Pings a peer through its relay, or through candidates for that, if it is time.
     mutating func advanceRelay(_ place: Int, now: Instant, into effects: inout [Effect]) {
         guard let due = peers[place].relay.deadline, due <= now else { return }
+        // A detour over a link that is no better than the direct one only involves a third node.
+        if peers[place].isDirect, peers[place].relay.via.flatMap({ places[$0] }).map({ peers[$0].hasGoodLink }) != true
+        {
+            return peers[place].relay.end()
+        }
         let neighbors = peers.filter { $0.canRelay && $0.isDirect }.map { ($0.id, $0.hasGoodLink) }
         let (matrix, peer, isDirect) = (reports.matrix, peers[place].id, peers[place].isDirect)
         let relays = peers[place].relay.advance(now: now) {
@@ -103,6 +108,11 @@ extension KronosnetProtocol {
         if reports.takeEvaluation(now: now) {
             for place in peers.indices where !peers[place].isDirect && peers[place].relay.answering == nil {
                 peers[place].relay.check(now: now)
+            }
+            for place in peers.indices {
+                let peer = peers[place].id
+                let text = peers[place].log.separation(from: peer, of: reports.own.origin, in: reports.matrix)
+                if let text { effects.append(.report(text, .warning)) }
             }
             updateConnectivity(into: &effects)
         }

@@ -33,7 +33,7 @@ struct LinkHealth: Equatable {
     private var initialTimeoutSince: Instant
     private var lastPong: Instant?
     /// When a packet other than a pong last arrived on this link.
-    private var lastPacket: Instant?
+    private(set) var lastPacket: Instant?
     /// The number of consecutive pongs since the link failed.
     private var answers = 0
     /// The deadline for a pong after an ICMP error. Such errors can be forged, so the link goes down only if a ping is

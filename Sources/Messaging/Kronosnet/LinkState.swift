@@ -64,12 +64,14 @@ struct LinkState {
     func reading(_ settings: KronosnetProtocol.Settings, now: Instant) -> LinkReading {
         let state: LinkReading.State = !answers ? .down : quality?.isGood ?? true ? .up : .held
         var reading = LinkReading(number: parameters.number, state: state)
-        reading.hearsPeer = answers
+        // A peer that has never had an answer pings at the configured interval.
+        let memory = max(parameters.effectiveInterval, parameters.pingInterval) + .seconds(2)
+        reading.hearsPeer = answers || health.lastPacket.map { now - $0 < memory } ?? false
         reading.roundTrip = health.latency
         reading.mtu = path.largestPacket(discoveryPath(settings))
         // Without proof, a search during an outage also ends with a small MTU.
         reading.interfaceMTU = quality == nil ? 0 : path.kernelLimit
-        quality?.describe(&reading, memory: parameters.effectiveInterval + .seconds(2), now: now)
+        quality?.describe(&reading, memory: memory, now: now)
         return reading
     }
 }

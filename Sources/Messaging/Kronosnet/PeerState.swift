@@ -169,8 +169,10 @@ struct PeerState {
         if let time = steadyAt, time <= now { steadyAt = nil }
         var path = reading(settings, now: now).withoutMeasurements
         guard path != lastReading else { return nil }
-        func downLinks(_ path: PathReading) -> [UInt8] { path.links.filter { $0.state == .down }.map(\.number) }
-        if path.relay != lastReading?.relay || downLinks(path) != lastReading.map(downLinks) {
+        func outages(_ path: PathReading) -> [UInt8: Bool] {
+            Dictionary(path.links.filter { $0.state == .down }.map { ($0.number, $0.hearsPeer) }) { first, _ in first }
+        }
+        if path.relay != lastReading?.relay || outages(path) != lastReading.map(outages) {
             (steadyAt, path.isSteady) = (now + Self.settlingTime, false)
         }
         lastReading = path

@@ -3,6 +3,7 @@ import CIB
 import CIBReading
 import ClusterTypes
 import Fencing
+import NetworkConditions
 import XMLTree
 
 /// The steps of a clean shutdown that follow once the DC has stopped this node's resources. They are the same whatever
@@ -10,7 +11,7 @@ import XMLTree
 ///
 /// 1. Stop the lock holders. They come after the resources, whose stop actions may need locks.
 /// 2. If resources stay active and the watchdog will be disarmed, note that in the CIB on the members' disks.
-/// 3. Wait for other nodes that are shutting down, if they would otherwise lose quorum and be reset.
+/// 3. Wait for other nodes that are shutting down, if they would otherwise lose quorum and be reset, or lose their relay.
 /// 4. Tell the members what is left. This is the proof on which they release everything else.
 ///
 /// The daemon then leaves the group, hands over at the witness, and finally disarms its watchdog.
@@ -29,6 +30,8 @@ struct ShutdownSequence: Sendable {
         var failingDisks: [NodeID]
         /// What this host's daemons have seen running, whatever the operation history says.
         var resourcesThatMayRun: [String]
+        /// The faults of the network, or `nil` if they are unknown.
+        var network: NetworkCondition?
     }
 
     private enum LockHolders { case running, stopping, stopped }
@@ -96,7 +99,7 @@ struct ShutdownSequence: Sendable {
         {
             return effects
         }
-        if cluster.protocolVersion >= 4, isNeededForQuorum(in: cluster) {
+        if cluster.protocolVersion >= 4, isNeededForQuorum(in: cluster) || isNeededAsRelay(facts.network, in: cluster) {
             obstacle = .otherNodes
             defer { sent = .ready }
             return sent == nil ? [.send(.departing(DepartureNotice(stage: .ready)))] : []
@@ -132,5 +135,17 @@ struct ShutdownSequence: Sendable {
         let busy = cluster.members.map(\.node).filter { $0 != cluster.settings.node && !readyMembers.contains($0) }
         let leaving = busy.count { cluster.document.transientAttribute("shutdown", of: $0) != nil }
         return leaving > 0 && (busy.count - leaving) * 2 <= cluster.settings.nodes.count
+    }
+
+    /// Whether another member is still shutting down, and would lose contact with a third one without this node.
+    private func isNeededAsRelay(_ network: NetworkCondition?, in cluster: ClusterView) -> Bool {
+        let members = cluster.members.map(\.node)
+        let separation = network?.separation(
+            of: members.map { cluster.name(of: $0) }, without: [cluster.settings.nodeName])
+        guard let stranded = separation?.pairs.joined() else { return false }
+        return members.contains {
+            stranded.contains(cluster.name(of: $0)) && !readyMembers.contains($0)
+                && cluster.document.transientAttribute("shutdown", of: $0) != nil
+        }
     }
 }

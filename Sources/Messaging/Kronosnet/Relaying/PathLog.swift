@@ -3,6 +3,7 @@ internal import ClusterTypes
 /// Decides which changes of the path to one peer are worth a log message.
 struct PathLog {
     private var relay: NodeID?
+    private var isSeparated = false
     private var links: [UInt8: LinkReading] = [:]
 
     /// Returns the messages for what has changed since the last call.
@@ -21,6 +22,20 @@ struct PathLog {
             messages += Self.changes(from: old, to: link).map { ($0, "link \(link.number) to node \(path.peer) \($1)") }
         }
         return messages
+    }
+
+    /// Returns a warning if the peer is running, but has just turned out to be beyond the reach of any relay. Otherwise
+    /// its departure would look like a power failure.
+    mutating func separation(from peer: NodeID, of node: NodeID, in matrix: LinkMatrix) -> String? {
+        func holds(_ path: PathReading?, works: Bool) -> Bool { path?.isSteady == true && path?.works == works }
+        let observer =
+            holds(matrix.path(from: node, to: peer), works: false)
+            ? matrix.reports[node]?.paths.first { $0.works && holds(matrix.path(from: $0.peer, to: peer), works: true) }
+            : nil
+        defer { isSeparated = observer != nil }
+        guard let observer, !isSeparated else { return nil }
+        return "node \(peer) answers node \(observer.peer), but not this node, and no node can relay between them; "
+            + "they cannot both be members. To see the faults, run: crm cluster network"
     }
 
     private static func changes(from old: LinkReading, to new: LinkReading) -> [(LogLevel, String)] {

@@ -31,7 +31,7 @@ struct RelayRoute {
     /// Pings the relay, or looks for one, at the next opportunity.
     mutating func check(now: Instant) { if pings.deadline == nil || via == nil { nextPing = now } }
 
-    /// Stops relaying and searching, because a direct link is good.
+    /// Stops relaying and searching, because a direct link will do.
     mutating func end() { if via != nil || deadline != nil { self = RelayRoute(shortestWait: shortestWait) } }
 
     /// Returns the nodes through which the peer must be pinged now.

@@ -39,6 +39,28 @@ import Testing
         #expect(wire.path(2, 3)?.links.first?.hearsPeer == true && wire.path(3, 2)?.links.first?.hearsPeer == false)
     }
 
+    @Test func nodeThatHasNeverReceivedAnythingIsKnownToBeRunning() {
+        var wire = SimulatedWire(nodes: 3, hasLaps: true)
+        wire.deaf = [2]
+        wire.run(.seconds(4))
+        let path = wire.path(2, 3)
+        #expect(path?.works == false && path?.isSteady == true && path?.links.first?.hearsPeer == true)
+    }
+
+    @Test func outagesOfTheWholeNetworkLeaveNoRelayBehind() {
+        var wire = SimulatedWire.established(4)
+        for _ in 0..<4 {
+            wire.cut = [0]
+            wire.run(.seconds(2))
+            wire.cut = []
+            wire.sever([[3, 4]])
+            wire.run(.seconds(1))
+            wire.sever([])
+            wire.run(.seconds(3))
+        }
+        #expect(wire.path(3, 4)?.links.first?.state == .held && wire.path(3, 4)?.relay == nil)
+    }
+
     @Test func relayPassesOnTheDatagramUnchangedAndAReplayIsDropped() {
         var wire = bridged()
         let datagrams = wire.send([7], from: 1, to: NodeID(3))
@@ -98,6 +120,7 @@ import Testing
         wire.run(.seconds(60))
         #expect(wire.path(4, 1)?.works == false && wire.path(4, 2)?.relay == NodeID(3))
         #expect((1...4).map(wire.avoided) == [[2, 3, 4], [1], [1], [1]], "the end without resources is left out")
+        #expect(wire.log(of: 1).count { $0.hasPrefix("node 4 answers node 2, but not this node") } == 1)
     }
 
     @Test func reportOfAFailedNodeIsDropped() {
@@ -105,6 +128,7 @@ import Testing
         wire.run(.seconds(20), silent: [2])
         #expect(wire.nodes[0].reports.matrix.reports.keys.sorted() == [NodeID(1), NodeID(2)])
         #expect(wire.avoided(by: 1) == [3])
+        #expect(!wire.log(of: 1).contains { $0.contains("relay") })
     }
 
     @Test func reportSurvivesEncodingAndEveryTruncationIsRefused() throws {
