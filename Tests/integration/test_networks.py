@@ -146,7 +146,6 @@ def test_nodes_that_reach_only_a_hub_keep_running(power_on):
 def test_end_of_a_chain_without_resources_leaves_and_returns_only_after_the_repair(power_on):
     cluster = power_on(4, homes=["n4"])
     cluster.form()
-    assert cluster.nodes["n4"].run("crm", "--wait", "node", "standby", "n1").returncode == 0
     with cluster.network.dropping(both_ways(["n1"], ["n3", "n4"]) + both_ways(["n2"], ["n4"])):
         cluster.expect("a node to be fenced", lambda: cluster.change("n3") and cluster.fenced())
         cluster.wait_until_online("n2", "n3", "n4")

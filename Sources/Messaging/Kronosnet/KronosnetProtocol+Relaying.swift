@@ -61,14 +61,16 @@ extension KronosnetProtocol {
         return mtu == 0 ? Self.smallestFragment(settings.cryptoOverhead) : length
     }
 
+    private func hasGoodDetour(to place: Int) -> Bool {
+        guard let relay = peers[place].relay.via.flatMap({ places[$0] }), peers[relay].hasGoodLink else { return false }
+        return reports.matrix.path(from: peers[relay].id, to: peers[place].id)?.hasGoodLink == true
+    }
+
     /// Pings a peer through its relay, or through candidates for that, if it is time.
     mutating func advanceRelay(_ place: Int, now: Instant, into effects: inout [Effect]) {
         guard let due = peers[place].relay.deadline, due <= now else { return }
-        // A detour over a link that is no better than the direct one only involves a third node.
-        if peers[place].isDirect, peers[place].relay.via.flatMap({ places[$0] }).map({ peers[$0].hasGoodLink }) != true
-        {
-            return peers[place].relay.end()
-        }
+        // A detour that is no better than the direct link only involves a third node.
+        if peers[place].isDirect, !hasGoodDetour(to: place) { return peers[place].relay.end() }
         let neighbors = peers.filter { $0.canRelay && $0.isDirect }.map { ($0.id, $0.hasGoodLink) }
         let (matrix, peer, isDirect) = (reports.matrix, peers[place].id, peers[place].isDirect)
         let relays = peers[place].relay.advance(now: now) {

@@ -74,6 +74,7 @@ struct FailureDetection: Sendable {
         let isPoweredOff = cluster.options.isFencingEnabled && fencesByPower
         let hasWatchdog = cluster.options.watchdogWait != nil || cluster.settings.watchdog != nil
         let active = RecordedResource.active(in: cluster.document.nodeState(of: cluster.settings.node))
+            .filter { !$0.isFenceDevice }
         let current = MembershipHints(
             isolation: hasWatchdog ? .resetsItself : isPoweredOff ? .poweredOff : .keepsRunning,
             // All nodes may run a clone, but the promoted role would have to move.

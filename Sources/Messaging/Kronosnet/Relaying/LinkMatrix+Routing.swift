@@ -1,5 +1,9 @@
 internal import ClusterTypes
 
+extension PathReading {
+    var hasGoodLink: Bool { links.contains { $0.state == .up } }
+}
+
 extension LinkMatrix {
     /// Returns the nodes that could relay from `node` to `peer`: first those whose links are good, and then by ID.
     ///
@@ -9,7 +13,7 @@ extension LinkMatrix {
             guard let onward = path(from: neighbor.node, to: peer), onward.isDirect, onward.peerCanRelay else {
                 return nil
             }
-            return (neighbor.isGood && onward.links.contains { $0.state == .up } ? 0 : 1, neighbor.node)
+            return (neighbor.isGood && onward.hasGoodLink ? 0 : 1, neighbor.node)
         }.sorted { $0 < $1 }.map(\.node)
     }
 
