@@ -3,7 +3,7 @@ internal import ClusterTypes
 /// What the nodes at both ends of one link report about it.
 struct LinkEnds {
     /// A link is flapping if it has failed this many times and is still avoided.
-    private static let flappingThreshold = 3
+    private static let flappingThreshold = 2
 
     private struct End {
         var node: NodeID

@@ -95,7 +95,8 @@ struct BrokenNetworkScenario {
 
     /// Cuts all links for less than the token and consensus timeouts. The nodes return within half a second.
     private mutating func rideOutOutage() -> Bool {
-        let longest = .seconds(3) + cluster.token * 6 / 5 - .milliseconds(1500)
+        // Afterwards, a link takes up to a second to come up, and a lost commit token almost as long to be repeated.
+        let longest = .seconds(3) + cluster.token * 6 / 5 - .milliseconds(2500)
         let (length, reason) = (generator.duration(in: .seconds(2)...longest), "the outage was short")
         cluster.traceCluster("the network is down for \(length)")
         for from in nodes { for to in nodes { cluster.network.block(from: from, to: to) } }

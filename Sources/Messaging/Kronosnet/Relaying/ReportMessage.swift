@@ -1,3 +1,4 @@
+internal import ClusterConfiguration
 internal import ClusterTypes
 
 /// A node's link report as it is sent to the others. It is the payload of a data packet on
@@ -12,8 +13,6 @@ struct ReportMessage: Equatable {
     /// The number of the report within that run.
     var number: UInt32
     var report: LinkReport
-
-    private static let linkLimit = 8
 }
 
 extension ReportMessage {
@@ -23,13 +22,17 @@ extension ReportMessage {
         (run, number) = (try reader.read(), try reader.read())
         let (isQuorate, resourceCount) = (try reader.readFlag(), Int(try reader.read(UInt16.self)))
         let paths = try reader.readList(eachAtLeast: 6, Self.readPath)
+        // This bounds the work that one report causes.
+        guard paths.count <= ConfiguredNode.countLimit else {
+            throw reader.failure("a report has \(paths.count) paths")
+        }
         report = LinkReport(paths: paths, isQuorate: isQuorate, resourceCount: resourceCount)
     }
 
     private static func readPath(_ reader: inout ByteReader) throws(DecodingFailure) -> PathReading {
         let (peer, relay) = (try reader.read(UInt16.self), try reader.read(UInt16.self))
         let (flags, count) = (try reader.read(UInt8.self), try reader.read(UInt8.self))
-        guard count <= linkLimit else { throw reader.failure("a path has \(count) links") }
+        guard count <= LinkSettings.countLimit else { throw reader.failure("a path has \(count) links") }
         var links: [LinkReading] = []
         for _ in 0..<count { links.append(try readLink(&reader)) }
         return PathReading(
@@ -39,7 +42,7 @@ extension ReportMessage {
 
     private static func readLink(_ reader: inout ByteReader) throws(DecodingFailure) -> LinkReading {
         let (number, flags) = (try reader.read(UInt8.self), try reader.read(UInt8.self))
-        guard number < linkLimit, let state = LinkReading.State(rawValue: flags & 3) else {
+        guard number < LinkSettings.countLimit, let state = LinkReading.State(rawValue: flags & 3) else {
             throw reader.failure("a link has an invalid number or state")
         }
         var link = LinkReading(number: number, state: state)

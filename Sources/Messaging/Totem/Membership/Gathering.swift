@@ -19,7 +19,8 @@ struct Gathering: Sendable, Equatable {
     var startedAt: Instant?
     /// When the first join message that reports a failed node arrived.
     var firstReportAt: Instant?
-    /// When this node had heard from a majority of the configured nodes, counting itself and only members of its ring.
+    /// When this node had heard from a majority of the configured nodes, counting itself and only members of its ring. It
+    /// stays `nil` if that took longer than `TotemTimeouts.EarlyRemoval.wait`.
     var majorityHeardAt: Instant?
     private(set) var processors: NodeSet
     private(set) var failed = NodeSet()

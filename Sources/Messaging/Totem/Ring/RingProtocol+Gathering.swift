@@ -161,7 +161,9 @@ extension RingProtocol {
     /// Records a packet that has arrived during the gather phase.
     mutating func heardWhileGathering(from node: NodeID, silence: Duration?, into effects: inout [Effect]) {
         gathering.recordPacket(node, at: now, silence: silence)
-        guard settings.timeouts.earlyRemoval != nil, gathering.majorityHeardAt == nil,
+        // A majority that is late has had an outage, from which the other nodes may be just about to return.
+        guard let early = settings.timeouts.earlyRemoval, gathering.majorityHeardAt == nil,
+            now - (gathering.startedAt ?? now) < early.wait,
             (gathering.heardCount(among: installed.members) + 1) * 2 > settings.peers.count + 1
         else { return }
         gathering.majorityHeardAt = now

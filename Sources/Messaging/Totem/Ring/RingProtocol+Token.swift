@@ -27,7 +27,9 @@ extension RingProtocol {
         token.lastAllReceivedUpTo = visiting.allReceivedUpTo
         if state == .operational { installed.release(upTo: min(visiting.allReceivedUpTo, previousAllReceived)) }
         var allowance = budget.allowance(for: visiting, backlog: backlog, windowBase: log.window.base)
-        let repeated = retransmitRequestedMessages(in: &visiting, limit: allowance, into: &effects)
+        let repeated =
+            visiting.requests.isEmpty ? 0 : token.serve(&visiting, from: log, limit: allowance, into: &effects)
+        statistics.retransmittedMessages &+= UInt64(repeated)
         allowance -= repeated
         requestMissing(in: &visiting, into: &effects)
         let sent = sendQueued(limit: allowance, numbering: &visiting, into: &effects)
@@ -82,30 +84,6 @@ extension RingProtocol {
 
     /// Whether the token waits at this node, rather than at another one or not at all.
     var pausesToken: Bool { isRepresentative && token.isHeld || token.lingering == .here }
-
-    /// Serves the retransmission requests in the token. Each requested message that this node has is broadcast again,
-    /// up to `limit` messages, and its request is removed from the token. Returns the number of retransmitted messages.
-    private mutating func retransmitRequestedMessages(
-        in visiting: inout Token, limit: Int, into effects: inout [Effect]
-    ) -> Int {
-        if visiting.requests.isEmpty { return 0 }
-        var count = 0
-        let ring = currentRing
-        let (window, previous) = (log.window, token.lastRetransmitted)
-        var first: SequenceNumber?
-        visiting.requests.removeAll { request in
-            guard count < limit, request.ring == ring, let packet = window.packet(request.sequence) else {
-                return false
-            }
-            effects.append(request.sequence == previous ? .rebroadcast(packet) : .broadcast(packet))
-            first = first ?? request.sequence
-            count += 1
-            return true
-        }
-        token.lastRetransmitted = first ?? previous
-        statistics.retransmittedMessages &+= UInt64(count)
-        return count
-    }
 
     /// Adds retransmission requests to the token for the messages that this node is missing. A message is requested
     /// only after the token has arrived `miss_count_const` times without it.

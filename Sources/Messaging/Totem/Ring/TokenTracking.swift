@@ -29,7 +29,7 @@ struct TokenTracking: Sendable, Equatable {
     /// How many of those visits in a row have also shown that all members have all messages.
     var settledVisitCount = 0
     /// The first message that this node retransmitted when it last retransmitted any.
-    var lastRetransmitted: SequenceNumber?
+    private var lastRetransmitted: SequenceNumber?
     /// How many times in a row the token has arrived while this node was still missing the same message, which keeps
     /// `Token.allReceivedUpTo` from advancing.
     var stuckVisitCount = 0
@@ -86,6 +86,25 @@ struct TokenTracking: Sendable, Equatable {
         let longest = settings.idleRotationsBeforeHold
         let limit = isSettled ? min(Self.visitsBeforePause, longest) : longest
         isHeld = isRepresentative ? idleVisitCount > limit : idleVisitCount >= limit
+    }
+
+    /// Serves the retransmission requests in the token. Each requested message that is in `log` is broadcast again, up to
+    /// `limit` messages, and its request is removed from the token. Returns the number of retransmitted messages.
+    mutating func serve(
+        _ visiting: inout Token, from log: MessageLog, limit: Int, into effects: inout [RingProtocol.Effect]
+    ) -> Int {
+        let previous = lastRetransmitted
+        var count = 0
+        visiting.requests.removeAll { request in
+            guard count < limit, request.ring == log.ring, let packet = log.window.packet(request.sequence) else {
+                return false
+            }
+            effects.append(request.sequence == previous ? .rebroadcast(packet) : .broadcast(packet))
+            if count == 0 { lastRetransmitted = request.sequence }
+            count += 1
+            return true
+        }
+        return count
     }
 
     /// Records that a member has asked for the token.

@@ -40,7 +40,7 @@ package struct TotemTimeouts: Sendable, Equatable {
     struct EarlyRemoval: Sendable, Equatable {
         /// How long a member may stay silent after the token timeout.
         var wait: Duration
-        /// Whether the wait begins only when a majority of the nodes has been heard from. A node that reaches fewer then
+        /// Whether the wait applies only if a majority of the nodes answers promptly. A node that reaches fewer then
         /// rides out an outage of the whole network for as long as it would otherwise.
         var needsMajority: Bool
     }

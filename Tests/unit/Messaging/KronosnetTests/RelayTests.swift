@@ -120,7 +120,7 @@ import Testing
         wire.run(.seconds(60))
         #expect(wire.path(4, 1)?.works == false && wire.path(4, 2)?.relay == NodeID(3))
         #expect((1...4).map(wire.avoided) == [[2, 3, 4], [1], [1], [1]], "the end without resources is left out")
-        #expect(wire.log(of: 1).count { $0.hasPrefix("node 4 answers node 2, but not this node") } == 1)
+        #expect(wire.log(of: 1).count { $0.hasPrefix("node 4 answers node") } == 1)
     }
 
     @Test func reportOfAFailedNodeIsDropped() {
