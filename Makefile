@@ -23,7 +23,7 @@ COMPAT ?= yes
 
 # Release binaries are linked statically, so that nodes need no Swift installation. The demo and the unit tests use a debug build.
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
-BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only
+BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only -Xlinker -zrelro -Xlinker -znow
 BIN = .build/release
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
 PYTEST = /usr/bin/python3 -m pytest --verbose --numprocesses $(TEST_JOBS)

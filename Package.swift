@@ -23,8 +23,8 @@ let quickStart: [LinkerSetting] = [
         ], .when(platforms: [.linux]))
 ]
 
-/// Linker settings that let one daemon binary run with either soname of libxml2. See tools/link/daemon.
-let lateLibXML2: [LinkerSetting] = [
+/// Linker settings that let one daemon binary run with either soname of libxml2 and bzip2. See tools/link/daemon.
+let lateLibraries: [LinkerSetting] = [
     .unsafeFlags(
         ["-Xclang-linker", "--config=\(Context.packageDirectory)/tools/link/daemon"], .when(platforms: [.linux]))
 ]
@@ -43,6 +43,12 @@ let nioHTTP = ["NIOCore", "NIOEmbedded", "NIOHTTP1"].map { Target.Dependency.pro
 
 func library(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(name: name, dependencies: dependencies, swiftSettings: strict)
+}
+
+func cLibrary(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+    let hardening = ["-fstack-protector-strong", "-U_FORTIFY_SOURCE", "-D_FORTIFY_SOURCE=2"]
+    return .target(
+        name: name, dependencies: dependencies, cSettings: [.unsafeFlags(hardening, .when(configuration: .release))])
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [String] = []) -> Target {
@@ -84,7 +90,7 @@ let package = Package(
                 tests("Replication", ["ClusterTypes"]),
                 library("JSONText", ["CJansson", "ClusterTypes"]),
                 tests("JSONText"),
-                library("XMLTree", ["CLateLibraries", "CLibXML2", "ClusterTypes", "CMessageDigest"]),
+                library("XMLTree", ["CLateLibraries", "CLibXML2", "ClusterTypes"]),
                 tests("XMLTree"),
                 library("Accounts"),
                 tests("Accounts"),
@@ -107,16 +113,15 @@ let package = Package(
                 library("URLTransfers", ["CCurl"]),
                 library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop", "SystemAccess", deque]),
                 tests("LocalIPC", ["ClusterTypes", "EventLoop"]),
-                .target(name: "CLinux"),
-                .target(name: "CLateLibraries", dependencies: ["CBZip2", "CLibXML2", "CMessageDigest"]),
-                .target(name: "CCurl", dependencies: ["CLateLibraries"]),
-                .target(name: "CGnuTLS", dependencies: ["CLateLibraries"]),
-                .target(name: "CPAM", dependencies: ["CLateLibraries"]),
-                .target(name: "CLibPQ", dependencies: ["CLateLibraries"]),
-                .target(name: "CSystemd", dependencies: ["CLateLibraries"]),
-                .target(name: "CReadline", dependencies: ["CLateLibraries"]),
+                cLibrary("CLinux"),
+                cLibrary("CLateLibraries", ["CBZip2", "CLibXML2"]),
+                cLibrary("CCurl", ["CLateLibraries"]),
+                cLibrary("CGnuTLS", ["CLateLibraries"]),
+                cLibrary("CPAM", ["CLateLibraries"]),
+                cLibrary("CLibPQ", ["CLateLibraries"]),
+                cLibrary("CSystemd", ["CLateLibraries"]),
+                cLibrary("CReadline", ["CLateLibraries"]),
                 .systemLibrary(name: "CLibXML2", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
-                .systemLibrary(name: "CMessageDigest", pkgConfig: "libmd", providers: [.apt(["libmd-dev"])]),
                 .systemLibrary(name: "CJansson", pkgConfig: "jansson", providers: [.apt(["libjansson-dev"])]),
                 .systemLibrary(name: "CBZip2", providers: [.apt(["libbz2-dev"])]),
             ]),
@@ -186,7 +191,7 @@ let package = Package(
                     ["CLinux", "ClusterConfiguration", "CorosyncIPC", "LocalIPC", "LocalServices", "Messaging"]),
                 .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
                 .systemLibrary(name: "CKronosnet", pkgConfig: "libknet", providers: [.apt(["libknet-dev"])]),
-                .target(name: "CCorosync", dependencies: ["CLateLibraries"]),
+                cLibrary("CCorosync", ["CLateLibraries"]),
             ]),
         // The replacement for Pacemaker: the CIB, the scheduler, agents, fencing and the controller.
         layer(
@@ -386,8 +391,8 @@ let package = Package(
                     "AISRoutes",
                     ["AISClient", "AISLocks", "AISRequests", "AISTypes", "APIMessages", "ClusterTypes", "LocalAPI"]),
                 .executableTarget(
-                    name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict, linkerSettings: lateLibXML2
-                ),
+                    name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict,
+                    linkerSettings: lateLibraries),
             ]),
         // The command-line tools and the web UI.
         layer(
@@ -426,7 +431,7 @@ let package = Package(
                     ],
                     resources: webFiles.map { .embedInCode("Page/\($0)") }, swiftSettings: strict),
                 tests("WebServer", ["JSONText"]),
-                .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
+                cLibrary("CMicroHTTPD", ["CLateLibraries"]),
                 library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
                 library(
                     "ConfigurationLanguage",

@@ -3,14 +3,7 @@
 #include "../CLateLibraries/optional.h"
 
 /// Debian has one build of libcurl for each TLS library. They have the same interface.
-static const char *soname(void) {
-    static const char *const sonames[] = {"libcurl.so.4", "libcurl-gnutls.so.4"};
-    static _Atomic(const char *) chosen;
-    for (int index = 0; chosen == NULL && index < 2; index++) {
-        if (dlopen(sonames[index], RTLD_NOW | RTLD_LOCAL) != NULL) chosen = sonames[index];
-    }
-    return chosen == NULL ? sonames[0] : chosen;
-}
+LATE_SONAMES("libcurl.so.4", "libcurl-gnutls.so.4")
 
 #define FUNCTIONS(F) \
     F(soname(), CURL *, curl_easy_init, (void), ()) \

@@ -1,8 +1,14 @@
+#include "CLateLibraries.h"
 #include "late.h"
 
 #include <bzlib.h>
 
-#define BZIP2(result, name, parameters, arguments) LATE("libbz2.so.1.0", result, name, parameters, arguments)
+// The first name is Debian's, and the second is Red Hat's and SUSE's.
+LATE_SONAMES("libbz2.so.1.0", "libbz2.so.1")
+
+#define BZIP2(result, name, parameters, arguments) LATE(soname(), result, name, parameters, arguments)
+
+void lockstep_load_bzip2(void) { soname(); }
 
 BZIP2(int, BZ2_bzBuffToBuffCompress,
       (char *to, unsigned *length, char *from, unsigned count, int block, int verbosity, int work),

@@ -14,3 +14,9 @@ void *lockstep_late_symbol(const char *library, const char *symbol) {
     }
     return address;
 }
+
+const char *lockstep_late_choice(_Atomic(const char *) *chosen, const char *preferred, const char *other) {
+    if (*chosen == NULL && dlopen(preferred, RTLD_NOW | RTLD_LOCAL) != NULL) *chosen = preferred;
+    if (*chosen == NULL && dlopen(other, RTLD_NOW | RTLD_LOCAL) != NULL) *chosen = other;
+    return *chosen == NULL ? preferred : *chosen;
+}

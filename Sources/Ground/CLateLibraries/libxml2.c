@@ -1,26 +1,14 @@
 #include "../CLibXML2/shim.h"
 #include "late.h"
 
-#include <dlfcn.h>
-
 // libxml2 2.14 changed its soname. The functions below, and the offsets of the structure members that XMLTree uses, are
 // the same on both sides of that change, so one binary works with either library. Before using another function or
 // member, compare the headers of both.
 #if LIBXML_VERSION >= 21400
-static const char *const sonames[] = {"libxml2.so.16", "libxml2.so.2"};
+LATE_SONAMES("libxml2.so.16", "libxml2.so.2")
 #else
-static const char *const sonames[] = {"libxml2.so.2", "libxml2.so.16"};
+LATE_SONAMES("libxml2.so.2", "libxml2.so.16")
 #endif
-
-/// Returns the soname to load, preferring the one that matches the headers. The choice is made once, because objects of
-/// one library must not be passed to the other, which may be installed while the daemon runs.
-static const char *soname(void) {
-    static _Atomic(const char *) chosen;
-    for (int index = 0; chosen == NULL && index < 2; index++) {
-        if (dlopen(sonames[index], RTLD_NOW | RTLD_LOCAL) != NULL) chosen = sonames[index];
-    }
-    return chosen == NULL ? sonames[0] : chosen;
-}
 
 #define XML(result, name, parameters, arguments) LATE(soname(), result, name, parameters, arguments)
 

@@ -1,10 +1,15 @@
+#include "CLateLibraries.h"
 #include "late.h"
 
-#include <sys/types.h>
-#include <md5.h>
+// The newer EVP functions refuse MD5 on a host in FIPS mode, although these digests have nothing to do with security.
+#define OPENSSL_SUPPRESS_DEPRECATED
+#include <openssl/md5.h>
+#include <openssl/opensslv.h>
 
-#define MD(result, name, parameters, arguments) LATE("libmd.so.0", result, name, parameters, arguments)
+#define TEXT(value) #value
+#define SONAME(version) "libcrypto.so." TEXT(version)
 
-MD(void, MD5Init, (MD5_CTX *context), (context))
-MD(void, MD5Update, (MD5_CTX *context, const uint8_t *bytes, size_t count), (context, bytes, count))
-MD(void, MD5Final, (uint8_t *digest, MD5_CTX *context), (digest, context))
+LATE(SONAME(OPENSSL_SHLIB_VERSION), unsigned char *, MD5, (const unsigned char *bytes, size_t count, unsigned char *digest),
+     (bytes, count, digest))
+
+void lockstep_md5(const unsigned char *bytes, size_t count, unsigned char *digest) { MD5(bytes, count, digest); }
