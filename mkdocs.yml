@@ -67,6 +67,7 @@ nav:
           - how-to/witness-server.md
           - how-to/quorum-device.md
           - Checking failover: how-to/failover-check.md
+          - Spreading over racks: how-to/failure-domains.md
       - Observing:
           - Web UI: how-to/web.md
           - Monitoring: how-to/monitoring.md

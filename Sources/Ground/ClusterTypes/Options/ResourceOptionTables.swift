@@ -87,6 +87,11 @@ extension OptionTable {
         .init(
             "clone-min", .number, "0",
             for: "How many instances must be runnable before resources that are ordered after the clone can start"),
+        .init(
+            "spread-over", .text,
+            for:
+                "A node attribute, such as rack, over whose values the instances of a clone or bundle are spread evenly"
+        ),
         .init("globally-unique", .flag, "false", for: "Whether each instance of a clone has its own identity"),
         .init(
             "notify", .flag, "false",

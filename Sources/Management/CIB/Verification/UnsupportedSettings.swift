@@ -58,7 +58,7 @@ struct UnsupportedSetting: Sendable {
     private static let byElement = Dictionary(
         all.flatMap { part in part.elements.map { ($0, [part]) } }, uniquingKeysWith: +)
 
-    /// Settings that the schema allows in places where Pacemaker has always ignored them.
+    /// Settings that the schema allows in places where they are never read.
     private static let misplaced: [UnsupportedSetting] = [
         UnsupportedSetting(effect: "it must be set as an attribute of the op element itself") { pair, set, owner in
             isMeta(of: ["op", "op_defaults"], set, owner) && ["enabled", "interval", "role"].contains(pair["name"])
@@ -73,6 +73,9 @@ struct UnsupportedSetting: Sendable {
             let isMember = owner?.name == "node" && owner?["type"] != "remote"
             return isMember && pair["name"] == "resource-discovery-enabled"
                 && Bool(flagText: pair["value"] ?? "") == false
+        },
+        UnsupportedSetting(effect: "it must be set on a clone or bundle") { pair, set, owner in
+            isMeta(of: ["primitive", "group"], set, owner) && pair["name"] == "spread-over"
         },
         UnsupportedSetting(elements: ["fencing-level"], effect: "fencing levels must be numbered from 1 to 9") {
             level, _, _ in

@@ -41,7 +41,7 @@ extension ExplainedCluster {
         case .colocation(let colocation), .dependent(let colocation, _, _): configuration[colocation.id]?.constraint.id
         case .symmetricCluster, .nodeScore, .nodeHealth, .stickiness, .failureThreshold, .failure, .ticket, .targetRole,
             .unmanaged, .removed, .utilization, .nodeUnavailable, .instanceLimit, .collectiveLimit, .parentBanned,
-            .shutdownLock, .leftRunning, .restartBackoff, .deadLink,
+            .shutdownLock, .leftRunning, .restartBackoff, .deadLink, .spread,
             .exclusiveDiscovery, .remoteNode, .container, .promotionScore, .noPromotionScore, .multiplyActive:
             nil
         }
@@ -69,6 +69,7 @@ extension ExplainedCluster {
         case .utilization(let shortages): return utilizationText(shortages, resource, node)
         case .nodeUnavailable: return "the node cannot currently run resources"
         case .instanceLimit: return "the node already has its maximum number of instances (clone-node-max)"
+        case .spread(let attribute, let domain, let holders): return spreadText(attribute, domain, holders)
         case .collectiveLimit: return "the maximum number of instances has been reached (clone-max)"
         case .parentBanned: return parentBanText(resource, node)
         case .shutdownLock: return "it is locked to a node that was shut down (shutdown-lock)"
@@ -80,6 +81,13 @@ extension ExplainedCluster {
         case .noPromotionScore: return "no promotion score is set"
         case .multiplyActive: return "it is active on more than one node (multiple-active=stop_only)"
         }
+    }
+
+    private func spreadText(_ attribute: String, _ domain: String?, _ holders: [Int]) -> String {
+        guard let domain else { return "the node has no \(attribute) attribute (spread-over)" }
+        guard !holders.isEmpty else { return "no instance is left for \(attribute)=\(domain) (spread-over)" }
+        let nodes = Reasoning.joined(holders.map(nodeName).sorted())
+        return "\(attribute)=\(domain) has its share of the instances, on \(nodes) (spread-over)"
     }
 
     private func locationText(_ id: String) -> String {

@@ -40,6 +40,9 @@ package enum ScoreCause: Sendable, Hashable {
     case nodeUnavailable
     /// The node has reached `clone-node-max`.
     case instanceLimit
+    /// `spread-over` gives the instance to another node. `domain` is this node's value of `attribute`, and `holders` are
+    /// the nodes with that value that get an instance, as indices into `Ledger.nodes`.
+    case spread(attribute: String, domain: String?, holders: [Int])
     /// The clone has reached `clone-max`.
     case collectiveLimit
     /// The resource's parent cannot run on the node.

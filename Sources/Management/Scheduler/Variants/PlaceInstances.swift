@@ -37,20 +37,22 @@ extension Placer {
             if placement.isAvailable(node) { available += 1 }
         }
         let optimal = max(1, available > 0 ? total / available : 0)
+        let spread = spread(of: collective, instances, total: total, perNode: perNode)
         var assigned = 0
         for instance in instances {
             if assigned >= total { break }
             guard placement[instance].flags.contains(.unassigned),
                 let current = preferredNode(instance, optimalPerNode: optimal)
             else { continue }
-            if assignToCurrentNode(instance, on: current, perNode: perNode, available: total - assigned) {
+            if let spread, Int(placement[collective, current].count) >= spread.share(of: current) { continue }
+            if assignToCurrentNode(instance, on: current, perNode: perNode, available: total - assigned, spread) {
                 assigned += 1
             }
         }
         for instance in instances where placement[instance].flags.contains(.unassigned) {
             if assigned >= total {
                 addScore(instance, on: nil, .minusInfinity, because: .collectiveLimit)
-            } else if assignInstance(instance, prefer: nil, perNode: perNode) != nil {
+            } else if assignInstance(instance, prefer: nil, perNode: perNode, spread) != nil {
                 assigned += 1
             }
         }
@@ -75,7 +77,9 @@ extension Placer {
         return cell.isCandidate && Int(cell.count) >= optimalPerNode ? nil : node
     }
 
-    private mutating func assignInstance(_ instance: ResourceIndex, prefer: NodeIndex?, perNode: Int) -> NodeIndex? {
+    private mutating func assignInstance(_ instance: ResourceIndex, prefer: NodeIndex?, perNode: Int, _ spread: Spread?)
+        -> NodeIndex?
+    {
         if placement[instance].flags.contains(.assigning) { return nil }
         for node in state.nodeOrder
         where placement[instance, node].isCandidate && !canRun(instance, on: node, perNode: perNode) {
@@ -85,6 +89,7 @@ extension Placer {
                 placement[child, node].score = .minusInfinity
             }
         }
+        if let spread { confine(instance, to: spread, of: countingParent(instance), perNode: perNode) }
         let chosen = assign(instance, prefer: prefer, stopIfFailed: prefer == nil)
         if let chosen { countInstance(instance, chosen) }
         return chosen
@@ -108,7 +113,7 @@ extension Placer {
         }
     }
 
-    private func canRun(_ instance: ResourceIndex, on node: NodeIndex, perNode: Int) -> Bool {
+    func canRun(_ instance: ResourceIndex, on node: NodeIndex, perNode: Int) -> Bool {
         if state.resources[instance].flags.contains(.removed) || !placement.isAvailable(node) { return false }
         let cell = placement[countingParent(instance), node]
         return cell.isCandidate && cell.score >= .zero && Int(cell.count) < perNode
@@ -121,7 +126,7 @@ extension Placer {
     ///   - perNode: The maximum number of instances per node.
     ///   - available: The number of instances that may still be assigned.
     private mutating func assignToCurrentNode(
-        _ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int
+        _ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int, _ spread: Spread?
     )
         -> Bool
     {
@@ -134,7 +139,7 @@ extension Placer {
         var reserved = 0
         var chosen: NodeIndex?
         while reserved < available {
-            chosen = assignInstance(instance, prefer: current, perNode: perNode)
+            chosen = assignInstance(instance, prefer: current, perNode: perNode, spread)
             if chosen == current { break }
             for (resource, row) in saved { placement[row: resource] = row }
             if let mark { shared.ledger?.withdraw(since: mark, of: saved.map(\.0)) }

@@ -15,13 +15,17 @@ package let checkLevel = CommandLevel(
     [
         Command(
             "survive", "Simulate the loss of each node, link and fence device",
-            usage: ["[NODE …]"],
+            usage: ["[NODE | ATTRIBUTE=[VALUE] …]"],
             details: """
                 This is a dry run: the cluster is not changed. Starting from the current state, it simulates the loss of
                 each node and of each link in corosync.conf, and reports which resources would stop. Every node is asked
                 whether it has the agents, units, programs, images and files that they need; apart from that, agents are
                 assumed to succeed. If a node has only one fence device, the loss of both together is also simulated. The
                 exit status is 0 if every resource would survive the loss of any single node or link.
+
+                An argument such as rack=a simulates the loss of all nodes with that node attribute at once, and rack=
+                does so for each value. The exit status then covers the losses that you named. Without arguments, the
+                attributes that spread-over names are simulated too, but do not affect the exit status.
                 """,
             options: [
                 CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json")
@@ -31,20 +35,26 @@ package let checkLevel = CommandLevel(
 
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
-    let settings = try? LocalCorosyncConfiguration(session).settings
+    var settings = try? LocalCorosyncConfiguration(session).settings
+    // A CIB file may come from another cluster.
+    if try !session.connection().isLive,
+        !present.status.nodes.contains(where: { settings?.node(named: $0.name) != nil })
+    {
+        settings = nil
+        session.console.warning("this host's corosync.conf lists none of the nodes, so quorum is not simulated")
+    }
     let activity = try session.connection().activity()
     let findings = activity.map { $0.findings.merging(readinessFindings(of: $0.members, session)) { $1 } } ?? [:]
     let problems = settings?.witness == nil ? nil : activity?.witness?.problems
     var trial = FailureSimulation(
         present, settings, network: activity?.network, witnessProblems: Set((problems ?? [:]).keys))
     trial.note(findings)
-    let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
-    for name in named where !trial.members.contains(name) {
-        throw CommandFailure.noSuchObject(
-            "\"\(name)\" is not an online cluster node", advice: suggestion(for: name, among: trial.members))
-    }
-    var losses = (named.isEmpty ? trial.members : named).map(FailoverPrediction.Loss.node)
+    var losses = try arguments.words.flatMap { try namedLosses($0, trial.members, present) }
     if arguments.words.isEmpty {
+        losses = trial.members.map(FailoverPrediction.Loss.node)
+        for attribute in FailureDomains.spreadResources(in: present.status).map(\.attribute).uniqued {
+            losses += present.failureDomains.domains(of: attribute).map(FailoverPrediction.Loss.domain)
+        }
         losses += session.lostLinks(among: trial.members, settings, activity?.network)
         if settings?.witness != nil, trial.members.count == 2 {
             losses += [.witness(node: nil)] + trial.members.map { .witness(node: $0) }
@@ -62,7 +72,8 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         let survival = trial.survival(of: loss)
         switch loss {
         case .device, .witness: break  // These matter only after a second failure.
-        case .node, .link: isSafe = isSafe && survival.isSafe
+        case .domain where arguments.words.isEmpty: break
+        case .node, .domain, .link: isSafe = isSafe && survival.isSafe
         }
         if asJSON {
             documents.append(FailoverPredictionReport.json(survival))
@@ -78,6 +89,7 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
                 + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
                 + "Its resources are down until then.")
     }
+    for warning in domainWarnings(losses, present.status) { session.console.warning(warning) }
     if activity?.hasOlderMember == true {
         session.console.warning(
             "a member runs Lockstep 1.0.0 or older, so the nodes were not asked whether they have the software")
@@ -86,4 +98,31 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         session.console.warning(difference.warning(programName: session.programName))
     }
     guard isSafe else { throw ProgramExit(status: ExitCode.failure.rawValue) }
+}
+
+/// Returns the losses that an argument names: that of a node, or those of failure domains.
+private func namedLosses(_ word: String, _ members: [String], _ present: ClusterSnapshot) throws(CommandFailure)
+    -> [FailoverPrediction.Loss]
+{
+    if word.contains("=") { return try present.failureDomains.domains(named: word).map(FailoverPrediction.Loss.domain) }
+    let name = NodeName(word).spelling(among: members)
+    if members.contains(name) { return [.node(name)] }
+    let isAttribute = !present.failureDomains.domains(of: word).isEmpty
+    throw .noSuchObject(
+        "\"\(name)\" is not an online cluster node",
+        advice: isAttribute ? "For each value of the attribute, write \(word)=" : suggestion(for: name, among: members))
+}
+
+/// Returns what the simulation of failure domains cannot know.
+private func domainWarnings(_ losses: [FailoverPrediction.Loss], _ status: ClusterStatus) -> [String] {
+    let nodes = losses.flatMap { if case .domain(let domain) = $0 { domain.nodes } else { [String]() } }
+    let remote = status.nodes.filter { $0.isRemote && nodes.contains($0.name) }.map(\.name)
+    var warnings = remote.isEmpty ? [] : ["the loss of remote nodes is not simulated: \(list(remote, last: "and"))"]
+    let options = status.summary.options
+    if !nodes.isEmpty, options.isFencingEnabled, !options.countsOnWatchdogs {
+        warnings.append(
+            "this assumes that the fence devices still work. A BMC that loses power with its rack cannot confirm "
+                + "that its node is off, and no resource is recovered from that node until another device does.")
+    }
+    return warnings
 }

@@ -14,9 +14,11 @@ internal import XMLTree
 
 /// The predicted effect of a failure on the resources that are running now.
 struct FailoverPrediction: Equatable {
-    /// The failure to simulate: of a node, a network link or a fence device.
+    /// The failure to simulate: of a node, a failure domain, a network link or a fence device.
     enum Loss: Equatable {
         case node(String)
+        /// The failure of all nodes of a domain at once.
+        case domain(FailureDomain)
         /// The failure of a network link, identified by its number in corosync.conf. `parts` lists the node names in
         /// each resulting partition.
         case link(Int, parts: [[String]])
@@ -139,8 +141,9 @@ struct FailureSimulation {
 
     func survival(of loss: FailoverPrediction.Loss) -> FailoverPrediction {
         switch loss {
-        case .node(let node): return end(loss, without: node, broken: [])
-        case .device(let device, let node): return end(loss, without: node, broken: [device])
+        case .node(let node): return end(loss, without: [node], broken: [])
+        case .domain(let domain): return end(loss, without: domain.nodes.filter(members.contains), broken: [])
+        case .device(let device, let node): return end(loss, without: [node], broken: [device])
         case .link(_, let parts): return end(loss, parts, broken: [])
         case .witness(let node):
             var without = self
@@ -201,10 +204,14 @@ struct FailureSimulation {
             places: Self.places(readClusterStatus(cluster.input), without: Set(others)), input: input)
     }
 
-    /// Simulates the failure of a node, which splits the others if it relays between them.
-    private func end(_ loss: FailoverPrediction.Loss, without node: String, broken: Set<String>) -> FailoverPrediction {
-        let others = members.filter { $0 != node }
-        guard let separation = network?.separation(of: members, without: [node]) else {
+    /// Simulates the failure of some nodes, which splits the others if they relay between them.
+    private func end(_ loss: FailoverPrediction.Loss, without lost: [String], broken: Set<String>) -> FailoverPrediction
+    {
+        let others = members.filter { !lost.contains($0) }
+        guard !others.isEmpty else {
+            return FailoverPrediction(loss: loss, ends: [end([])], obstacle: "no node remains")
+        }
+        guard let separation = network?.separation(of: members, without: lost) else {
             return end(loss, [others], broken: broken)
         }
         let groups = separation.partitions(of: others)
@@ -213,7 +220,7 @@ struct FailureSimulation {
         let outcome = quorate.map { own in
             "the cluster keeps quorum, but loses \(list(others.filter { !own.contains($0) }, last: "and")) too"
         }
-        survival.lostRelay = network?.dependence(of: members, on: [node]).map {
+        survival.lostRelay = network?.dependence(of: members, on: lost).map {
             "\($0); \(outcome ?? "quorum is lost")"
         }
         return survival

@@ -13,6 +13,8 @@ struct FailoverPredictionReport {
         let title: String
         switch survival.loss {
         case .node(let node): title = console.styled("If \(node) fails,", .bold)
+        case .domain(let domain):
+            title = console.styled("If \(domain.name) (\(list(domain.nodes, last: "and"))) fails,", .bold)
         case .link(let number, let parts):
             let title = console.styled("If link \(number) fails,", .bold)
             guard parts.count > 1 else {
@@ -103,6 +105,8 @@ struct FailoverPredictionReport {
         var members: [JSON.Member] = []
         switch survival.loss {
         case .node(let node): members = [.init("node", .string(node))]
+        case .domain(let domain):
+            members = [.init("domain", .string(domain.name)), .init("nodes", .array(domain.nodes.map(JSON.string)))]
         case .link(let number, _): members = [.init("link", .integer(Int64(number)))]
         case .witness(let node):
             members = [.init("witness", .bool(true))] + (node.map { [.init("node", .string($0))] } ?? [])

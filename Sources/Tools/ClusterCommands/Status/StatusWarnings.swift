@@ -57,6 +57,14 @@ package struct StatusWarnings {
                 "Health checks do not run on nodes with Lockstep 1.0.0 or older. To upgrade them, run: \(programName) cluster upgrade"
             )
         }
+        if !FailureDomains.spreadResources(in: present.status).isEmpty {
+            lines += present.failureDomains.warnings(programName: programName)
+            if activity.hasOlderMember {
+                lines.append(
+                    "Lockstep 1.0.0 ignores spread-over while it is the DC. To upgrade all nodes, run: \(programName) cluster upgrade"
+                )
+            }
+        }
         lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
         if fileExists(nodeDirectory.migrationRecord) {
@@ -189,7 +197,7 @@ package struct StatusWarnings {
         guard !clocks.isEmpty else { return nil }
         return
             "Clocks differ: \(list(clocks, last: "and")). Log timestamps will not match, "
-            + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
+            + "and time-based rules may misfire. On each node with a wrong clock, install chrony and run: chronyc makestep"
     }
 
     /// Returns a warning for each of the first few resources that have failed on every node.
