@@ -85,6 +85,8 @@ package final class ServiceLinkWatcher {
         }
         if dead != reported { report(dead) }
         reported = dead
+        // Without the kernel's events, for example when descriptors ran out, only polling notices a change.
+        if notifier == nil, !entries.isEmpty { reviewAgain(at: now + .seconds(1)) }
     }
 }
 

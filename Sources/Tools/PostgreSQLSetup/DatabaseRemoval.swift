@@ -30,7 +30,7 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     }
     .compactMap { $0["rsc"] }.filter { draft.resource($0)?["type"] == "VirtualIP" }
     let partners = constraints.filter { constraint in
-        let named = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
+        let named = constraint.constrainedResources
         return named.contains(where: ([id] + addresses).contains) && !named.allSatisfy(([id] + addresses).contains)
     }
     guard partners.isEmpty else {

@@ -115,8 +115,7 @@ enum WebEndpoint: String {
         let text = ConfigurationText(of: draft.configuration, breaksLines: false)
         let constraints = orderedObjects(of: draft.configuration).filter { $0.section == "constraints" }.map {
             object -> JSON in
-            var resources = ["rsc", "with-rsc", "first", "then"].compactMap { object.element[$0] }
-            resources += object.element.children("resource_set").flatMap(\.children).compactMap(\.id)
+            let resources = object.element.constrainedResources
             let attributes = object.element.attributes.map { JSON.Member($0.name, .string($0.value)) }
             return .object([
                 "id": .string(object.id), "kind": .string(object.keyword), "text": .string(text.render(object)),

@@ -6,6 +6,7 @@ internal import CIBReading
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import SystemAccess
 internal import SystemdUnits
 internal import XMLTree
@@ -190,12 +191,8 @@ struct ReadinessCheck {
             let ids = [primitive.id] + primitive.ancestors.compactMap(\.id)
             for id in ids { tops[id] = ids.last }
         }
-        var ties = (reader.configuration.child("constraints")?.children ?? []).filter { $0.name != "rsc_location" }.map
-        { constraint in
-            var ids = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
-            constraint.forEachDescendant { if $0.name == "resource_ref", let id = $0.id { ids.append(id) } }
-            return Set(ids.compactMap { tops[$0] })
-        }
+        var ties = (reader.configuration.child("constraints")?.children ?? []).filter { $0.name != "rsc_location" }
+            .map { Set($0.constrainedResources.compactMap { tops[$0] }) }
         var found = Set(seeds.compactMap { tops[$0.id] })
         while let index = ties.firstIndex(where: { !$0.isDisjoint(with: found) }) {
             found.formUnion(ties.remove(at: index))

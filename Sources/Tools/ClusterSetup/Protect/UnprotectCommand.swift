@@ -98,8 +98,7 @@ private func protectedAddresses(of id: String, in draft: ConfigurationDraft) thr
     let own = [id, "g-\(id)", "\(id)-clone"] + others
     var partners = others.filter { !$0.hasPrefix("\(id)-vip") }
     for constraint in constraints where constraint.name != "rsc_location" {
-        var named = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
-        constraint.forEachDescendant { if $0.name == "resource_ref", let id = $0.id { named.append(id) } }
+        let named = constraint.constrainedResources
         if named.contains(where: own.contains) { partners += named.filter { !own.contains($0) } }
     }
     guard partners.isEmpty else {
