@@ -37,3 +37,9 @@ def debian_packages(*paths):
     """Returns the names of the Debian packages that the files' commands install."""
     return sorted({word for path in paths for _, command in commands(path) if command.startswith("apt install ")
                    for word in command.split()[2:] if not word.endswith(".deb")})
+
+
+def tutorial_setup(fencing):
+    """Returns the tutorial's commands up to a protected web server. `fencing` is the heading of one of its two kinds of fencing."""
+    headings = ["Install the packages", "Create the cluster", "Configure the web server", "Add the second node", fencing]
+    return [command for heading in headings for command in commands("docs/tutorial.md", heading)]

@@ -10,14 +10,8 @@ trap '[ -z "${supply:-}" ] || kill "$supply" 2>/dev/null || true; remove_nodes' 
 
 # tutorial SECTION: prints the tutorial's commands and its comments for this test, except for those in the given section.
 tutorial() { sed "/^### $1/,/^##/d" "$top/docs/tutorial.md" | grep -E '^((alpha|beta|gamma)#|<!--) ' | tr -s ' '; }
-setup_commands() { tutorial "$1" | sed '/^<!-- protected/,$d'; }
-# The README repeats both variants. This test types the one with a fence device, and Tests/machines the one with a witness.
-diff <(setup_commands "With a witness") <(grep -E '^(alpha|beta)# ' "$top/README.md" | tr -s ' ') ||
-    fail "the README's quick start differs from the tutorial"
-diff <(setup_commands "With a fence device") <(sed -nE 's/^on (alpha|beta|gamma): +/\1# /p' "$top/README.md") ||
-    fail "the README's commands for a witness differ from the tutorial"
-count=$(setup_commands "With a witness" | wc -l)
-[[ "$count" =~ ^[1-6]$ ]] || fail "the README needs $count commands for a protected service"
+count=$(tutorial "With a witness" | sed '/^<!-- protected/,$d' | wc -l)
+[[ "$count" =~ ^[1-6]$ ]] || fail "the tutorial needs $count commands for a protected service"
 
 # Prepare Debian while the packages are built.
 with_mirror "$top/Tests/harness/debian-tree" bookworm >/dev/null 2>&1 &

@@ -81,7 +81,7 @@ class FencedScenario:
 
 class QuickStart(FencedScenario):
     def set_up(self):
-        self.pair.follow(guides.commands("README.md", "Quick start"))
+        self.pair.follow(guides.tutorial_setup("With a fence device"))
         expect(self.pair.beta.run("crm fencing status").count("tested successfully") == 2, "the fencing tests were not recorded")
         self.pair.wait_for_status(self.pair.beta, "Attention", is_shown=False)
         for (_, command), node in zip(guides.commands("docs/tutorial.md", "Move the web server"), ["beta", None, "alpha", None], strict=True):

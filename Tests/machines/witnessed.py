@@ -20,8 +20,8 @@ class Witness:
         self.pair = pair
 
     def set_up(self):
-        commands = guides.commands("README.md", "Without a fence device")
-        expect(len(commands) <= 7, f"the README needs {len(commands)} commands")
+        commands = guides.tutorial_setup("With a witness")
+        expect(len(commands) <= 7, f"the tutorial needs {len(commands)} commands")
         self.pair.follow(commands)
         self._wait_until_protected()
 

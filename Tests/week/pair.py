@@ -37,7 +37,7 @@ class Pair:
                 f"iface eth{link} inet static\n    address {address}/24\n" for link, address in enumerate(self.lab.network.addresses[host.name])))
 
     def set_up_lockstep(self, chosen, statements=""):
-        """Sets the cluster up as the README does, and returns what Pacemaker needs to run the same configuration."""
+        """Sets the cluster up as the tutorial does, and returns what Pacemaker needs to run the same configuration."""
         self._prepare_services()
         self.lab.form_cluster()
         self.lab.set_up_fencing()
