@@ -13,7 +13,7 @@ BUILD = ../.build/libraries
 PREFIX ?= /usr/local
 LIBDIR ?= $(PREFIX)/lib
 DESTDIR ?=
-CFLAGS ?= -O2 -g
+CFLAGS ?= -O2 -g -fstack-protector-strong -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2
 
 # The name, the symbol version, the soname's number in OpenAIS or Corosync 1.4, and the soname's number in OpenSAF.
 clm    := SaClm  OPENAIS_CLM_B.01.01  3 0

@@ -31,12 +31,17 @@ jobs:
       - name: Install make and Git
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends git make
+          apt-get install -y --no-install-recommends bzip2 git make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.part == 'integration'
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - name: Run the tests with seeds that no earlier run has used
         run: make test-long PARTS=${{ matrix.part }} FIRST_SEED="${FIRST_SEED:-$((GITHUB_RUN_NUMBER * 10000))}"
       - uses: actions/upload-artifact@v6

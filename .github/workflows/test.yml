@@ -49,6 +49,7 @@ jobs:
           name: packages-and-documentation
           path: |
             .build/packages/*.deb
+            .build/packages/*.rpm
             .build/site
           include-hidden-files: true
           if-no-files-found: error

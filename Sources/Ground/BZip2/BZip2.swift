@@ -1,5 +1,4 @@
 internal import CBZip2
-internal import CLateLibraries
 
 /// An error while decompressing.
 package enum BZip2Failure: Error, Sendable, Equatable, CustomStringConvertible {
@@ -20,9 +19,6 @@ package enum BZip2Failure: Error, Sendable, Equatable, CustomStringConvertible {
         }
     }
 }
-
-/// Loads the bzip2 library now, so that a daemon does not need the disk for it later.
-package func loadBZip2() { lockstep_load_bzip2() }
 
 /// Returns whether the data starts with the bzip2 signature.
 package func isBZip2(_ data: [UInt8]) -> Bool { data.starts(with: [0x42, 0x5A, 0x68]) }

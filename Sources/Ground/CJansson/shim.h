@@ -1,2 +1,3 @@
 #pragma once
 #include <jansson.h>
+#include <string.h>

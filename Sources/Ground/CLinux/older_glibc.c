@@ -1,5 +1,5 @@
 // Stand-ins for the only three functions that would need a newer glibc than 2.34, which RHEL 9 has. Lockstep calls none
-// of them, but the static libraries that it is linked with refer to them. packaging/check-programs finds new ones.
+// of them, but the static libraries that it is linked with refer to them. tools/check-programs finds new ones.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <math.h>

@@ -93,7 +93,8 @@ extension JSON {
             var members: [Member] = []
             var position = json_object_iter(value)
             while position != nil {
-                let name = try string(json_object_iter_key(position), count: json_object_iter_key_len(position))
+                // The parser refuses a name with a NUL character.
+                let name = try string(json_object_iter_key(position), count: strlen(json_object_iter_key(position)))
                 members.append(Member(name, try JSON(json_object_iter_value(position), isTrusted: isTrusted)))
                 position = json_object_iter_next(value, position)
             }

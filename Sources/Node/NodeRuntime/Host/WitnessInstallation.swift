@@ -72,6 +72,6 @@ struct WitnessInstallation {
         guard let lead = client.clockDifference, max(lead, .zero - lead) > clockTolerance else { return nil }
         return
             "the clock of the witness is \(abs(lead.components.seconds) / 60) min \(lead > .zero ? "ahead of" : "behind") "
-            + "this node's. On the host with the wrong clock, run: apt install chrony; chronyc makestep"
+            + "this node's. On the host with the wrong clock, install chrony and run: chronyc makestep"
     }
 }

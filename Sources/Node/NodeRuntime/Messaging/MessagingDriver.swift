@@ -1,5 +1,5 @@
 internal import Accounts
-internal import BZip2
+internal import CLateLibraries
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CorosyncIPC
@@ -128,7 +128,8 @@ final class MessagingDriver {
             transport = try openTransport(settings)
             addressWatch.watch(settings)
             callbacks.exitNotifier?.watch(on: loop, log: log)
-            loadBZip2()
+            lockstep_load_bzip2()
+            lockstep_load_jansson()
             // Memory is locked only now, after the transport has released what it does not need.
             if !Scheduling.lockMemory() { log.info("cannot lock the daemon's memory: mlockall is not permitted") }
             process(.clientConnected(processID: roles.processID))

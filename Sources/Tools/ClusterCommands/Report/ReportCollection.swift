@@ -98,7 +98,8 @@ final class ReportCollection {
     private func takeSystem() {
         let script = """
             uname -a; cat /etc/os-release; uptime; free -m; df -h; ip -s address; ip route; ps -eo pid,ni,stat,etime,rss,args
-            dpkg-query -W lockstep corosync pacemaker resource-agents fence-agents libknet1 2>/dev/null
+            dpkg-query -W lockstep corosync pacemaker resource-agents fence-agents libknet1 2>/dev/null ||
+                rpm -q lockstep corosync pacemaker pacemaker-cli resource-agents fence-agents-common libknet1 2>/dev/null
             """
         capture("/bin/sh", ["-c", script], as: "sysinfo.txt")
     }

@@ -60,7 +60,7 @@ extension Session {
             .notInstalled, "\(element.id ?? ""): agent \(agent) is not installed on this node",
             advice: [
                 suggestion(for: agent.type, among: known.map(\.type))
-                    ?? agent.package.map { "To install it on Debian, run: apt install \($0)." },
+                    ?? agent.package.map { "To install it, run: \(PackageManager.current.command(installing: $0))." },
                 "If it is installed only on other nodes, use --force.",
             ].compactMap { $0 }.joined(separator: " "))
     }

@@ -52,7 +52,8 @@ struct ManagedHost {
     func require(_ program: String, from package: String) throws(CommandFailure) {
         guard try run("command -v \(program) || true", to: "look for \(program)").isEmpty else { return }
         throw CommandFailure(
-            .notInstalled, "\(package) is not installed on \(name)", advice: "On \(name), run: apt install \(package)")
+            .notInstalled, "\(package) is not installed on \(name)",
+            advice: "On \(name), run: \(PackageManager.current.command(installing: package))")
     }
 
     /// Replaces a file atomically, keeping its owner and permissions.

@@ -106,7 +106,7 @@ struct FenceDeviceDialog {
             throw CommandFailure(
                 .notInstalled, "fence agent \(agent) is not installed on this node",
                 advice: suggestion(for: agent, among: installed)
-                    ?? "To install it on Debian, run: apt install fence-agents")
+                    ?? "To install it, run: " + PackageManager.current.command(installing: "fence-agents"))
         }
         for name in answers.names.sorted() {
             for node in nodes {

@@ -67,10 +67,13 @@ struct MigratingCluster {
     private func requireBothStacks(on node: MigrationNode) throws {
         let report = try node.query(NodeFacts.installationScript, to: "look for the cluster software")
         guard let program = NodeFacts(report: report)[.missing].first else { return }
-        let packages = program == "lockstepd" ? "./lockstep_*.deb" : "corosync pacemaker pacemaker-cli-utils"
+        let command =
+            program == "lockstepd"
+            ? PackageManager.current.command(installingFile: "lockstep")
+            : PackageManager.current.command(installing: "corosync pacemaker pacemaker-cli-utils")
         throw CommandFailure(
             .notInstalled, "a migration needs both Pacemaker and Lockstep, but \(node.name) lacks \(program)",
-            advice: "On \(node.name), run: apt install \(packages)")
+            advice: "On \(node.name), run: \(command)")
     }
 
     private func facts(of node: MigrationNode, for destination: ClusterStack, _ cib: ObservedCIB) throws

@@ -30,7 +30,8 @@ struct WitnessHost {
         guard !state.contains("missing") else {
             throw CommandFailure(
                 .notInstalled, "the package lockstep-witness is not installed on \(host.name)",
-                advice: "Nothing was changed. On \(host.name), run: apt install ./lockstep-witness_*.deb")
+                advice: "Nothing was changed. On \(host.name), run: "
+                    + PackageManager.current.command(installingFile: "lockstep-witness"))
         }
         return ["stop", "disable"].filter { state.contains($0[...]) }.map { "; $as systemctl \($0) lockstep-witness" }
             .joined()
