@@ -76,13 +76,16 @@ extension OptionTable {
             for: "Ignored: the history of a stopped resource is always kept"),
         .init(
             "pe-error-series-max", .score, "-1",
-            for: "How many scheduler inputs with errors are saved; -1 saves all"),
+            for: "How many scheduler inputs with errors are saved; -1 saves all. If it is not set, Lockstep saves 500"),
         .init(
             "pe-warn-series-max", .score, "5000",
-            for: "How many scheduler inputs with warnings are saved; -1 saves all"),
+            for: "How many scheduler inputs with warnings are saved; -1 saves all. If it is not set, Lockstep saves 500"
+        ),
         .init(
             "pe-input-series-max", .score, "4000",
-            for: "How many scheduler inputs without errors or warnings are saved; -1 saves all"),
+            for:
+                "How many scheduler inputs without errors or warnings are saved; -1 saves all. If it is not set, Lockstep saves 500"
+        ),
         .init(
             "node-health-strategy", .choice(["none", "migrate-on-red", "only-green", "progressive", "custom"]), "none",
             for: "How the cluster reacts to node health attributes"),
@@ -129,7 +132,9 @@ extension OptionTable {
             for: "How often the scheduler runs when nothing has changed"),
         .init(
             "load-threshold", .text, "80%",
-            for: "The system load above which a node runs fewer actions in parallel"),
+            for:
+                "The system load above which a node runs fewer actions in parallel. Lockstep applies it only if it is set"
+        ),
         .init(
             "node-action-limit", .number, "0",
             for: "The maximum number of parallel actions on a node; 0 means twice its CPU count, but at least 16"),

@@ -58,10 +58,10 @@ private let unsupportedOptions = [
     UnsupportedOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }"),
     UnsupportedOption(
         "enable-sbd", "S",
-        "With three or more nodes, set watchdog_device and watchdog_fencing in section 'resources' of corosync.conf. "
+        "With three or more nodes, afterwards run: crm fencing setup watchdog. "
             + "Two nodes are too few for that; they need a third host: crm fencing setup witness HOST"),
     UnsupportedOption(
-        "sbd-device", "s", value: "DEVICE", "Afterwards, run: crm configure primitive fence stonith:fence_sbd"),
+        "sbd-device", "s", value: "DEVICE", "Afterwards, run: crm fencing setup fence_sbd"),
     UnsupportedOption(
         "ocfs2-device", "o", value: "DEVICE",
         "Create the file system yourself, and mount it with ocf:heartbeat:Filesystem."),

@@ -2,6 +2,7 @@ internal import CIB
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CommandLineSupport
+internal import Incidents
 internal import Scheduler
 internal import XMLTree
 
@@ -60,9 +61,28 @@ struct MigrationChecks {
                 "the constraint \(location.id ?? "") sets resource-discovery=never on nodes that may run the resource, "
                     + "so \(destination) would not find it there. Remove that setting.")
         }
-        guard destination == .lockstep else { return }
+        guard destination == .lockstep else { return checkLockstepFeatures(cib) }
         for problem in cib.document.verify() {
             if problem.severity == .error { risks.append(problem.message) } else { warnings.append(problem.message) }
+        }
+    }
+
+    /// Reports the settings that Pacemaker accepts but does not carry out.
+    private mutating func checkLockstepFeatures(_ cib: ObservedCIB) {
+        for resource in cib.status.resources {
+            let parts = [resource] + resource.instances
+            for name in ["health-check", "keep-last-instance", "spread-over"]
+            where parts.contains(where: { $0.meta[name] != nil }) {
+                risks.append("Pacemaker ignores the meta-attribute \(name) of \(resource.name). Remove it.")
+            }
+            if parts.contains(where: \.isLockstepDatabase) {
+                errors.append(
+                    "\(resource.name) uses ocf:lockstep:PostgreSQL, which needs Lockstep's daemon. First run: crm unprotect \(resource.name)"
+                )
+            }
+        }
+        for alert in cib.document.section(.alerts)?.children ?? [] where alert["path"] == NoticeRecipient.path {
+            risks.append("Pacemaker cannot send the notifications of the alert \(alert.id ?? ""). Remove it.")
         }
     }
 
@@ -134,6 +154,16 @@ struct MigrationChecks {
         }
         if !facts[.aisClient].isEmpty {
             risks.append("programs on \(node) use the AIS services, which Pacemaker does not have. Stop them first.")
+        }
+    }
+}
+
+extension ResourceCondition {
+    fileprivate var isLockstepDatabase: Bool {
+        if case .primitive(let agent) = kind {
+            agent.provider == "lockstep" && agent.type == "PostgreSQL"
+        } else {
+            false
         }
     }
 }
