@@ -394,6 +394,11 @@ paths:
   /v1/shutdown:
     post:
       summary: Shut down this node cleanly. The response is sent when the shutdown has begun.
+      parameters:
+        - name: last
+          in: query
+          schema: { type: boolean, default: false }
+          description: Do not exit until the other members that are shutting down have stopped their resources and lock holders.
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/events:
     get:
@@ -762,6 +767,7 @@ components:
             faults: { type: array, items: { $ref: "#/components/schemas/NetworkFault" }, description: The most serious first }
             reporting: { type: array, items: { type: string }, description: The running nodes that report their links and can relay }
             links: { type: array, items: { type: integer }, description: The numbers of the configured links }
+            resource_counts: { type: array, items: { type: integer }, description: "For each node in `reporting`, how many resources would move if it left" }
         witness:
           type: object
           description: Present if the cluster has a witness (docs/how-to/witness.md)

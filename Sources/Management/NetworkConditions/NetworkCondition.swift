@@ -1,3 +1,4 @@
+internal import ClusterTypes
 package import JSONText
 
 /// The faults of the network, and what is needed to predict the effect of another failure.
@@ -5,6 +6,8 @@ package struct NetworkCondition: Sendable, Equatable {
     /// Pairs of nodes that cannot reach each other, either directly or through a relay.
     package struct Separation: Sendable, Equatable, CustomStringConvertible {
         package let pairs: [[String]]
+        fileprivate let reportingNodes: [String]
+        fileprivate let resourceCounts: [String: Int]
 
         /// A clause such as `n1 cannot reach n2 or n3, and n2 cannot reach n3`.
         package var description: String {
@@ -16,28 +19,38 @@ package struct NetworkCondition: Sendable, Equatable {
             return (clauses + (stars.count > 3 ? ["other nodes lose contact too"] : [])).joined(separator: ", and ")
         }
 
-        /// Returns the partitions that `members` would form. The node with the most broken paths is left out first, and
-        /// among equals the last one. The transport also considers their resources, so it may choose another.
+        /// Returns the partitions that the transport would divide `members` into, the preferred one first.
         package func partitions(of members: [String]) -> [[String]] {
-            var (together, others) = (members, [String]())
-            while true {
-                let ends = pairs.filter { $0.allSatisfy(together.contains) }.joined()
-                let counts = Dictionary(ends.map { ($0, 1) }, uniquingKeysWith: +)
-                guard let most = counts.values.max(), let worst = together.lastIndex(where: { counts[$0] == most })
-                else { return [together] + (others.isEmpty ? [] : partitions(of: members.filter(others.contains))) }
-                others.append(together.remove(at: worst))
+            // Only the order of the IDs matters.
+            let names = reportingNodes.filter(members.contains) + members.filter { !reportingNodes.contains($0) }
+            let nodes = names.enumerated().map { NamedNode(id: NodeID(UInt32($0 + 1)), name: $1) }
+            let broken = Set(pairs.map(Set.init))
+            var matrix = LinkMatrix()
+            for node in nodes {
+                let paths = nodes.filter { $0 != node && !broken.contains([node.name, $0.name]) }
+                    .map { PathReading(peer: $0.id, links: [LinkReading(number: 0, state: .up)]) }
+                matrix.reports[node.id] = LinkReport(paths: paths, resourceCount: resourceCounts[node.name] ?? 0)
+            }
+            return matrix.partitions(among: nodes.map(\.id)).map { group in
+                members.filter(Set(nodes.filter { group.contains($0.id) }.map(\.name)).contains)
             }
         }
     }
 
     /// The most serious faults come first.
     package var faults: [NetworkFault]
-    /// The running nodes that report their links. Only they can relay, or be reached through a relay.
+    /// The running nodes that report their links, in ascending order of their IDs. Only they can relay, or be reached
+    /// through a relay.
     package var reportingNodes: [String]
     /// The numbers of the configured links.
     package var links: [Int]
+    /// For each reporting node that has any, the number of resources that would have to move if it left.
+    package var resourceCounts: [String: Int]
 
-    package init(faults: [NetworkFault] = [], reportingNodes: [String], links: [Int]) {
+    package init(
+        faults: [NetworkFault] = [], reportingNodes: [String], links: [Int], resourceCounts: [String: Int] = [:]
+    ) {
+        self.resourceCounts = resourceCounts
         self.faults = faults
         self.reportingNodes = reportingNodes
         self.links = links
@@ -70,7 +83,8 @@ package struct NetworkCondition: Sendable, Equatable {
                     && (link != nil || isConnected(one, other, through: presentRelays, on: links))
             }.map { [one, $0] }
         }
-        return pairs.isEmpty ? nil : Separation(pairs: pairs)
+        if pairs.isEmpty { return nil }
+        return Separation(pairs: pairs, reportingNodes: reportingNodes, resourceCounts: resourceCounts)
     }
 
     /// Explains why the other members need the nodes in `stopped` to reach each other, or returns `nil` if they do not.
@@ -90,16 +104,22 @@ package struct NetworkCondition: Sendable, Equatable {
             faults[index].peers.removeAll(where: isHidden)
         }
         faults.removeAll { $0.nodes.isEmpty || $0.peers.isEmpty || Set($0.nodes + $0.peers).count < 2 }
+        resourceCounts = resourceCounts.filter { !isHidden($0.key) }
     }
 
     package var json: JSON {
-        .object(["faults": .array(faults.map(\.json)), "reporting": JSON(reportingNodes), "links": JSON(links)])
+        .object([
+            "faults": .array(faults.map(\.json)), "reporting": JSON(reportingNodes), "links": JSON(links),
+            "resource_counts": JSON(reportingNodes.map { resourceCounts[$0] ?? 0 }),
+        ])
     }
 
     package init(_ json: JSON) {
+        let counts = zip(json.strings("reporting"), json.numbers("resource_counts")).filter { $1 > 0 }
         self.init(
             faults: (json["faults"]?.array ?? []).compactMap(NetworkFault.init),
-            reportingNodes: json.strings("reporting"), links: json.numbers("links"))
+            reportingNodes: json.strings("reporting"), links: json.numbers("links"),
+            resourceCounts: Dictionary(counts, uniquingKeysWith: max))
     }
 }
 

@@ -57,10 +57,13 @@ package struct NetworkDiagnosis: Sendable {
         }
         findings = current
         groups = Self.combine(current.sorted { $0.key < $1.key }.map(\.value))
+        let counts = matrix.reports.filter { present.contains($0.key) && $0.value.resourceCount > 0 }
+            .map { (name($0.key), $0.value.resourceCount) }
         healthy = matrix.reports[local].map { own in
             NetworkCondition(
                 reportingNodes: present.filter { matrix.reports[$0] != nil }.sorted().map(name),
-                links: Set(own.paths.flatMap(\.links).map { Int($0.number) }).sorted())
+                links: Set(own.paths.flatMap(\.links).map { Int($0.number) }).sorted(),
+                resourceCounts: Dictionary(counts, uniquingKeysWith: max))
         }
     }
 

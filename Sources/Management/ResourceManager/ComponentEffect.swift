@@ -50,7 +50,7 @@ enum ComponentEffect {
     case respondWithNetwork(RequestID, NodeStateAccess?)
     case changeFiles(ClusterFileChange, RequestID)
     case runTask(NodeTask, NodeID, RequestID)
-    case beginShutdown
+    case beginShutdown(leavesLast: Bool)
 
     static func log(_ level: LogLevel, _ text: String) -> Self { .emit(.report(level, text)) }
 

@@ -194,13 +194,7 @@ package struct ResourceManagerNode: Sendable {
         case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
         case .store: tellReplica(.storeTimedOut)
         case .departure: exit(lifecycle.phase == .departing ? .shutDown : .shutDownBeforeJoining)
-        case .shutdownEscalation:
-            let limit = configuration.options.shutdownEscalation.timeText
-            report(
-                .error,
-                "the clean shutdown did not finish within \(limit) (shutdown-escalation): exiting with resources "
-                    + "or lock holders still active")
-            exit(.failed("clean shutdown took longer than shutdown-escalation"))
+        case .shutdownEscalation: shutdownTimedOut()
         case .executor(let timer, let remote): tellExecutor(of: remote, .timerFired(timer))
         case .remote(let name, let timer): tellConnection(to: name, .timerFired(timer))
         case .fencer(let timer): tellFencer(.timerFired(timer))
@@ -234,7 +228,7 @@ package struct ResourceManagerNode: Sendable {
             case .respondWithStatus(let id, let access): emit(.respond(id, .status(status(visibleWith: access))))
             case .respondWithNetwork(let id, let access): emit(.respond(id, .network(networkMap(visibleWith: access))))
             case .changeFiles(let change, let id): perform(clusterFiles.propose(change, for: id, in: cluster))
-            case .beginShutdown: beginShutdown()
+            case .beginShutdown(let leavesLast): beginShutdown(leavesLast: leavesLast)
             case .depart: perform(lifecycle.depart(ring: channel.view?.ring, in: cluster))
             }
         }

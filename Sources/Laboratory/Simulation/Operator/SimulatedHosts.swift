@@ -63,7 +63,7 @@ final class SimulatedHosts {
         guard let client else { return cluster.stopCleanly(node, .zero) }
         let wasAsked = cluster.nodes[node].isAskedToStop
         cluster.nodes[node].isAskedToStop = true
-        client.send(.shutDown, to: node) { [unowned self] response in
+        client.send(node.isMultiple(of: 2) ? .shutDown : .shutDownLast, to: node) { [unowned self] response in
             if case .refused = response { cluster.nodes[node].isAskedToStop = wasAsked }
         }
     }

@@ -5,15 +5,18 @@ struct SeedList {
         let description: String
     }
 
-    /// A word that a seed file can use in place of a scope. It selects the `cluster` scope with only the basic faults,
-    /// as with `--mild`.
-    private static let mild = "mild"
-    /// Another such word, which stands for `--hard --witness`.
-    private static let witness = "witness"
-    /// Another such word, which stands for `--operator`.
-    private static let randomOperator = "operator"
-    /// Another such word, which stands for `--broken-network`.
-    private static let brokenNetwork = "broken-network"
+    /// The words that a seed file can use in place of a scope. Each selects the `cluster` scope with `--hard`, and then
+    /// changes the options as the flag of the same name does.
+    private static let variants: [String: @Sendable (inout SimulationOptions) -> Void] = [
+        "mild": { $0.isMild = true },
+        "witness": { $0.hasWitness = true },
+        "operator": { $0.hasOperator = true },
+        "broken-network": { ($0.isMild, $0.hasBrokenNetwork) = (true, true) },
+        "ais": { $0.usesAIS = true },
+        "quorum-device": { $0.hasQuorumDevice = true },
+        "watchdog": { $0.hasWatchdogs = true },
+        "kronosnet": { $0.runsTransport = true },
+    ]
 
     /// The runs, in file order.
     private(set) var runs: [SimulationOptions] = []
@@ -23,20 +26,16 @@ struct SeedList {
             let content = line.prefix { $0 != "#" }
             let words = content.split(separator: " ")
             if words.isEmpty { continue }
-            let (isMild, hasWitness) = (words[0] == Self.mild, words[0] == Self.witness)
-            let (hasOperator, isBroken) = (words[0] == Self.randomOperator, words[0] == Self.brokenNetwork)
+            let variant = Self.variants[String(words[0])]
             guard words.count >= 2, let seed = UInt64(words[1]),
-                let scope = isMild || hasWitness || hasOperator || isBroken
-                    ? .cluster : SimulationOptions.Scope(rawValue: String(words[0]))
+                let scope = variant == nil ? SimulationOptions.Scope(rawValue: String(words[0])) : .cluster
             else {
                 throw Failure(description: "line \(index + 1) must be a scope and a seed, not '\(line)'")
             }
             var run = SimulationOptions(seed: seed)
             run.scope = scope
-            run.isMild = isMild || isBroken
-            run.hasBrokenNetwork = isBroken
-            run.hasWitness = hasWitness
-            run.hasOperator = hasOperator
+            run.isMild = false
+            variant?(&run)
             runs.append(run)
         }
     }

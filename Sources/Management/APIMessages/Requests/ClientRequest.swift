@@ -92,6 +92,9 @@ package enum ClientRequest: Sendable, Equatable {
     case confirmFenced(node: String)
     /// Shuts this node down cleanly.
     case shutDown
+    /// Shuts this node down cleanly, but lets the other members that are shutting down finish first. The exit of this
+    /// daemon then tells a client that all of them have stopped.
+    case shutDownLast
 }
 
 /// Sets a node attribute, or deletes it if `value` is `nil`.

@@ -57,6 +57,7 @@ package struct EncodedRequest: Sendable, Equatable {
             self.init(["nodes", node, "check-device"], ["device": device, "from": member], post: Self.empty)
         case .confirmFenced(let node): self.init(["nodes", node, "confirm-fenced"], post: Self.empty)
         case .shutDown: self.init(["shutdown"], post: Self.empty)
+        case .shutDownLast: self.init(["shutdown"], ["last": "true"], post: Self.empty)
         }
     }
 

@@ -71,7 +71,9 @@ extension Route {
             candidates = ["POST": { () throws(RouteFailure) in .request(try AttributeBody.readSecret(body)) }]
         case (2, "secrets") where place.last == "share":
             candidates = ["POST": { () throws(RouteFailure) in .request(.shareSecrets) }]
-        case (1, "shutdown"): candidates = ["POST": { () throws(RouteFailure) in .request(.shutDown) }]
+        case (1, "shutdown"):
+            let request: ClientRequest = target.query["last"] == "true" ? .shutDownLast : .shutDown
+            candidates = ["POST": { () throws(RouteFailure) in .request(request) }]
         case (2, "resources"), (3, "resources"):
             candidates = [
                 "POST": { () throws(RouteFailure) in

@@ -50,7 +50,7 @@ extension NodeStatus {
         case lockHolders = "lock-holders"
         /// The other nodes do not have on disk yet that this node leaves resources running.
         case leftRunningNote = "left-running-note"
-        /// Other nodes are shutting down too, and would be reset if they lost quorum first.
+        /// Other nodes are shutting down too, and need this one for quorum or as a relay, or it was asked to leave last.
         case otherNodes = "other-nodes"
     }
 }

@@ -72,7 +72,7 @@ struct ClientAccess {
         case .forgetFencing(let node):
             let states = try states(rules)
             permission = node.map { states[$0] } ?? states.section == .write
-        case .shutDown: permission = try states(rules)[cluster.settings.nodeName] == .write
+        case .shutDown, .shutDownLast: permission = try states(rules)[cluster.settings.nodeName] == .write
         }
         if permission { return }
         throw ClientFailure(
@@ -251,7 +251,7 @@ extension ClientRequest {
             .read
         case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .reloadService, .setAttribute,
             .setSecret, .shareSecrets,
-            .changeFiles, .fence, .checkDevice, .forgetFencing, .confirmFenced, .shutDown:
+            .changeFiles, .fence, .checkDevice, .forgetFencing, .confirmFenced, .shutDown, .shutDownLast:
             .write
         }
     }

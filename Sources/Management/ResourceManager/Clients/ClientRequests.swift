@@ -147,7 +147,7 @@ struct ClientRequests: Sendable {
         case .forgetFencing(let node):
             try cluster.requireMembership()
             return [.send(.fencingForgotten(target: node)), done]
-        case .shutDown: return [done, .beginShutdown]
+        case .shutDown, .shutDownLast: return [done, .beginShutdown(leavesLast: request == .shutDownLast)]
         }
     }
 

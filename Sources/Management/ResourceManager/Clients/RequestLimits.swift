@@ -68,7 +68,7 @@ package enum RequestLimits {
         case .forgetFencing(let node): names = [node]
         case .status, .network, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
             .changeCIB,
-            .attributes, .shareSecrets, .changeFiles, .shutDown:
+            .attributes, .shareSecrets, .changeFiles, .shutDown, .shutDownLast:
             return
         }
         for text in names { try check("a name in the request", bytes: text?.utf8.count ?? 0, limit: name) }

@@ -11,7 +11,8 @@ import XMLTree
 ///
 /// 1. Stop the lock holders. They come after the resources, whose stop actions may need locks.
 /// 2. If resources stay active and the watchdog will be disarmed, note that in the CIB on the members' disks.
-/// 3. Wait for other nodes that are shutting down, if they would otherwise lose quorum and be reset, or lose their relay.
+/// 3. Wait for other nodes that are shutting down, if they would otherwise lose quorum and be reset, or lose their relay,
+///    or if a client waits for all of them through this node.
 /// 4. Tell the members what is left. This is the proof on which they release everything else.
 ///
 /// The daemon then leaves the group, hands over at the witness, and finally disarms its watchdog.
@@ -44,6 +45,7 @@ struct ShutdownSequence: Sendable {
 
     private var lockHolders = LockHolders.running
     private var note = Note.missing
+    private var leavesLast = false
     // The remaining state is valid for one membership.
     private var permission = Permission.missing
     private var sent: DepartureNotice.Stage?
@@ -68,6 +70,14 @@ struct ShutdownSequence: Sendable {
     mutating func actionBegan() {
         if permission == .granted { permission = .outdated }
         if sent == .final { sent = .ready }
+    }
+
+    mutating func leaveLast() { leavesLast = true }
+
+    /// Returns whether this node had finished its own part, and was waiting to leave last.
+    mutating func stopWaitingToLeaveLast() -> Bool {
+        defer { leavesLast = false }
+        return leavesLast && lockHolders == .stopped
     }
 
     mutating func lockHoldersStopped() { lockHolders = .stopped }
@@ -99,7 +109,10 @@ struct ShutdownSequence: Sendable {
         {
             return effects
         }
-        if cluster.protocolVersion >= 4, isNeededForQuorum(in: cluster) || isNeededAsRelay(facts.network, in: cluster) {
+        if cluster.protocolVersion >= 4,
+            leavesLast && !unfinishedMembers(in: cluster).isEmpty || isNeededForQuorum(in: cluster)
+                || isNeededAsRelay(facts.network, in: cluster)
+        {
             obstacle = .otherNodes
             defer { sent = .ready }
             return sent == nil ? [.send(.departing(DepartureNotice(stage: .ready)))] : []
@@ -129,11 +142,19 @@ struct ShutdownSequence: Sendable {
         return [.change([content.operation(for: own, in: cluster.document)], for: .leftRunningNote)]
     }
 
+    /// Returns the other members that are shutting down, and are not ready to leave yet.
+    private func unfinishedMembers(in cluster: ClusterView) -> [NodeID] {
+        cluster.members.map(\.node).filter {
+            $0 != cluster.settings.node && !readyMembers.contains($0)
+                && cluster.document.transientAttribute("shutdown", of: $0) != nil
+        }
+    }
+
     /// Whether another member is still shutting down, and would be reset by its watchdog if the ready ones left.
     private func isNeededForQuorum(in cluster: ClusterView) -> Bool {
         guard cluster.settings.watchdog?.hasWitness == false, cluster.isQuorate else { return false }
         let busy = cluster.members.map(\.node).filter { $0 != cluster.settings.node && !readyMembers.contains($0) }
-        let leaving = busy.count { cluster.document.transientAttribute("shutdown", of: $0) != nil }
+        let leaving = unfinishedMembers(in: cluster).count
         return leaving > 0 && (busy.count - leaving) * 2 <= cluster.settings.nodes.count
     }
 
@@ -143,9 +164,6 @@ struct ShutdownSequence: Sendable {
         let separation = network?.separation(
             of: members.map { cluster.name(of: $0) }, without: [cluster.settings.nodeName])
         guard let stranded = separation?.pairs.joined() else { return false }
-        return members.contains {
-            stranded.contains(cluster.name(of: $0)) && !readyMembers.contains($0)
-                && cluster.document.transientAttribute("shutdown", of: $0) != nil
-        }
+        return unfinishedMembers(in: cluster).contains { stranded.contains(cluster.name(of: $0)) }
     }
 }

@@ -59,7 +59,7 @@ extension NodeStatus.ShutdownObstacle {
             "until the other nodes have on disk that it leaves resources running. That needs quorum and working disks. "
                 + "Otherwise, let the cluster stop the resources: \(programName) maintenance off"
         case .otherNodes:
-            "for the other nodes that are shutting down. They need this node for quorum or as a relay."
+            "for the other nodes that are shutting down. This node leaves after them."
         }
     }
 }

@@ -80,7 +80,7 @@ package final class FileConnection: ClusterConnection {
         case .confirmFenced: throw notRunning("confirming that a node is down")
         case .forgetFencing: throw notRunning("clearing the fencing history")
         case .setSecret, .shareSecrets: throw notRunning("managing secrets")
-        case .shutDown: throw notRunning("stopping a node")
+        case .shutDown, .shutDownLast: throw notRunning("stopping a node")
         default: throw notRunning("this command")
         }
     }

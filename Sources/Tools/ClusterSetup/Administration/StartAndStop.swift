@@ -25,12 +25,15 @@ let clusterStopCommand = Command(
         """, options: [allOption],
     words: [.node]
 ) { session, arguments in
-    let (local, others) = try chosenNodes(arguments, session)
-    try requireNoEssentialRelay(local: local, others, session)
+    var activity = try session.activityIfRunning()
+    let (local, others) = try chosenNodes(arguments, session, ownName: activity?.node)
+    try requireNoEssentialRelay(local: local, others, activity, session)
     let names = others + (local ? ["this node"] : [])
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
-    try stop(local: local, others, session)
+    // The members may have changed while the question was open.
+    if session.asksForConfirmation { activity = try session.activityIfRunning() }
+    try stop(local: local, others, activity, session)
 }
 
 let clusterRestartCommand = Command(
@@ -38,8 +41,10 @@ let clusterRestartCommand = Command(
     details: "To restart one node at a time while resources keep running, use \"cluster upgrade\".",
     options: [allOption], words: [.node]
 ) { session, arguments in
-    let (local, others) = try chosenNodes(arguments, session)
-    try requireNoEssentialRelay(local: local, others, session)
+    // The service manager can also restart a daemon that does not answer.
+    let activity = try? session.activityIfRunning()
+    let (local, others) = try chosenNodes(arguments, session, ownName: activity?.node)
+    try requireNoEssentialRelay(local: local, others, activity, session)
     // Check first that the daemons can be started again.
     if local { try requireStartableDaemon(session) }
     for node in others { _ = try shellOutput(on: node, "lockstepd --check") }
@@ -47,7 +52,10 @@ let clusterRestartCommand = Command(
     try confirm(
         session,
         "The resources on \(names) will be \(arguments.has("all") ? "stopped" : "moved away") during the restart.")
-    if !others.isEmpty || !hasServiceManager(session) { try stop(local: local, others, session) }
+    if !others.isEmpty || !hasServiceManager(session) {
+        // The checks and the question may have taken a long time.
+        try stop(local: local, others, session.activityIfRunning(), session)
+    }
     // A daemon that has left the cluster may still be exiting, and `start` would take it for running.
     let failed = others.filter { (try? shellOutput(on: $0, "lockstep cluster restart")) == nil }
     if local { try hasServiceManager(session) ? runServiceManager("restart") : startDaemon(session, enables: false) }
@@ -82,13 +90,16 @@ private func start(local: Bool, _ others: [String], _ session: Session) throws(C
     for node in others { _ = try shellOutput(on: node, "lockstep cluster start") }
 }
 
-private func requireNoEssentialRelay(local: Bool, _ others: [String], _ session: Session) throws(CommandFailure) {
-    guard let activity = try? session.activityIfRunning() else { return }
+private func requireNoEssentialRelay(local: Bool, _ others: [String], _ activity: NodeStatus?, _ session: Session)
+    throws(CommandFailure)
+{
+    guard let activity else { return }
     try requireNoEssentialRelay(among: others + (local ? [activity.node] : []), activity, session)
 }
 
-private func stop(local: Bool, _ others: [String], _ session: Session) throws(CommandFailure) {
-    guard let activity = try session.activityIfRunning() else {
+/// - Parameter activity: The status of the local daemon, or `nil` if it is not running.
+private func stop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ session: Session) throws(CommandFailure) {
+    guard let activity else {
         if local, isLocked(NodeDirectory(root: session.root).lock) {
             // A daemon that is exiting closes its socket first.
             session.facilities.pause(.seconds(2))
@@ -123,7 +134,8 @@ private func stop(local: Bool, _ others: [String], _ session: Session) throws(Co
         }
     }
     if local {
-        try session.connection().perform(.shutDown)
+        // Only the local daemon can tell when the others have finished.
+        try session.connection().perform(others.isEmpty ? .shutDown : .shutDownLast)
         return try waitForDaemonExit(session)
     }
     for node in others { try session.waitForDeparture(of: node) }
@@ -131,9 +143,11 @@ private func stop(local: Bool, _ others: [String], _ session: Session) throws(Co
 
 /// Returns the nodes that the arguments select: a flag for whether the local node is included, and the names of the
 /// other nodes. By default, only the local node is selected.
-private func chosenNodes(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> (Bool, [String]) {
-    if arguments.has("all") { return try session.nodes([]) }
-    return arguments.words.isEmpty ? (true, []) : try session.nodes(arguments.words)
+private func chosenNodes(_ arguments: Arguments, _ session: Session, ownName: String? = nil) throws(CommandFailure) -> (
+    Bool, [String]
+) {
+    if arguments.has("all") { return try session.nodes([], ownName: ownName) }
+    return arguments.words.isEmpty ? (true, []) : try session.nodes(arguments.words, ownName: ownName)
 }
 
 /// Waits until the daemon has released its lock file.
@@ -165,7 +179,11 @@ extension Session {
     }
 
     /// Splits `names` into the local node and the other nodes. An empty list means all nodes.
-    package func nodes(_ names: [String]) throws(CommandFailure) -> (includesLocal: Bool, others: [String]) {
+    ///
+    /// - Parameter ownName: The local node's name, if the caller has already asked the daemon for it.
+    package func nodes(_ names: [String], ownName: String? = nil) throws(CommandFailure) -> (
+        includesLocal: Bool, others: [String]
+    ) {
         let known = (try? LocalCorosyncConfiguration(self))?.settings.nodes.map(\.name) ?? []
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
         guard !names.isEmpty else { return (true, []) }
@@ -173,7 +191,7 @@ extension Session {
             throw .noSuchObject(
                 "node \"\(unknownName)\" does not exist", advice: suggestion(for: unknownName, among: known))
         }
-        let own = (try? connection().activity())?.node ?? nodeName(Arguments(words: []))
+        let own = ownName ?? (try? connection().activity())?.node ?? nodeName(Arguments(words: []))
         return (names.contains(own), names.filter { $0 != own })
     }
 

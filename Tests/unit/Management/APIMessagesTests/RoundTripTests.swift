@@ -35,7 +35,7 @@ private let requests: [ClientRequest] = [
     .registerFencing(element), .changeCIB(operations, expectedVersion: CIBVersion("0.5.3")),
     .cleanup(resource: nil, node: nil), .refresh(resource: "web/1", node: "a b"),
     .reloadService(resource: "web", node: "a"), .reportFailure(resource: "web", node: "a"), .setAttribute(attribute()),
-    .shareSecrets, .shutDown,
+    .shareSecrets, .shutDown, .shutDownLast,
     .setSecret(resource: "web", parameter: "password", value: "x"), .fence(node: "b", action: .off),
     .fence(node: "b", action: .reboot, isFencingTest: true, timeout: .seconds(9), delay: nil),
     .fence(node: "b", action: .on, delay: .seconds(3)), .checkDevice("bmc", target: "b", from: "a"),

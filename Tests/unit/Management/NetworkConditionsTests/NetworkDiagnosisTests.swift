@@ -177,6 +177,15 @@ private struct Network {
             ])
     }
 
+    @Test func predictedPartitionsLeaveOutTheNodeWithFewerResourcesAsTheTransportDoes() {
+        var network = Network(4)
+        network.cut([2], [3], relay: 1)
+        network.matrix.reports[NodeID(4)] = nil
+        network.matrix.reports[NodeID(3)]?.resourceCount = 2
+        let separation = NetworkCondition(network.condition().json).separation(of: network.members, without: ["n1"])
+        #expect(separation?.partitions(of: ["n2", "n3", "n4"]) == [["n3", "n4"], ["n2"]])
+    }
+
     @Test func lossOfALinkSeparatesOnlyNodesThatNoRelayCanConnect() {
         var network = Network(3, links: 2)
         network.cut([2], [3], link: 1)

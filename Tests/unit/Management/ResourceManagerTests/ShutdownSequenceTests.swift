@@ -63,6 +63,29 @@ import Testing
         #expect(cluster.nodes.allSatisfy { $0.exit == .shutDown })
     }
 
+    @Test(arguments: [[2], [2, 3]]) func nodeThatLeavesLastWaitsForTheSlowest(waiting: [Int]) throws {
+        let cluster = try fencedCluster(3)
+        cluster.lockHolderDelay[1] = .seconds(100)
+        for node in 1...3 { cluster.request(node, waiting.contains(node) ? .shutDownLast : .shutDown) }
+        cluster.run(.seconds(90))
+        #expect(cluster.nodes[1].exit == nil && cluster[2].status.shutdownObstacle == .otherNodes)
+        cluster.run(.seconds(20))
+        #expect(cluster.nodes.allSatisfy { $0.exit == .shutDown })
+    }
+
+    @Test func nodeThatLeavesLastExitsCleanlyIfTheOthersTakeTooLong() throws {
+        let cluster = try fencedCluster(3)
+        cluster.lockHolderDelay[3] = .seconds(100)
+        cluster.shutDown(3)
+        cluster.setOption("shutdown-escalation", "20s")
+        cluster.run(.seconds(1))
+        cluster.request(2, .shutDownLast)
+        cluster.run(.seconds(10))
+        #expect(cluster.nodes[1].exit == nil)
+        cluster.run(.seconds(20))
+        #expect(cluster.nodes[1].exit == .shutDown)
+    }
+
     @Test func changeThatUnblocksAShutdownIsAnsweredBeforeTheDaemonExits() throws {
         let cluster = try fencedCluster(2)
         cluster.nodes[1].isDiskFrozen = true

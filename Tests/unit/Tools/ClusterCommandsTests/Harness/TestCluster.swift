@@ -20,6 +20,7 @@ final class TestCluster: ClusterConnection {
     var conflicts: [CIBOperation] = []
     /// Answers to `activity`, the last one repeats.
     var activities: [NodeStatus] = [NodeStatus(node: "n1", members: ["n1", "n2"])]
+    var statusRequestCount = 0
     var calls: [String] = []
     /// Fence devices that do not answer.
     var deafDevices: Set<String> = []
@@ -67,6 +68,7 @@ final class TestCluster: ClusterConnection {
 
     func activity() -> NodeStatus? {
         guard isLive else { return nil }
+        statusRequestCount += 1
         return activities.count > 1 ? activities.removeFirst() : activities.first
     }
 
@@ -86,6 +88,7 @@ final class TestCluster: ClusterConnection {
         case .setSecret(let resource, let parameter, let value):
             calls.append("secret \(parameter) of \(resource): \(value ?? "none")")
         case .shutDown: calls.append("shutdown")
+        case .shutDownLast: calls.append("shutdown last")
         default: throw CommandFailure(.unavailable, "the test cluster does not support \(request)")
         }
     }
