@@ -221,17 +221,19 @@ struct DeviceRunner: Sendable {
         }
     }
 
-    /// Applies the delays that prevent two nodes from fencing each other at the same time.
+    /// Applies the delays that prevent two nodes from fencing each other at the same time, and the pause before a
+    /// node is powered on again.
     private mutating func delay(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        guard case .fence(let target, _, let action, let steps, let requested?) = tasks[index].kind, action != .on
-        else {
-            return enqueue(index, context, &runIDs)
-        }
-        var total = requested + generator.duration(in: context.delay(of: options, for: target))
-        var effects: [Effect] = []
-        if steps.first?.number == 1, case let concession = context.concession(to: target), concession > .zero {
+        guard case .fence(let target, _, let action, let steps, let requested?) = tasks[index].kind,
+            action != .on || tasks[index].manner.completesReboot
+        else { return enqueue(index, context, &runIDs) }
+        let own = action == .on ? .zero : generator.duration(in: context.delay(of: options, for: target))
+        var (total, effects) = (requested + own, [Effect]())
+        if action != .on, steps.first?.number == 1, case let concession = context.concession(to: target),
+            concession > .zero
+        {
             total += concession
             effects = [
                 .log(

@@ -1,4 +1,4 @@
-package import Agents
+internal import Agents
 package import ClusterTypes
 
 /// The fencer of one node. It runs fence devices locally and tracks all fencing in the cluster.
@@ -10,89 +10,6 @@ package import ClusterTypes
 ///
 /// - Source: Pacemaker Explained, "Fencing"; pacemaker-fenced(7); ClusterLabs Fence Agent API.
 package struct Fencer: Sendable {
-    package enum Event: Sendable, Equatable {
-        case configurationChanged(FencingConfiguration)
-        /// The membership changed. The list contains the nodes that can run fence agents, including this one;
-        /// `controller` is the DC's name.
-        case membersChanged([FencingMember], controller: String, isQuorate: Bool = true)
-        /// The Totem ring or its vote counts changed. Watchdog fencing depends on both.
-        case partitionChanged(FencingPartition)
-        /// Partitions have merged, and the members have exchanged their pending fencing operations. The value is the
-        /// combined state. A `membersChanged` event follows.
-        case operationsSynced(FencingSyncState)
-        /// Reports, for each fence device ID, the nodes on which it is started. Those nodes are preferred for running
-        /// it.
-        case devicesStarted([String: [String]])
-        /// The nodes that are running Pacemaker. They must not be fenced.
-        case pacemakerNodesChanged([String])
-        /// A node must be fenced or unfenced. All members receive this event in the same order, as they do
-        /// `confirmedManually`, `stepRequested`, `stepFinished`, `evidenceReported` and `outcomeAnnounced`.
-        case fencingRequested(FencingRequest)
-        /// An administrator confirmed that the node is down. This completes pending requests and counts as successful
-        /// fencing.
-        case confirmedManually(FencingRequest)
-        case stepRequested(FencingStep, executor: String)
-        case stepFinished(FencingStep.ID, FencingStep.Result)
-        case outcomeAnnounced(FencingOutcome)
-        case evidenceReported(FencingEvidence)
-        /// The executor requests a `start`, `stop` or `monitor` of a `stonith` resource. The run ID is the executor's,
-        /// and is returned in `deviceOperationFinished`.
-        case deviceOperationRequested(AgentRunID, DeviceOperation)
-        /// A user wants a fence device checked. All members receive this event, but only the node
-        /// `DeviceCheck.executor` queries the device.
-        case checkRequested(DeviceCheck)
-        case agentFinished(AgentRunID, AgentOutcome)
-        case timerFired(Timer)
-        /// A fence device has started working, or nodes or devices have changed, so failed fencing may now succeed.
-        case retryMaySucceed
-        /// The name of the member that this node watches for failures, or `nil` if there is none.
-        case successorChanged(String?)
-        /// That member is now suspected or, if the value is `nil`, no longer suspected.
-        case suspicionChanged(Suspicion?)
-        /// The absent nodes that are not fenced yet because they may still join. Their fence devices are asked whether
-        /// they are off.
-        case lateNodesChanged([String])
-        /// Whether any of this node's cluster links has a carrier.
-        case carrierRead(Bool)
-    }
-
-    package enum Effect: Sendable, Equatable {
-        case run(AgentRunID, AgentInvocation)
-        case terminate(AgentRunID)
-        case arm(Timer, after: Duration)
-        case cancel(Timer)
-        /// Asks the node `executor` to run one action on one fence device. Like the next three, this is multicast
-        /// to all members, including this node.
-        case requestStep(FencingStep, executor: String)
-        case reportStep(FencingStep.ID, FencingStep.Result)
-        case reportEvidence(FencingEvidence)
-        case announce(FencingOutcome)
-        /// A fencing operation has ended, and all members have received its outcome. The outcome lists every request
-        /// that it completes.
-        case concluded(FencingOutcome)
-        case deviceOperationFinished(AgentRunID, AgentOutcome)
-        /// Multicasts the result of a device check. `complaint` describes the problem, or is `nil` if the device works.
-        case reportCheck(DeviceCheck, complaint: String?)
-        /// Fence devices have confirmed that a suspected node is down. The node must still be fenced.
-        case failureProved(Suspicion, FailureEvidence)
-        /// Fence devices report that a late node is off. The node must still be fenced.
-        case lateNodeIsOff(String)
-        case log(LogLevel, String)
-    }
-
-    package enum Timer: Hashable, Sendable {
-        /// The executing node has not reported the result of a step in time.
-        case answer(FencingStep.ID)
-        /// The target's watchdog must have reset it by now.
-        case reset(FencingStep.ID)
-        /// The delay before a task's first or next attempt has ended, or fencing has waited long enough for the task.
-        case delay(task: UInt64)
-        /// A query about the member that this node watches is due.
-        case evidence
-        /// A query about this absent node is due.
-        case absentNode(String)
-    }
-
     private let settings: FencerSettings
     private var configuration = FencingConfiguration()
     private var metadata = FenceAgentMetadataCache()
@@ -104,6 +21,7 @@ package struct Fencer: Sendable {
     private var evidence: EvidenceCollectors
     private var hasCarrier = true
     private var stopwatch = TestStopwatch()
+    private var successes = SuccessfulSteps()
     private var resets = WatchdogWaits()
     private var runIDs = RunIDSource()
     /// What each node may still hold. The fencer records membership changes and fencing, and its owner the rest.
@@ -128,6 +46,7 @@ package struct Fencer: Sendable {
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
         var effects = handle(event, now, wallTime)
         stopwatch.observe(effects, at: now)
+        successes.observe(effects, pending: operations)
         if resets.isPeerDown { effects += coordinator.peerWasReset(context(now, wallTime)) }
         // A query that is in the way must be killed before another agent starts.
         return evidence.advance(coordinator.operations, runner, context(now, wallTime), &runIDs) + effects
@@ -162,20 +81,11 @@ package struct Fencer: Sendable {
             coordinator.stepRequested(step, executor)
             guard executor == settings.nodeName else { return [] }
             let operation = operations.first { $0.request.id == step.id.request }
-            let request = operation?.request
-            guard step.device == FencingConfiguration.watchdog else {
-                // The operation has ended while the step was on its way.
-                if operation == nil { return [] }
-                // Both sides of a partition wait equally long for a crash kernel.
-                if request?.purpose == .trial, context.options(step.device)?.known.listensForCrash == false {
-                    stopwatch.began(step.id, at: now)
-                }
-                let manner = DeviceTask.Manner(
-                    pausesBeforeRetry: request?.purpose == .order, isConfirming: operation?.isConfirming == true,
-                    completesReboot: request?.completesReboot == true)
-                return runner.fence(step, manner, context, &runIDs)
+            if step.device == FencingConfiguration.watchdog {
+                return resets.begin(step, objection: operation.flatMap { context.objectionToWatchdog(for: $0.request) })
             }
-            return resets.begin(step, objection: request.flatMap(context.objectionToWatchdog))
+            // The operation may have ended while the step was on its way.
+            return operation.map { run(step, of: $0, context) } ?? []
         case .outcomeAnnounced(let outcome): return outcomeDelivered(outcome, context)
         case .deviceOperationRequested(let executorRun, let operation):
             return runner.operate(executorRun, operation, context, &runIDs)
@@ -236,6 +146,29 @@ package struct Fencer: Sendable {
         return coordinator.membersChanged(controller: controller, context) + runner.membersChanged(context)
     }
 
+    private mutating func run(_ step: FencingStep, of operation: FencingOperation, _ context: FencerContext) -> [Effect]
+    {
+        let (request, options) = (operation.request, context.options(step.device))
+        if operation.isConfirming, let result = successes.result(replacedBy: step) {
+            return [.reportStep(step.id, result)]
+        }
+        successes.began(step)
+        // Both sides of a partition wait equally long for a crash kernel.
+        if request.purpose == .trial, options?.known.listensForCrash == false {
+            stopwatch.began(step.id, at: context.now)
+        }
+        let manner = DeviceTask.Manner(
+            pausesBeforeRetry: request.purpose == .order, isConfirming: operation.isConfirming,
+            completesReboot: request.completesReboot)
+        let effects = runner.fence(step, manner, context, &runIDs)
+        guard step.target == settings.nodeName, step.action == .reboot, options?.canSplitReboot == true else {
+            return effects
+        }
+        let warning =
+            "\(step.target) is fencing itself, so it stays off until another node fences it or you power it on"
+        return [.log(.warning, warning)] + effects
+    }
+
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
         if let proof { holdings.release(outcome.target, by: proof) }
@@ -244,13 +177,7 @@ package struct Fencer: Sendable {
             effects += runner.endTasks(for: outcome.target, pending: operations.flatMap(\.requests))
         }
         if outcome.action == .on, outcome.client == FencingRequest.rebootCompletion {
-            guard outcome.result != .succeeded else {
-                return effects + [.log(.info, "\(outcome.target) was powered on again")]
-            }
-            remember(outcome)
-            return effects + [
-                .log(.error, "\(outcome.target) was fenced, but could not be powered on again: \(outcome.result)")
-            ]
+            return effects + [powerOnEnded(outcome)]
         }
         let present = context.incarnation(of: complete.target)
         complete.wasTargetGone = present == nil || complete.targetIncarnation.hasRestarted(at: present)
@@ -258,6 +185,18 @@ package struct Fencer: Sendable {
         backoff.record(outcome, at: context.now)
         remember(complete)
         return effects + [.concluded(complete)]
+    }
+
+    /// Records the outcome of the second half of a reboot, and returns its log entry.
+    private mutating func powerOnEnded(_ outcome: FencingOutcome) -> Effect {
+        // The history gets only the first of a series of failures, and the success that ends it.
+        let last = history.last { $0.target == outcome.target && $0.devices == outcome.devices }
+        let wasFailing = last?.client == outcome.client && last?.result != .succeeded
+        if wasFailing == (outcome.result == .succeeded) { remember(outcome) }
+        if outcome.result == .succeeded { return .log(.info, "\(outcome.target) was powered on again") }
+        let isRepeated = operations.contains { $0.request.completesReboot && $0.request.target == outcome.target }
+        let text = "\(outcome.target) was fenced, but could not be powered on again: \(outcome.result)"
+        return .log(.error, text + (isRepeated ? "; retrying" : ""))
     }
 
     private mutating func finish(
@@ -352,6 +291,10 @@ extension Fencer {
     /// The devices that the executor has started on this node, sorted.
     package var devicesStartedHere: [String] { runner.startedDevices.sorted() }
 
-    /// Whether this node is running, or is about to run, a fencing action.
-    package var isFencingHere: Bool { runner.isFencing }
+    /// Whether this node is running, or is about to run, a fencing action. That includes the first attempt to power a
+    /// node on again, if no other member could take it over.
+    package var isFencingHere: Bool {
+        runner.isFencing
+            || members.count == 1 && operations.contains { $0.request.completesReboot && $0.request.delay == nil }
+    }
 }

@@ -10,6 +10,11 @@ internal import Invariants
 struct FencingCoordinator: Sendable {
     typealias Effect = Fencer.Effect
 
+    /// Each attempt to power a node on waits this much longer than the one before.
+    private static let powerOnPauseStep = Duration.seconds(2)
+    /// The attempts end after a quarter of an hour. By then, somebody may be working on the machine.
+    private static let longestPowerOnPause = Duration.seconds(60)
+
     private let nodeName: String
     /// The pending operations in request order. There are never many.
     private(set) var operations: [FencingOperation] = []
@@ -33,9 +38,13 @@ struct FencingCoordinator: Sendable {
             return []
         }
         let result = resultWithoutFencing(of: request, context)
-        guard result == nil, request.action != .on else { return begin(request, endsAs: result, context) }
-        // An earlier reboot must not power the node on while this request is fencing it.
-        let outdated = operations.filter { $0.request.completesReboot && $0.request.target == request.target }
+        guard result == nil else { return begin(request, endsAs: result, context) }
+        // An earlier reboot must not power the node on while this request is fencing it. A request to power it on
+        // replaces the repeated attempts, which it would otherwise have to wait for.
+        let outdated = operations.filter {
+            $0.request.completesReboot && $0.request.target == request.target
+                && (request.action != .on || $0.request.delay != nil)
+        }
         operations.removeAll(where: outdated.contains)
         return outdated.compactMap(\.openStep).map { .cancel(.answer($0.id)) } + begin(request, endsAs: nil, context)
     }
@@ -156,7 +165,9 @@ struct FencingCoordinator: Sendable {
         complete.lackedDevice = operation.lackedDevice
         complete.isFencingTest = operation.request.purpose == .trial
         let timers = operation.openStep.map { [Effect.cancel(.answer($0.id))] } ?? []
-        return (complete, proof, timers + powerOn(after: operation, context))
+        return (
+            complete, proof, timers + powerOn(after: operation, context) + repeatPowerOn(operation, outcome, context)
+        )
     }
 
     /// Begins the second half of a reboot. It is an operation like any other, so it survives its coordinator.
@@ -168,11 +179,29 @@ struct FencingCoordinator: Sendable {
                 timeout: context.options(device, on: controller)?.timeout("reboot") ?? reboot.request.timeout,
                 delay: nil,
                 origin: reboot.request.origin, client: FencingRequest.rebootCompletion)
-            var operation = FencingOperation(request, controller: controller, device: device, context)
-            operation.beganQuorate = false
-            operations.append(operation)
-            return nextEffects(operation, context)
+            return beginPowerOn(request, device: device, context)
         }
+    }
+
+    /// Tries the second half of a reboot again if it has failed. The cluster may lack quorum without that node.
+    private mutating func repeatPowerOn(_ last: FencingOperation, _ outcome: FencingOutcome, _ context: FencerContext)
+        -> [Effect]
+    {
+        var request = last.request
+        let pause = (request.delay ?? .zero) + Self.powerOnPauseStep
+        guard request.completesReboot, outcome.result != .succeeded, context.isCurrent,
+            pause <= Self.longestPowerOnPause, let device = last.usedDevices.first
+        else { return [] }
+        (request.id, request.delay) = (.init("\(request.id)+"), pause)
+        return beginPowerOn(request, device: device, context)
+    }
+
+    private mutating func beginPowerOn(_ request: FencingRequest, device: String, _ context: FencerContext) -> [Effect]
+    {
+        var operation = FencingOperation(request, controller: controller, device: device, context)
+        operation.beganQuorate = false
+        operations.append(operation)
+        return nextEffects(operation, context)
     }
 
     // MARK: - Coordinating

@@ -190,6 +190,10 @@ package struct FencingOperation: Sendable, Equatable {
         case .poweredOff(let devices):
             guard wantsEvidence, plan.prefer(devices) else { return }
             (way, call, isConfirming) = (0, 0, true)
+            // The node that is already running the device must not be overtaken by a second one.
+            if case .calling(let step, let executor, _) = stage, step.device == plan.ways[0][0].device {
+                return beginCall(context, preferring: executor)
+            }
             beginCall(context)
         case .kernelPanic(let device):
             // The crash kernel repeats its message only every ten seconds, so the device is not run again.
@@ -251,10 +255,11 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Starts the current fence device action. If no node can run it, continues with the next topology level or device.
     /// Ends the operation if none is left.
-    private mutating func beginCall(_ context: FencerContext) {
+    private mutating func beginCall(_ context: FencerContext, preferring preferred: String? = nil) {
         while way < plan.ways.count {
             executors = context.executors(
                 of: plan.ways[way][call].device, target: request.target, coordinator: coordinator)
+            executors = executors.filter { $0 == preferred } + executors.filter { $0 != preferred }
             if !executors.isEmpty {
                 tryNext(context)
                 return

@@ -11,10 +11,12 @@ struct FailCountChecker {
 
     /// Records the current fail counts when a node with an empty disk joins.
     ///
-    /// - Parameter document: the CIB of the existing members.
-    mutating func joins(_ node: NodeID, a document: CIBDocument, at time: Instant) {
+    /// - Parameters:
+    ///   - document: the CIB of the existing members.
+    ///   - down: the nodes whose daemons are gone. They lose their fail counts as soon as the members notice that.
+    mutating func joins(_ node: NodeID, a document: CIBDocument, down: [NodeID], at time: Instant) {
         newcomer = (node, time)
-        counts = Self.failCounts(in: document, without: node)
+        counts = Self.failCounts(in: document, without: [node] + down)
     }
 
     /// Abandons the check, because another event may have changed the fail counts legitimately.
@@ -23,7 +25,7 @@ struct FailCountChecker {
     /// Checks a node's fail counts. Call this after the new node has been a member for a while with no other events.
     mutating func check(_ document: CIBDocument, of node: NodeID, at time: Instant) {
         guard let newcomer else { return }
-        let present = Self.failCounts(in: document, without: newcomer.node)
+        let present = Self.failCounts(in: document, without: [newcomer.node])
         for (name, count) in counts.sorted(by: { $0.key < $1.key }) where (present[name] ?? 0) < count {
             violations.append(
                 .init(
@@ -34,9 +36,9 @@ struct FailCountChecker {
     }
 
     /// Returns the fail counts, keyed by node and attribute name.
-    private static func failCounts(in document: CIBDocument, without newcomer: NodeID) -> [String: Int] {
+    private static func failCounts(in document: CIBDocument, without nodes: [NodeID]) -> [String: Int] {
         var counts: [String: Int] = [:]
-        for state in document.root.child("status")?.children ?? [] where state.id != newcomer.description {
+        for state in document.root.child("status")?.children ?? [] where !nodes.map(\.description).contains(state.id) {
             let sets = state.child("transient_attributes")?.children ?? []
             for pair in sets.flatMap(\.children) {
                 guard let name = pair["name"], name.hasPrefix("fail-count-"), let value = pair["value"] else {

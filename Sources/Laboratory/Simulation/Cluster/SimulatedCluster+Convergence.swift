@@ -17,8 +17,9 @@ extension SimulatedCluster {
     /// a time limit, and must still be in it after a further period without faults.
     func converge() {
         let start = now
-        // A watchdog that is about to expire may still reset a node.
-        let bound = token * 12 + .seconds(2) + (watchdogLimits?.timeout ?? .zero) * 2
+        // A watchdog that is about to expire may still reset a node, and a slow fence device may still be at work.
+        let bound =
+            token * 12 + .seconds(2) + (watchdogLimits?.timeout ?? .zero) * 2 + max(.zero, deviceIsBusyUntil - now)
         advance(by: .milliseconds(20), atMost: bound) { isAgreed }
         guard isAgreed else {
             violations.append(.init(.convergence, at: now, "no common ring \(bound) after repair: \(disagreement)"))

@@ -163,7 +163,7 @@ extension SimulatedCluster {
         nodes[newcomer].hasNewDisk = false
         let witness = nodes.indices.first { $0 != newcomer && groundTruth.healthySince(nodes[$0].id, at: now) != nil }
         guard let witness, let document = nodes[witness].manager?.core.document else { return }
-        failCountChecker.joins(nodes[newcomer].id, a: document, at: now)
+        failCountChecker.joins(nodes[newcomer].id, a: document, down: nodes.filter { !$0.isUp }.map(\.id), at: now)
         schedule(.failCountCheckIsDue, after: .seconds(1))
     }
 

@@ -54,6 +54,8 @@ final class SimulatedCluster {
     var fencingRequestCount: UInt64 = 0
     /// All fence devices fail until this time.
     var deviceIsBrokenUntil = Instant.origin
+    /// When the last fence agent that has been started will report its result.
+    var deviceIsBusyUntil = Instant.origin
     /// In the `wide-area` simulation, the ring that all nodes must stay in. `nil` until that ring has formed, and in
     /// other simulations.
     var expectedRing: RingID?

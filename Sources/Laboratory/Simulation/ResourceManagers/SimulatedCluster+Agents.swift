@@ -44,6 +44,7 @@ extension SimulatedCluster {
             duration = invocation.timeout
             ending = .timedOut
         }
+        if case .power = task { deviceIsBusyUntil = max(deviceIsBusyUntil, now + duration) }
         if case .power(let action, let target, _) = task, ending == .exited(0),
             let victim = nodes.indices.first(where: { name($0) == target })
         {
@@ -200,6 +201,11 @@ extension SimulatedCluster {
                 groundTruth, at: now)
             powerOff(victim)
             activityChecker.fenced(nodes[victim].id)
+        }
+        // A node that has switched itself off cannot send the `on`. The repair would power it on, but is over.
+        if action == "off", victim == node, !isInFaultPhase, randomOperator == nil {
+            trace(node, "an administrator will power it on")
+            schedule(.machineStarts(node: victim), after: .milliseconds(500))
         }
         if action == "off" || nodes[victim].machine.isOn { return }
         let isQuick = faultProfile.rebootsImmediately && adversary.chance(0.7)

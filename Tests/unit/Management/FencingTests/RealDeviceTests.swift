@@ -69,6 +69,61 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(site.fencers["a"]?.backoff.failures.isEmpty == true)
     }
 
+    /// A site that has powered `b` off, and has failed to power it on.
+    private func failingToPowerOn() throws -> Site {
+        var site = try Site.losingB([bmc("bmc", ["pcmk_on_retries": "1"])])
+        site.fence("b")
+        try site.end("a off bmc")
+        try site.end("a on bmc", 1)
+        return site
+    }
+
+    @Test func powerOnIsRepeatedAfterAPauseUntilItSucceeds() throws {
+        var site = try failingToPowerOn()
+        for status: Int32 in [1, 1, 0] {
+            #expect(site.runs.isEmpty)
+            while site.runs.isEmpty { try site.fireNext() }
+            try site.end("a on bmc", status)
+        }
+        #expect(site.now - .origin >= .seconds(12) && site.fencers["a"]?.operations.isEmpty == true)
+        #expect(site.fencers["a"]?.history.map { $0.result == .succeeded } == [true, false, true])
+    }
+
+    @Test func powerOnIsNotRepeatedForever() throws {
+        var site = try failingToPowerOn()
+        for _ in 0..<30 {
+            while site.runs.isEmpty { try site.fireNext() }
+            try site.end("a on bmc", 1)
+        }
+        #expect(site.fencers["a"]?.operations.isEmpty == true)
+    }
+
+    @Test func orderToPowerOnDoesNotWaitForTheNextAttempt() throws {
+        var site = try failingToPowerOn()
+        site.fence("b", .on, id: "order", purpose: .order)
+        try site.end("a on bmc")
+        #expect(site.fencers["a"]?.operations.isEmpty == true)
+    }
+
+    @Test func orderToPowerOffEndsTheAttemptsToPowerOn() throws {
+        var site = try failingToPowerOn()
+        site.fence("b", .off, id: "order", purpose: .order)
+        try site.end("a off bmc")
+        while !site.timers.isEmpty, site.runs.isEmpty { try site.fireNext() }
+        #expect(site.runs.isEmpty && site.fencers["a"]?.operations.isEmpty == true)
+    }
+
+    @Test(arguments: [["a"], ["a", "c"]]) func onlyTheLastMemberMustStayUntilItHasTriedToPowerOn(members: [String])
+        throws
+    {
+        var site = try Site.losingB([bmc("bmc", ["pcmk_on_retries": "1"])], members: members)
+        site.fence("b")
+        try site.end("a off bmc")
+        #expect(site.fencers["a"]?.isFencingHere == (members.count == 1))
+        while let call = site.calls.first { try site.end(call, 1) }
+        #expect(site.fencers["a"]?.isFencingHere == false)
+    }
+
     @Test func anotherMemberPowersTheNodeOnIfTheCoordinatorFails() throws {
         var site = try Site.losingB([bmc()], members: ["a", "c"])
         site.fence("b")
@@ -128,6 +183,24 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         site.fence("b")
         try site.end("a status bmc", 2)
         #expect(site.calls == ["a off bmc"] && !site.runs[0].input.contains("delay=5"))
+    }
+
+    @Test func deviceIsNotRunAgainIfEvidenceOvertakesItsSuccess() throws {
+        var site = try Site.losingB([bmc()])
+        site.fence("b", id: "r")
+        site.isHolding = true
+        site.tell(.evidenceReported(FencingEvidence(request: .init("r"), evidence: .poweredOff(devices: ["bmc"]))))
+        try site.end("a off bmc")
+        site.isHolding = false
+        #expect(site.outcomes.map(\.result) == [.succeeded] && site.calls == ["a on bmc"])
+    }
+
+    @Test func evidenceDoesNotMakeASecondNodeRunTheDevice() throws {
+        var site = try Site.losingB([bmc("bmc", ["pcmk_reboot_retries": "1"])], members: ["a", "c"])
+        site.fence("b", id: "r")
+        try site.end("a off bmc", 1)
+        site.tell(.evidenceReported(FencingEvidence(request: .init("r"), evidence: .poweredOff(devices: ["bmc"]))))
+        #expect(site.calls.filter { $0.contains("off") } == ["c off bmc"])
     }
 
     @Test func delayContinuesWhileTheDeviceReportsOn() throws {
