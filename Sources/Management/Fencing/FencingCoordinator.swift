@@ -12,7 +12,7 @@ struct FencingCoordinator: Sendable {
 
     /// Each attempt to power a node on waits this much longer than the one before.
     private static let powerOnPauseStep = Duration.seconds(2)
-    /// The attempts end after a quarter of an hour. By then, somebody may be working on the machine.
+    /// The attempts end after a quarter of an hour. By then, a technician may be working on the machine.
     private static let longestPowerOnPause = Duration.seconds(60)
 
     private let nodeName: String

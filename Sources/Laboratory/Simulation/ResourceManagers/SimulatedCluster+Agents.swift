@@ -202,7 +202,7 @@ extension SimulatedCluster {
             powerOff(victim)
             activityChecker.fenced(nodes[victim].id)
         }
-        // A node that has switched itself off cannot send the `on`. The repair would power it on, but is over.
+        // A node that has cut its own power cannot send the `on`. The repair would power it on, but is over.
         if action == "off", victim == node, !isInFaultPhase, randomOperator == nil {
             trace(node, "an administrator will power it on")
             schedule(.machineStarts(node: victim), after: .milliseconds(500))
