@@ -58,6 +58,7 @@ nav:
           - how-to/joining.md
           - how-to/network.md
           - Upgrades: how-to/upgrade.md
+          - Configuration in Git: how-to/configuration-in-git.md
           - Backup and restore: how-to/backup.md
           - Migrating from Pacemaker: how-to/migration.md
           - Access control and secrets: how-to/access.md

@@ -265,7 +265,7 @@ extension Session {
     }
 
     private func warn(of problems: [CIBProblem]) {
-        for problem in problems { console.warning(problem.message) }
+        for problem in problems { once(problem.message, console.warning) }
     }
 
     /// Rejects a draft with errors unless forced, and prints warnings about its changes.

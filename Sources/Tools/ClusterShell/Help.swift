@@ -8,7 +8,7 @@ let programSummary = "high availability for Linux services"
 
 /// `help [TOPIC …]`: shows the help for a command, or an overview of all commands.
 let helpCommand = Command(
-    "help", ["?"], "Show help for a command", usage: ["[COMMAND]"], words: [.choice([])]
+    "help", ["?"], "Show help for a command", usage: ["[LEVEL] [COMMAND]"], words: [.choice([])]
 ) { session, arguments in
     session.console.write(try helpText(arguments.words, session))
 }
@@ -25,6 +25,9 @@ func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> S
                 advice: suggestion(for: words[1], among: level.commands.map(\.name)))
         }
         return help(for: Array(words.dropFirst().prefix(1)), in: level, session)
+    }
+    if words.count > 1 {
+        throw .usage("help: unexpected argument \"\(words[1])\", because \(first) has no subcommands")
     }
     if let command = plainCommands.first(where: { $0.answers(to: first) }) {
         return help(for: command, subject: command.name, session)

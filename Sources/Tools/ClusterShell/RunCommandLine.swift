@@ -28,7 +28,10 @@ package func runCommandLine(_ words: [String], _ session: Session, asCrmsh: Bool
             || pacemakerTools.contains { $0.name == first }
         // Another program's arguments and exit status are passed on unchanged.
         let command = commandLevel(named: first)?.commands.first { $0.name == rest.dropFirst().first }
-        if asCrmsh, command?.programPosition == nil,
+        // crmsh ends every failure with status 1, with which `configure diff` reports differences.
+        let hasOwnStatus =
+            commandLevel(named: first)?.name == configureLevel.name && ["diff", "apply"].contains(command?.name)
+        if asCrmsh, command?.programPosition == nil, !hasOwnStatus,
             !isKnown || crmshCommands[""]?.contains(commandLevel(named: first)?.name ?? first) == true
         {
             session.actsAsCrmsh = true
@@ -188,6 +191,11 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
             advice: error.advice ?? "For usage, run: \(session.programName) help \(subject)")
     }
     if arguments.has("help") { return session.console.write(help(for: command, subject: subject, session)) }
+    if let word = command.surplus(in: arguments).first {
+        let forms = command.usage.map { trimmed("\(session.programName) \(subject) \($0)") }
+        throw CommandFailure.usage(
+            "\(subject): unexpected argument \"\(word)\"", advice: "Usage: " + forms.joined(separator: ", or "))
+    }
     let before = session.options
     session.invalidateCachedCIB()
     session.printedMessages = []

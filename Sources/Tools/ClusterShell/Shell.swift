@@ -111,10 +111,18 @@ struct Shell {
         return (own + others + everywhere).uniqued
     }
 
+    /// The number of arguments that the shell's own commands take.
+    private static let argumentLimits = [
+        "quit": 0, "bye": 0, "exit": 0, "ls": 0, "up": 0, "end": 0, "back": 0, "..": 0, "cd": 1,
+    ]
+
     /// Runs one line.
     mutating func run(_ words: [String]) throws {
         guard let first = words.first.map(expanded) else { return }
         let words = [first] + words.dropFirst()
+        if let limit = Self.argumentLimits[first], words.count > limit + 1 {
+            throw CommandFailure.usage("\(first): unexpected argument \"\(words[limit + 1])\"")
+        }
         switch first {
         // Accept a leading `crm`, as written in guides and typed at a system shell.
         case "crm" where words.count > 1: try run(Array(words.dropFirst()))

@@ -79,3 +79,8 @@ package func fileExists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 package func directoryEntries(_ path: String) -> [String] {
     Directory.names(in: path).filter { !$0.hasPrefix(".") }
 }
+
+/// Returns whether a file begins with a tag, after any byte order mark and white space.
+package func isXML(_ bytes: [UInt8]) -> Bool {
+    bytes.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) } == UInt8(ascii: "<")
+}

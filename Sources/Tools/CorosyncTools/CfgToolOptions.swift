@@ -43,6 +43,7 @@ struct CfgToolOptions {
                 throw ToolExit.failure
             }
         }
+        streams.warn(ofIgnored: options.words)
     }
 
     private static func node(_ text: String, _ streams: ToolStreams) throws -> UInt32 {

@@ -32,7 +32,8 @@ struct CmapctlOptions {
         }
         words = options.words
         switch action {
-        case .load, .clear, .list: break
+        case .list: break
+        case .load, .clear: streams.warn(ofIgnored: words)
         case .get, .set, .delete, .deleteBelow, .track:
             if words.isEmpty {
                 streams.complain("Expected key after options")

@@ -101,6 +101,7 @@ struct CmapctlTool {
             streams.complain("At least 3 parameters are expected for set")
             throw ToolExit.failure
         }
+        streams.warn(ofIgnored: words.dropFirst(3))
         try set(words[0], value(named: words[1], words[2]))
     }
 

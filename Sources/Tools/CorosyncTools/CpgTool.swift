@@ -49,6 +49,7 @@ private struct CpgTool {
                 throw ToolExit.failure
             }
         }
+        streams.warn(ofIgnored: options.words)
     }
 
     func show() throws {

@@ -54,6 +54,7 @@ private struct KeygenTool {
                 throw ToolExit.failure
             }
         }
+        streams.warn(ofIgnored: options.words)
     }
 
     private var help: String {

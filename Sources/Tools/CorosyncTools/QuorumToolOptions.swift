@@ -30,6 +30,7 @@ struct QuorumToolOptions {
                 throw ToolExit.failure
             }
         }
+        streams.warn(ofIgnored: options.words)
     }
 
     private mutating func take(_ letter: Character, _ value: String, _ streams: ToolStreams) throws {

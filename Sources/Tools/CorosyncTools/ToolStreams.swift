@@ -35,6 +35,11 @@ final class ToolStreams {
 
     func complain(_ line: String) { sink(true, line + "\n") }
 
+    /// Corosync's tools ignore surplus arguments, so a script that passes one must keep working.
+    func warn(ofIgnored words: some Sequence<String>) {
+        for word in words where !word.isEmpty { complain("\(shortName): warning: the argument \"\(word)\" is ignored") }
+    }
+
     func flush() {
         if !waiting.isEmpty { sink(false, waiting) }
         waiting = ""

@@ -43,6 +43,7 @@ private struct VoteSimulatorTool {
                 throw ToolExit.success
             }
         }
+        streams.warn(ofIgnored: options.words)
     }
 
     private func usage() {

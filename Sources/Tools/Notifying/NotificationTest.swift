@@ -10,7 +10,6 @@ internal import XMLTree
 
 /// Has each member deliver a test message to each recipient, with the code and the account of a real delivery.
 func testNotifications(_ session: Session, _ arguments: Arguments) throws {
-    guard arguments.words.count <= 1 else { throw CommandFailure.usage("notify test: expected at most one ID") }
     try session.requireCluster(for: "testing notifications")
     let (draft, connection, program) = (try session.currentDraft(), try session.connection(), session.programName)
     let alerts = try arguments.word(0).map { [try draft.reader.requireNotification($0, programName: program)] }

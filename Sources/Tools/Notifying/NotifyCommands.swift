@@ -156,7 +156,6 @@ private func deleteSecrets(_ names: [NotificationSecret], of id: String, _ sessi
 }
 
 private func listNotifications(_ session: Session, _ arguments: Arguments) throws {
-    guard arguments.words.isEmpty else { throw CommandFailure.usage("notify list: expected no arguments") }
     let draft = try session.currentDraft()
     if draft.reader.notifications.isEmpty {
         return session.console.print("No notifications. To add one, run: \(session.programName) notify add URL")

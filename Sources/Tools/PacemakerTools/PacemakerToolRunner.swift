@@ -35,6 +35,9 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
             // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
             try session.options.apply(arguments)
+            for warning in ignoredArgumentWarnings(arguments.words.dropFirst(program.wordsUsed(arguments))) {
+                session.console.plainError("\(program.name): \(warning)")
+            }
             try program.run(session, arguments)
         }
         return ExitCode.ok.rawValue
@@ -115,6 +118,17 @@ private func readArguments(
 }
 
 extension Command {
+    /// Returns how many positional arguments the tool uses or refuses by itself.
+    fileprivate func wordsUsed(_ arguments: Arguments) -> Int {
+        switch name {
+        case crmResourceProgram.name, crmErrorProgram.name, cibsecretProgram.name, crmReportProgram.name: .max
+        case cibadminProgram.name: arguments.has("empty") ? 1 : .max
+        case crmAttributeProgram.name, crmMasterProgram.name:
+            arguments.has("name") || arguments.has("attr-name") ? 0 : 1
+        default: daemonMetadataPrograms.contains { $0.name == name } ? 1 : 0
+        }
+    }
+
     /// The description from which the tool's help is generated.
     fileprivate var description: ToolDescription {
         let forms = usage.filter { !$0.isEmpty }.map { "  \(name) \($0)" }

@@ -27,7 +27,7 @@ package let postgreSQLLevel = CommandLevel(
                 Clients must reconnect. A standby that is behind is refused. Without NODE, the one with the least lag is chosen.
                 """, words: [.resource, .node]
         ) { session, arguments in
-            let (watch, node) = try target(of: "switchover", arguments, session)
+            let (watch, node) = try target(arguments, session)
             try switchOver(watch, to: node, session)
         },
         Command(
@@ -51,13 +51,9 @@ package let postgreSQLLevel = CommandLevel(
             run: choosePrimary),
     ], defaultCommand: "status")
 
-private func target(of command: String, _ arguments: Arguments, limit: Int = 2, _ session: Session)
-    throws(CommandFailure)
-    -> (watch: DatabaseWatch, node: String?)
-{
-    guard arguments.words.count <= limit else {
-        throw .usage("postgresql \(command): unexpected argument \"\(arguments.words[limit])\"")
-    }
+private func target(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> (
+    watch: DatabaseWatch, node: String?
+) {
     let watch = try DatabaseWatch(arguments.word(0), session)
     guard let node = arguments.word(1) else { return (watch, nil) }
     return (watch, try session.currentDraft().requireNode(node)["uname"])
@@ -66,7 +62,7 @@ private func target(of command: String, _ arguments: Arguments, limit: Int = 2, 
 private func showStatus(_ session: Session, _ arguments: Arguments) throws {
     var databases = try DatabaseOverview.all(session)
     if databases.isEmpty || !arguments.words.isEmpty {
-        databases = [try target(of: "status", arguments, limit: 1, session).watch.read()]
+        databases = [try target(arguments, session).watch.read()]
     }
     let console = session.console
     for database in databases {
@@ -155,7 +151,7 @@ private func requireNoPreference(against node: String, _ database: DatabaseOverv
 }
 
 private func restart(_ session: Session, _ arguments: Arguments) throws {
-    let watch = try target(of: "restart", arguments, limit: 1, session).watch
+    let watch = try target(arguments, session).watch
     let database = try watch.read()
     let primary = try requirePrimary(database, session)
     let standbys = database.others.filter { $0.state != nil && $0.state != .stopped }.map(\.name)
@@ -187,7 +183,7 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
 }
 
 private func rebuild(_ session: Session, _ arguments: Arguments) throws {
-    guard case (let watch, let node?) = try target(of: "rebuild", arguments, session) else {
+    guard case (let watch, let node?) = try target(arguments, session) else {
         throw CommandFailure.usage("postgresql rebuild: expected a database and a node")
     }
     let database = try watch.read()
@@ -213,7 +209,7 @@ private func rebuild(_ session: Session, _ arguments: Arguments) throws {
 }
 
 private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
-    guard case (let watch, let node?) = try target(of: "promote", arguments, session) else {
+    guard case (let watch, let node?) = try target(arguments, session) else {
         throw CommandFailure.usage("postgresql promote: expected a database and a node")
     }
     let (database, program) = (try watch.read(), session.programName)

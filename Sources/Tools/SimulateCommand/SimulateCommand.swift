@@ -20,6 +20,7 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
         _ = writeAll(1, Array(SimulateOption.description.help(topic: topic).utf8))
         return ExitCode.ok.rawValue
     }
+    for warning in ignoredArgumentWarnings(options.ignored) { complain(warning) }
     guard let form = outputForm(options) else {
         _ = writeAll(
             2, Array("Error creating output format \(options.outputFormat ?? ""): Unknown output format\n".utf8))

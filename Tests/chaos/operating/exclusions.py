@@ -13,7 +13,7 @@ REASONS = {
     "It is part of the setup, of another step or of the repair.": [
         "cluster: init invite", "configure: commit group clone", "cib: delete", "witness"],
     "It is another way to make a change that a step makes.": [
-        "configure: ms node monitor xml edit filter default-timeouts", "script: run", "cib: replace modify patch", "cluster: add copy",
+        "configure: ms node monitor xml edit filter default-timeouts apply", "script: run", "cib: replace modify patch", "cluster: add copy",
         "corosync: edit", "crm_master crm_failcount crm_shadow pacemakerd"],
     "It has no bearing on where resources run, or on who holds a lock.": [
         "configure: rsc_template tag alert role acl_target acl_group user schema upgrade", "cib: upgrade", "resource: trace untrace secret",

@@ -36,6 +36,9 @@ package let agentLevel = CommandLevel(
         Command("providers", "List the providers of an OCF agent", usage: ["TYPE [CLASS]"], words: [.agent]) {
             session, arguments in
             guard let type = arguments.word(0) else { throw CommandFailure.usage("ra providers: no agent specified") }
+            if let word = arguments.word(1), word != "ocf" {
+                throw CommandFailure.usage("ra providers: only the class ocf has providers, not \"\(word)\"")
+            }
             let found = session.agents.catalog.alternatives(ofType: type).compactMap(\.provider)
             guard !found.isEmpty else {
                 throw CommandFailure.noSuchObject("no OCF provider has an agent named \"\(type)\"")

@@ -16,16 +16,17 @@ package let cibLevel = CommandLevel(
             ],
             run: queryCIB),
         Command(
-            "replace", "Replace the CIB, or the element with the same name and ID", options: changeOptions,
+            "replace", "Replace the CIB, or the element with the same name and ID", usage: ["[FILE]"],
+            options: changeOptions,
             words: [.file]
         ) {
             try replace($0, $1)
         },
-        Command("create", "Add an element", options: changeOptions, words: [.file]) {
+        Command("create", "Add an element", usage: ["[FILE]"], options: changeOptions, words: [.file]) {
             try change($0, $1) { element, scope, _ in .create(element, in: scope) }
         },
         Command(
-            "modify", "Merge XML into the element with the same name and ID",
+            "modify", "Merge XML into the element with the same name and ID", usage: ["[FILE]"],
             options: changeOptions + [CommandOption("allow-create", "c", "Create the element if it does not exist")],
             words: [.file]
         ) {
@@ -104,6 +105,9 @@ private func queryCIB(_ session: Session, _ arguments: Arguments) throws {
 private func givenElement(_ arguments: Arguments) throws(CommandFailure) -> XMLElement {
     let bytes: [UInt8]
     let source: String
+    if let word = arguments.word(0), arguments.has("xml-text") || arguments.has("xml-file") {
+        throw CommandFailure.usage("unexpected argument \"\(word)\", because an option already provides the XML")
+    }
     if let text = arguments.value("xml-text") {
         (bytes, source) = (Array(text.utf8), "--xml-text")
     } else {

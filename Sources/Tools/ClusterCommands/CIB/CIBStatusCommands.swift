@@ -97,7 +97,7 @@ private func simulationCommand(_ name: String, _ summary: String) -> Command {
         }
         let options = ["--" + name] + extras.filter(arguments.words.contains).map { "--show-" + $0 }
         try StatusEditor(session).withStatusFile { try session.simulate(["-x", $0] + options) }
-    }
+    }.checkingOwnArguments
 }
 
 private func injectResult(_ session: Session, _ arguments: Arguments) throws {

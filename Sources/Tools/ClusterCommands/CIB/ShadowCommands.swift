@@ -11,7 +11,7 @@ internal import XMLTree
 /// `cib new`, `use`, `commit`, …: tests changes in a shadow CIB, then commits or discards them.
 let shadowCommands: [Command] = [
     Command(
-        "new", "Create a shadow CIB and switch to it", usage: ["SHADOW [force] [empty]"],
+        "new", "Create a shadow CIB and switch to it", usage: ["SHADOW [force] [empty] [withstatus]"],
         details: """
             A shadow CIB is a private copy of the CIB. Changes affect only the copy until you run "cib commit".
               cib new draft

@@ -12,7 +12,7 @@ internal import XMLTree
 /// `configure …`: shows and edits the configuration in crmsh syntax.
 package let configureLevel = CommandLevel(
     "configure", ["cfg"], "Configure resources, constraints and cluster options",
-    objectCommands + [
+    objectCommands + configurationFileCommands + [
         Command(
             "show", "Show the configuration or selected objects",
             usage: ["[xml] [ID … | type:KEYWORD | tag:TAG | related:ID | related:AGENT | changed | obscure:PATTERN …]"],
@@ -86,20 +86,22 @@ package let configureLevel = CommandLevel(
                 To draw the next transition without Graphviz, use "lockstep picture".
                 """, words: [.choice(["dot"]), .file], run: drawConfiguration),
         Command(
-            "ptest", ["simulate"], "Show what the cluster would do with this configuration", usage: ["[scores]"],
-            words: [.choice(["scores"])]
+            "ptest", ["simulate"], "Show what the cluster would do with this configuration",
+            usage: ["[scores] [utilization] [actions] [nograph]"],
+            details: "The actions are always shown, and a graph never is.",
+            words: [.choice(["scores", "utilization"])]
         ) { session, arguments in
-            let scores = arguments.words.contains("scores") ? ["--show-scores", "--show-utilization"] : []
+            var scores = arguments.words.contains("scores") ? ["--show-scores"] : []
+            if !scores.isEmpty || arguments.words.contains("utilization") { scores.append("--show-utilization") }
             try session.simulate(["--simulate"] + scores)
         },
         Command(
             "get_property", ["get-property"], "Show the value of a cluster option, or list all options",
             usage: ["[-t] [NAME …]"], options: [CommandOption("true", "t", "Print the value as true or false")],
             run: showProperties),
-        Command("verify", "Check the configuration for errors") { session, _ in
-            try verify(session, try session.currentDraft())
-        },
-        Command("erase", "Delete all resources, constraints and options (not nodes)", run: eraseConfiguration),
+        verifyCommand,
+        Command("erase", "Delete all resources, constraints and options (not nodes)", run: eraseConfiguration)
+            .checkingOwnArguments,
         Command("commit", "Apply the pending changes to the cluster", usage: ["[force]"]) { session, arguments in
             if arguments.words.contains("force") { session.options.forces = true }
             if let draft = session.draft { try session.commit(draft, consequences: .confirm) }
@@ -111,7 +113,7 @@ package let configureLevel = CommandLevel(
             session.console.print(try session.currentDraft().base.schemaName ?? "none")
         },
         Command(
-            "upgrade", "Upgrade the configuration to a newer schema", usage: ["[SCHEMA]"],
+            "upgrade", "Upgrade the configuration to a newer schema", usage: ["[SCHEMA] [force]"],
             details:
                 "SCHEMA defaults to the schema used for new CIBs. Settings that it does not support are converted or dropped."
         ) { session, arguments in
@@ -224,7 +226,7 @@ private func objectCommand(
     Command(name, aliases, summary, usage: [usage], details: details, words: words, takesRawWords: true) {
         session, arguments in
         try session.addObject([name] + arguments.words)
-    }
+    }.checkingOwnArguments
 }
 
 private func optionCommand(_ name: String, _ section: CIBSection, _ summary: String, _ details: String) -> Command {

@@ -17,6 +17,11 @@ func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let text =
         isXML && words.isEmpty
         ? draft.edited.withoutStatus.formatted() : ObjectText(try select(words, in: draft), draft, isXML, session).text
+    try writeFile(path, text, session)
+}
+
+/// Writes text to a file, or prints it if `path` is `-`.
+func writeFile(_ path: String, _ text: String, _ session: Session) throws {
     try path == "-" ? session.console.write(text) : writeFile(path, Array(text.utf8), mode: nil)
 }
 

@@ -22,7 +22,7 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
         if words[0] == "replace" { draft.erase() }
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
         let named = try draft.load(bytes, from: source, session)
-        if words[0] == "replace" { restoreOrder(of: &draft.configuration, from: original) }
+        if words[0] == "replace" { draft.restoreOrder() }
         for object in present
         where words[0] == "push" && !named.contains(object.id) && !named.contains(object.element.name) {
             // The object may already have been deleted as a dependent of another one.
@@ -64,25 +64,6 @@ private func isEquivalent(_ new: XMLElement, to old: XMLElement, comparesIDs: Bo
     return lines(new) == lines(old) && (!comparesIDs || ids(new).isSubset(of: ids(old)))
 }
 
-/// Returns whether a file begins with a tag, after any byte order mark and white space.
-package func isXML(_ bytes: [UInt8]) -> Bool {
-    bytes.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) } == UInt8(ascii: "<")
-}
-
-/// Sorts the objects back into the order that they had in the CIB before a file was loaded. New objects go last.
-///
-/// The order matters because the scheduler uses it to break ties when placing resources.
-private func restoreOrder(of configuration: inout XMLElement, from base: XMLElement) {
-    for index in configuration.children.indices {
-        let before = base.child(configuration.children[index].name)?.children ?? []
-        let places = Dictionary(before.enumerated().map { ($1.id, $0) }) { first, _ in first }
-        let ordered = configuration.children[index].children.enumerated().sorted {
-            (places[$0.element.id] ?? .max, $0.offset) < (places[$1.element.id] ?? .max, $1.offset)
-        }
-        configuration.children[index].children = ordered.map(\.element)
-    }
-}
-
 /// Describes the changes to standby and maintenance mode, which are easy to overlook in a whole configuration.
 private func changedModes(in draft: ConfigurationDraft) -> [String] {
     func modes(_ draft: ConfigurationDraft) -> [String] {
@@ -120,15 +101,11 @@ extension ConfigurationDraft {
                 throw CommandFailure(error.code, "\(source), line \(line): \(error.message)", advice: error.advice)
             }
         }
-        var statements: [LoadedStatement] = []
-        for (line, words, comments) in try splitLines(text) where words != ["configure"] && words != ["commit"] {
-            try naming(line) { () throws(CommandFailure) in
-                var statement = try parseStatement(words)
-                if !comments.isEmpty { statement.element.comments = comments }
-                try session.resolveAgent(&statement)
-                statements.append(LoadedStatement(line: line, statement: statement))
-            }
+        let file = StatementFile(text, resolve: session.resolveAgent)
+        if let (line, _, failure) = file.failures.first {
+            try naming(line) { () throws(CommandFailure) in throw failure }
         }
+        let statements = file.statements
         for loaded in LoadedStatement.inOrder(statements) {
             try naming(loaded.line) { () throws(CommandFailure) in try add(loaded.statement, .replace) }
         }

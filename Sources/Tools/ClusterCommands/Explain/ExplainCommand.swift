@@ -52,9 +52,6 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
         if !isJSON { for obstacle in obstacles { session.console.note(obstacle) } }
         return showChanges(session, input, isJSON: isJSON)
     }
-    if let extra = arguments.word(1) {
-        throw CommandFailure.usage("explain: unexpected argument \"\(extra)\"; specify only one resource")
-    }
     var request = ExplanationRequest(
         name, on: arguments.value("on"), whyNotNode: arguments.value("why-not"),
         searchLimit: arguments.has("no-search") ? 0 : 300)

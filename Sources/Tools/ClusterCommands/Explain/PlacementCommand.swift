@@ -25,9 +25,6 @@ package let placementCommand = Command(
 private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
     let format = try outputFormat(arguments, ["text", "json", "svg", "html"])
     let input = try schedulerInput(session, arguments)
-    if let extra = arguments.word(1) {
-        throw CommandFailure.usage("placement: unexpected argument \"\(extra)\"; specify only one resource")
-    }
     let table: PlacementTable
     do { table = try PlacementTable(input, resource: arguments.word(0)) } catch {
         throw CommandFailure(

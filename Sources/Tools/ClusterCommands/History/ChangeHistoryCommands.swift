@@ -30,12 +30,7 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
             session.console.styled("\(change.number)", .bold) + "  \(root["cib-last-written"] ?? "?")  "
                 + (isAdopted ? "synchronized from another node; last changed by \(author)" : author),
             hanging: 4)
-        for line in difference.removed {
-            session.console.printLines(session.console.styled("  - " + line, .red), hanging: 4)
-        }
-        for line in difference.added {
-            session.console.printLines(session.console.styled("  + " + line, .green), hanging: 4)
-        }
+        difference.print(on: session.console, indent: "  ")
     }
 }
 

@@ -24,6 +24,11 @@ package struct ObjectDifference: Equatable {
         }
     }
 
+    func print(on console: Console, indent: String = "") {
+        for line in removed { console.printLines(console.styled(indent + "- " + line, .red), hanging: 4) }
+        for line in added { console.printLines(console.styled(indent + "+ " + line, .green), hanging: 4) }
+    }
+
     /// Renders each configuration object in crmsh syntax.
     ///
     /// - Returns: For each object, a name such as `primitive web`, and its text split into clauses such as `primitive

@@ -49,7 +49,7 @@ package let resourceLevel = CommandLevel(
             words: [.resource, .node], run: banResource),
         Command(
             "clear", ["unmove", "unmigrate", "unban"], "Remove the constraints created by move and ban",
-            usage: ["RESOURCE"],
+            usage: ["RESOURCE [NODE]"],
             words: [.resource], run: clearResource),
         Command(
             "cleanup", "Clear a resource's failures so that it is retried", usage: ["[RESOURCE] [NODE] [force]"],

@@ -67,11 +67,6 @@ private func watchStatus(_ session: Session, _ request: StatusRequest) throws {
     }
 }
 
-/// `verify`: checks the configuration for errors.
-package let verifyCommand = Command("verify", "Check the configuration for errors") { session, _ in
-    try verify(session, try session.currentDraft())
-}
-
 /// Prints a one-line status in the format of a Nagios plugin.
 package func showSimpleStatus(_ session: Session) throws {
     let status: ClusterStatus

@@ -68,7 +68,9 @@ extension Session {
     /// Returns the unknown and missing parameters of new or changed primitives, according to agent metadata.
     ///
     /// An agent that is not installed on this node only causes a warning, because other nodes may have it.
-    func agentProblems(of draft: ConfigurationDraft) -> [String] {
+    ///
+    /// - Parameter isNode: Whether this host is a node, so that its systemd units and alert agents matter.
+    func agentProblems(of draft: ConfigurationDraft, isNode: Bool = true) -> [String] {
         var problems: [String] = []
         for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
             let before = draft.base.configuration.child("alerts")?.children("alert").first { $0.id == alert.id }
@@ -76,7 +78,7 @@ extension Session {
                 if alert != before { problems += notificationProblems(of: alert, in: draft) }
                 continue
             }
-            guard let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
+            guard isNode, let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
                 continue
             }
             once("\(id): alert agent \(path) does not exist on this node; install it on every node", console.warning)
@@ -86,7 +88,7 @@ extension Session {
             let before = draft.base.configuration.child("resources")?.firstDescendant(id: id)
             guard before != element else { return }
             let template = element["template"].flatMap(draft.resource)
-            if element.name == "primitive", let agent = AgentReference(of: template ?? element) {
+            if isNode, element.name == "primitive", let agent = AgentReference(of: template ?? element) {
                 let found = agents.unitWarnings(of: element, template: template, agent, in: draft, program: programName)
                 for warning in found { once(warning, console.warning) }
             }

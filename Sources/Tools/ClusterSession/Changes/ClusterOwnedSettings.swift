@@ -46,13 +46,16 @@ package struct ClusterOwnedSettings {
         draft.base.configuration.forEachDescendant { existing.insert($0["name"]) }
         let loaded = draft.configuration
         Self.preserveValues(in: &draft) { name in
-            (name.hasPrefix("master-") || name.hasSuffix("-data-status") || name.hasSuffix("_REPL_INFO"))
-                && (!isRebuilt || existing.contains(name))
+            Self.isReplicationState(name) && (!isRebuilt || existing.contains(name))
         }
         guard draft.configuration != loaded else { return }
         draft.notes.append(
             "promotion scores and replication states (master-*, *-data-status, *_REPL_INFO) keep their current "
                 + "values. To change one, use crm_attribute")
+    }
+
+    static func isReplicationState(_ name: String) -> Bool {
+        name.hasPrefix("master-") || name.hasSuffix("-data-status") || name.hasSuffix("_REPL_INFO")
     }
 
     /// The scheduler fences a node that is in the CIB but has never joined, even if the host now has another job.
@@ -102,10 +105,10 @@ package struct ClusterOwnedSettings {
 }
 
 extension XMLElement {
-    fileprivate var isClusterNode: Bool { name == "node" && self["type"] != "remote" }
-    fileprivate var nodeName: String { self["uname"] ?? id ?? "" }
+    var isClusterNode: Bool { name == "node" && self["type"] != "remote" }
+    var nodeName: String { self["uname"] ?? id ?? "" }
 
-    fileprivate func isSameNode(as other: XMLElement) -> Bool { NodeName(nodeName).matches(other.nodeName) }
+    func isSameNode(as other: XMLElement) -> Bool { NodeName(nodeName).matches(other.nodeName) }
 
     /// Makes the selected nvpairs in this element's attribute sets the same as in `source`.
     fileprivate mutating func copyValues(from source: XMLElement?, named isSelected: (String) -> Bool) {

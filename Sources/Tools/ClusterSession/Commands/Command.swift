@@ -6,7 +6,7 @@ package struct Command: Sendable {
     package var aliases: [String]
     /// A one-line description for command lists, without a final period.
     package var summary: String
-    /// The accepted argument forms, one per line of help.
+    /// The accepted argument forms, one per line of help. The shell refuses arguments that none of them allows.
     package var usage: [String]
     /// Explanation and examples for `help`.
     package var details: String
@@ -18,6 +18,8 @@ package struct Command: Sendable {
     /// The index of the positional argument that names another program to run. All arguments after it belong to that
     /// program, even if they look like options.
     package var programPosition: Int?
+    /// Whether `run` refuses surplus arguments itself, because it can say more about them than the usage does.
+    package private(set) var checksOwnArguments = false
     package var run: @Sendable (Session, Arguments) throws -> Void
 
     package init(
@@ -51,6 +53,13 @@ package struct Command: Sendable {
     package func runningProgram(at position: Int) -> Command {
         var copy = self
         copy.programPosition = position
+        return copy
+    }
+
+    /// A copy of this command that `checksOwnArguments`.
+    package var checkingOwnArguments: Command {
+        var copy = self
+        copy.checksOwnArguments = true
         return copy
     }
 

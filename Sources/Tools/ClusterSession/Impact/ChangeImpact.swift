@@ -15,6 +15,10 @@ package struct ChangeImpact: Equatable {
     /// The phrases that say that a node is fenced, or that fencing is disabled.
     package private(set) var fencingPhrases: [String] = []
     package private(set) var disablesFencing = false
+    /// The actions on resources that `phrases` describe.
+    package private(set) var effects: [PlannedEffect] = []
+    /// The running resources that the change deletes.
+    package private(set) var abandoned: [String] = []
 
     /// Runs the scheduler with and without the change, and compares the planned actions.
     ///
@@ -37,13 +41,14 @@ package struct ChangeImpact: Equatable {
             phrases.append("fences \(node)" + (element["reason"].map { " (\($0))" } ?? ""))
         }
         fencingPhrases = phrases
-        let planned = before.compactMap(Effect.init)
-        let coming = after.compactMap(Effect.init)
+        let planned = before.compactMap(PlannedEffect.init)
+        let coming = after.compactMap(PlannedEffect.init)
         let known = Set(planned)
         let groups = ResourceGroups(in: old.cib)
         let disturbed = coming.filter { effect in
             (effect.verb != nil || includesStarts && effect.action == "start") && !known.contains(effect)
         }
+        effects = disturbed
         for effect in disturbed where effect.action == "stop" {
             if let node = effect.from { stops[effect.resource, default: []].insert(node) }
         }
@@ -66,6 +71,7 @@ package struct ChangeImpact: Equatable {
     /// Adds a phrase warning that `resources` are being deleted while they are still running. Resources that are
     /// already listed as affected are skipped.
     package mutating func add(abandoned resources: [String]) {
+        abandoned += resources
         let others = resources.filter { !affected.contains($0) }
         guard !others.isEmpty else { return }
         affected.formUnion(others)
@@ -91,10 +97,10 @@ package struct ChangeImpact: Equatable {
     ///
     /// - Parameter phrase: Builds the phrase from an effect and the formatted list of its resources.
     private static func phrases(
-        _ effects: [Effect], _ groups: ResourceGroups, _ phrase: (Effect, String) -> String
+        _ effects: [PlannedEffect], _ groups: ResourceGroups, _ phrase: (PlannedEffect, String) -> String
     ) -> [String] {
-        var kinds: [Effect] = []
-        var resources: [Effect: [String]] = [:]
+        var kinds: [PlannedEffect] = []
+        var resources: [PlannedEffect: [String]] = [:]
         for effect in effects {
             var kind = effect
             kind.resource = ""
@@ -108,12 +114,13 @@ package struct ChangeImpact: Equatable {
 }
 
 /// A planned action on one resource.
-private struct Effect: Hashable {
-    var action: String
+package struct PlannedEffect: Hashable {
+    /// The scheduler's word, such as `start`, `stop`, `restart` or `move`.
+    package var action: String
     /// The resource ID, without any clone instance number.
-    var resource: String
-    var from: String?
-    var to: String?
+    package var resource: String
+    package var from: String?
+    package var to: String?
 
     /// Parses an action in the scheduler's transition summary. Returns `nil` for blocked actions and node actions.
     init?(_ element: XMLElement) {
@@ -141,7 +148,7 @@ private struct Effect: Hashable {
 
     /// A copy of this effect with the action and source node cleared, so that effects can be grouped by destination
     /// node.
-    var withoutOrigin: Effect {
+    var withoutOrigin: PlannedEffect {
         var copy = self
         (copy.action, copy.from) = ("", nil)
         return copy

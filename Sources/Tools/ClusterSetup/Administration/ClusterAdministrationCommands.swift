@@ -38,7 +38,8 @@ package let clusterLevel = CommandLevel(
             session.console.print("Quorum: \(activity.isQuorate ? "yes" : "no")")
             session.console.print("Designated controller: \(activity.controller ?? "none yet")")
         },
-        Command("health", "Check the configuration, nodes and resources for problems", run: showHealth),
+        Command("health", "Check the configuration, nodes and resources for problems", run: showHealth)
+            .checkingOwnArguments,
         networkCommand, clusterStartCommand, clusterStopCommand, clusterRestartCommand, clusterRunCommand,
         clusterCopyCommand,
         bootCommand(enables: true), bootCommand(enables: false),

@@ -47,7 +47,7 @@ let initCommand = Command(
     let hosts = arguments.all("node")
     for host in hosts { try addOverSSH(host, session) }
     if hosts.isEmpty { try invite(session, arguments) }
-}
+}.checkingOwnArguments
 
 private let unsupportedOptions = [
     UnsupportedOption("multicast", "U", "For multicast, set \"transport: udp\" in corosync.conf."),

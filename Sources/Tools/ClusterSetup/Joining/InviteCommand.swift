@@ -32,9 +32,13 @@ let inviteCommand = Command(
         return arguments.word(0) == joinHandlerArgument
             ? serveJoiningHost(invitations, session) : runInvitationListener(invitations, session)
     }
+    if let word = arguments.word(0) {
+        throw CommandFailure.usage(
+            "cluster invite: unexpected argument \"\(word)\"", advice: "An invitation does not name a host.")
+    }
     guard arguments.has("withdraw") else { return try invite(session, arguments) }
     withdrawInvitations(session)
-}
+}.checkingOwnArguments
 
 /// The argument that marks a background process as the handler for one joining host.
 private let joinHandlerArgument = "visitor"

@@ -10,7 +10,7 @@ internal import ToolReports
 
 /// `cluster remove`: permanently removes a node.
 let removeCommand = Command(
-    "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE", "--force", "--qdevice"],
+    "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE …", "--force", "--qdevice"],
     details: """
         If the node is running, its resources are moved away and it is stopped. Then it is removed from the
         configuration of all nodes. A node that is down or unreachable must have been fenced, or confirmed with

@@ -1,4 +1,5 @@
 internal import CIB
+internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
@@ -16,7 +17,7 @@ struct UpgradeHold {
     /// The CIB without these settings.
     let original: ObservedCIB
 
-    private static let prefix = "lockstep-rolling-upgrade"
+    private static let prefix = OperationalState.upgradePrefix
 
     func apply(to draft: inout ConfigurationDraft) throws(CommandFailure) {
         try begin(in: &draft)

@@ -51,4 +51,18 @@ extension ConfigurationDraft {
             configuration.children[index].children = []
         }
     }
+
+    /// Sorts the objects back into the order that they have in `base`. New objects go last.
+    ///
+    /// The order matters because the scheduler uses it to break ties when placing resources.
+    package mutating func restoreOrder() {
+        for index in configuration.children.indices {
+            let before = base.configuration.child(configuration.children[index].name)?.children ?? []
+            let places = Dictionary(before.enumerated().map { ($1.id, $0) }) { first, _ in first }
+            let ordered = configuration.children[index].children.enumerated().sorted {
+                (places[$0.element.id] ?? .max, $0.offset) < (places[$1.element.id] ?? .max, $1.offset)
+            }
+            configuration.children[index].children = ordered.map(\.element)
+        }
+    }
 }

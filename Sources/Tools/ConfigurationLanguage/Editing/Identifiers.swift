@@ -13,7 +13,7 @@ package struct IDGenerator {
         }
     }
 
-    func isUsed(_ id: String) -> Bool { used.contains(id) }
+    package func isUsed(_ id: String) -> Bool { used.contains(id) }
 
     /// Assigns an ID to every element in the subtree that needs one.
     ///

@@ -9,6 +9,15 @@ internal import ToolReports
 package func splitLines(
     _ text: String
 ) throws(CommandFailure) -> [(line: Int, words: [String], comments: [String])] {
+    let (lines, rest) = splitCompleteLines(text)
+    if let rest { throw CommandFailure(rest.failure.code, "line \(rest.line): \(rest.failure.message)") }
+    return lines
+}
+
+/// Like `splitLines`, but returns the statements before an unterminated quote, and the line where its statement begins.
+package func splitCompleteLines(_ text: String) -> (
+    lines: [(line: Int, words: [String], comments: [String])], rest: (line: Int, failure: CommandFailure)?
+) {
     var splitter = LineSplitter()
     for var line in text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false) {
         // Templates and Windows editors leave white space after the backslash that continues a line.
@@ -18,11 +27,12 @@ package func splitLines(
         for scalar in line { splitter.take(scalar) }
         splitter.take("\n")
     }
-    return try splitter.finish()
+    let rest = splitter.finish()
+    return (splitter.lines, rest)
 }
 
 private struct LineSplitter {
-    private var lines: [(line: Int, words: [String], comments: [String])] = []
+    private(set) var lines: [(line: Int, words: [String], comments: [String])] = []
     private var comments: [String] = []
     private var words: [String] = []
     private var word: String.UnicodeScalarView?
@@ -104,9 +114,9 @@ private struct LineSplitter {
         words = []
     }
 
-    mutating func finish() throws(CommandFailure) -> [(line: Int, words: [String], comments: [String])] {
-        if let quote { throw CommandFailure(.dataError, "line \(startLine): unterminated \(quote) quote") }
+    mutating func finish() -> (line: Int, failure: CommandFailure)? {
+        if let quote { return (startLine, CommandFailure(.dataError, "unterminated \(quote) quote")) }
         endLine()
-        return lines
+        return nil
     }
 }

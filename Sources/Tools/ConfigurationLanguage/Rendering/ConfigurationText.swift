@@ -142,6 +142,8 @@ package struct ConfigurationObject: Sendable, Equatable {
     package var section: String
     package var element: XMLElement
 
+    package init(section: String, element: XMLElement) { (self.section, self.element) = (section, element) }
+
     /// The object's ID, or its section name if it has no ID.
     package var id: String { element.id ?? section }
 

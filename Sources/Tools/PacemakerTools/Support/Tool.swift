@@ -24,6 +24,7 @@ extension ToolDescription {
             writer?.output.reportVersion()
             return .done(writer?.finish(.ok) ?? ExitCode.failure.rawValue)
         }
+        for warning in ignoredArgumentWarnings(arguments.ignored) { console.write(.error, "\(name): \(warning)\n") }
         return .arguments(arguments)
     }
 }

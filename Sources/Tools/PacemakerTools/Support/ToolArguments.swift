@@ -6,6 +6,8 @@ package struct ToolArguments: Equatable {
     private(set) var given: [Given] = []
     /// The name after `--help-`, empty for `--help`.
     let helpTopic: String?
+    /// The positional arguments, which none of these tools uses.
+    let ignored: [String]
 
     struct Given: Equatable {
         var name: String
@@ -14,9 +16,10 @@ package struct ToolArguments: Equatable {
 
     init(_ words: [String], _ tool: ToolDescription) throws(UsageFailure) {
         var given: [Given] = []
-        helpTopic = try readOptions(words, tool.options, helpTopics: ["all"] + tool.groups.map(\.name)) {
+        let rest = try readOptions(words, tool.options, helpTopics: ["all"] + tool.groups.map(\.name)) {
             option, value, _ in given.append(Given(name: option.name, value: value))
-        }.helpTopic
+        }
+        (helpTopic, ignored) = (rest.helpTopic, rest.words)
         self.given = given
     }
 

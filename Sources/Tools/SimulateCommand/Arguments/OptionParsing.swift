@@ -10,7 +10,7 @@ extension SimulateOptions {
         let found = try readOptions(arguments, SimulateOption.all, helpTopics: topics) {
             option, value, form throws(UsageFailure) in try options.apply(option, value, as: form)
         }
-        options.helpTopic = found.helpTopic
+        (options.helpTopic, options.ignored) = (found.helpTopic, found.words)
         self = options
     }
 

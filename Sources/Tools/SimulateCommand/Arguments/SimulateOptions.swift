@@ -39,6 +39,8 @@ package struct SimulateOptions: Sendable, Equatable {
     package var showsVersion = false
     /// The requested help topic: empty for `--help`, or TOPIC for `--help-TOPIC`.
     package var helpTopic: String?
+    /// The positional arguments, which have no meaning.
+    package var ignored: [String] = []
 
     package init() {}
 }

@@ -9,8 +9,14 @@ package struct UsageFailure: Error, Equatable {
 package struct RemainingArguments: Equatable {
     /// The requested help topic: empty for `--help`, or `nil` if no help was requested.
     package var helpTopic: String?
-    /// The positional arguments. Most tools ignore them.
+    /// The positional arguments.
     package var words: [String] = []
+}
+
+/// Returns a warning for each positional argument that a tool does not use. Pacemaker's tools ignore them, so a script
+/// that passes one must keep working. An empty argument usually comes from an unset variable, and says nothing.
+package func ignoredArgumentWarnings(_ words: some Sequence<String>) -> [String] {
+    words.filter { !$0.isEmpty }.map { "warning: the argument \"\($0)\" is ignored" }
 }
 
 /// Parses arguments as Pacemaker's tools do: `-x VALUE`, `-xVALUE`, `--name VALUE`, `--name=VALUE` and grouped letters.

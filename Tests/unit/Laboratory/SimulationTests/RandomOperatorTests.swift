@@ -10,7 +10,7 @@ import Testing
         "The daemon gets the same kind of request from a command that the operator gives.": [
             "stop-node",
             "configure: rsc_template clone ms location rsc_defaults op_defaults tag node monitor xml edit filter set",
-            "configure: default-timeouts commit",
+            "configure: default-timeouts commit apply",
             "script: run", "resource: failcount", "node: attribute",
             "cib: commit replace create modify delete bump patch",
             "cluster: invite add", "corosync: reload pull",
