@@ -118,7 +118,7 @@ package let resourceLevel = CommandLevel(
             words.swapAt(0, 1)
             if words[0] == "show" { words[0] = "get" }
             try runSecretCommand(words, session)
-        },
+        }.checkingOwnArguments,  // The general error would repeat part of a password.
         Command(
             "constraints", "Show the constraints on a resource", usage: ["RESOURCE"], words: [.resource],
             run: showConstraints),

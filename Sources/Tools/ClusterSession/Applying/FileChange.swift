@@ -23,7 +23,7 @@ package struct FileChange {
     /// The CIB before and after the change. They are the same if the file has errors.
     package let old: CIBDocument
     package private(set) var new: CIBDocument
-    /// What the file omits and the cluster keeps all the same, apart from operational state.
+    /// What the file omits and the cluster keeps anyway, apart from operational state.
     package private(set) var kept: [String] = []
     /// The predicted effects, or `nil` if nothing changes.
     package private(set) var impact: ChangeImpact?
@@ -90,7 +90,7 @@ package struct FileChange {
         var risks = impact.fencingPhrases.map { Risk(phrase: $0) }
         let devices = old.fenceDevices.filter { !new.fenceDevices.contains($0) }
         risks += devices.map { Risk(phrase: "deletes the fence device \($0)") }
-        // Without its levels, switching off one of two power supplies would count as fencing.
+        // Without its levels, cutting one of two power supplies would count as fencing.
         let fenced = Set(new.configuration.levelTargets)
         if old.configuration.levelTargets.contains(where: { !fenced.contains($0) }) {
             risks.append(Risk(phrase: "deletes fencing levels"))
@@ -106,7 +106,7 @@ package struct FileChange {
         return risks
     }
 
-    /// A resource whose secret is missing cannot start, and would be stopped for the restart all the same.
+    /// A resource whose secret is missing cannot start, and would be stopped for the restart anyway.
     private func missingSecrets(_ session: Session) -> [Risk] {
         let stored = SecretDirectory(path: NodeDirectory(root: session.root).secrets)
         let known = Set(old.configuration.secretReferences)

@@ -6,15 +6,15 @@ internal import ConfigurationLanguage
 internal import Fencing
 internal import XMLTree
 
-/// Combines the objects of a file with what the file must leave alone in a cluster.
+/// Combines the objects of a file with what the file must not change in a cluster.
 ///
 /// docs/how-to/configuration-in-git.md states the rules.
 struct FileMerge {
     /// The configuration that the cluster is to have.
     private(set) var draft: ConfigurationDraft
-    /// The warnings about what the file states in vain.
+    /// The warnings about what the file states without effect.
     private(set) var ignored: [FileProblem] = []
-    /// What the file omits and the cluster keeps all the same, apart from `OperationalState`.
+    /// What the file omits and the cluster keeps anyway, apart from `OperationalState`.
     private(set) var kept: [String] = []
     /// The moves and bans that end because their group or clone is deleted, although its members remain.
     private(set) var endedMoves: [String] = []

@@ -33,7 +33,7 @@ package enum OperationalState {
     /// Returns whether a constraint or a set of options is state as a whole. DRBD's handler bans nodes with old data.
     static func isObject(_ element: XMLElement) -> Bool {
         let prefixes = ["cli-prefer-", "cli-ban-", "cli-standby-", "drbd-fence-by-handler-"]
-        return (prefixes + [upgradePrefix, ReplicationRecord.prefix]).contains((element.id ?? "").hasPrefix)
+        return (prefixes + [upgradePrefix, ReplicationRecord.prefix]).contains(where: (element.id ?? "").hasPrefix)
     }
 
     /// The sections that can contain such objects.

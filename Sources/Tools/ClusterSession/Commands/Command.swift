@@ -18,7 +18,7 @@ package struct Command: Sendable {
     /// The index of the positional argument that names another program to run. All arguments after it belong to that
     /// program, even if they look like options.
     package var programPosition: Int?
-    /// Whether `run` refuses surplus arguments itself, because it can say more about them than the usage does.
+    /// Whether `run` refuses surplus arguments itself, with a message that suits it better than the general one.
     package private(set) var checksOwnArguments = false
     package var run: @Sendable (Session, Arguments) throws -> Void
 

@@ -1,3 +1,4 @@
+internal import CIB
 package import CommandLineSupport
 internal import ToolReports
 internal import XMLTree

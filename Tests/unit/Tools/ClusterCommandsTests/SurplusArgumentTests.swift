@@ -14,12 +14,13 @@ import Testing
 
     @Test func everyCommandWithALimitRefusesMoreArguments() throws {
         let strays = (1...9).map { "stray\($0)" }.joined(separator: " ")
-        for (path, command) in Self.table where !command.usage.joined().contains(/…|\.\.\./) {
+        for (path, command) in Self.table where !["…", "..."].contains(where: { command.usage.joined().contains($0) }) {
             // An XML statement may be split into any number of words.
             guard path != "configure xml" else { continue }
             let cluster = try cluster()
             let outcome = try run("\(path) \(strays)", on: cluster)
-            #expect(outcome.status != 0 && outcome.errors.contains("stray"), "\(path): \(outcome.errors)")
+            let phrase = command.checksOwnArguments ? "ERROR" : "unexpected argument"
+            #expect(outcome.status != 0 && outcome.errors.contains(phrase), "\(path): \(outcome.errors)")
             #expect(cluster.changes.isEmpty && cluster.calls.isEmpty, "\(path)")
         }
     }
@@ -34,7 +35,7 @@ import Testing
     @Test func examplesInTheHelpHaveNoSurplusArguments() throws {
         for (path, command) in Self.table {
             for line in command.details.split(separator: "\n") where line.hasPrefix("  \(path) ") {
-                guard !line.contains(/["'#|<>]|\S  /) else { continue }
+                guard !line.contains(where: "\"'#|<>".contains), !line.dropFirst(2).contains("  ") else { continue }
                 let words = line.dropFirst(path.count + 2).split(separator: " ").map(String.init)
                 #expect(command.surplus(in: try parseArguments(words, for: command)) == [], "\(line)")
             }
