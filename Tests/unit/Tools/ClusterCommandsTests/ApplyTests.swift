@@ -120,7 +120,9 @@ import XMLTree
         cluster = try TestCluster([a, "property stonith-enabled=false"])
         try apply(a)
         #expect(cluster.changes.isEmpty)
-        try apply(a, f, g)
+        // The nodes of this cluster have never been seen.
+        try expectRefusal("fences n1", a, f, g)
+        try apply(a, f, g, options: "--force")
         #expect(try !show().contains("stonith-enabled"))
     }
 
