@@ -35,7 +35,7 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 .PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
-	long-operator long-week long-postgresql test-clean test-machines test-recorded test-low-priority previous-release lint unit \
+	long-operator long-week long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority previous-release lint unit \
 	simulate fuzz integration try chaos operate week compare-scenarios bench reference install uninstall package docs clean
 
 help: ## list the targets
@@ -135,6 +135,11 @@ test-recorded: build ## run the tests that need recorded cases, which are not in
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test --filter InCases
+
+test-ansible: programs ## follow the Ansible guide with the ha_cluster role, which no Debian or PyPI package has; ROLE=DIRECTORY
+	@test -f "$(ROLE)/tasks/main.yml" || { echo "Set ROLE to the role's directory. To get it, run: ansible-galaxy role install linux-system-roles.ha_cluster,1.32.1"; exit 64; }
+	@tools/packages ansible
+	@HA_CLUSTER_ROLE=$(abspath $(ROLE)) $(PYTEST) -m ansible Tests/integration
 
 # The upgrade test would build this itself, but would then start minutes late. Without the Git history (status 75), it uses another build.
 previous-release:

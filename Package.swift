@@ -281,7 +281,8 @@ let package = Package(
                     "AddressOwnership",
                     ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Invariants", "NetworkAddresses", "SystemAccess"]),
                 tests("AddressOwnership", ["Agents", "ClusterTypes", "NetworkAddresses"]),
-                library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
+                library(
+                    "ClusterStore", ["Accounts", "Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 library("ClientRights", ["Accounts", "APIMessages", "CIB", "ResourceManager"]),
                 library(
@@ -510,7 +511,7 @@ let package = Package(
                     "ClusterSetup",
                     [
                         "AddressOwnership", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux",
-                        "ClusterClient", "ClusterCommands", "ClusterConfiguration",
+                        "ClusterClient", "ClusterCommands", "ClusterConfiguration", "ClusterStore",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
                         "Incidents", "JSONText", "NetworkAddresses", "NetworkConditions", "PacemakerTools",
                         "PostgreSQLSetup",

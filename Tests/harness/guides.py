@@ -10,8 +10,8 @@ BLOCK_OR_COMMENT = re.compile(r"^```(\w*)\n(.*?)^```|^<!-- (.*?) -->", re.MULTIL
 def steps(path, heading=None):
     """Yields (machine names, command) for each prompt in the file's code blocks, or only for those directly below the heading.
 
-    A command extends to the next prompt. In a block without prompts, each line is a command for alpha. Blocks that are marked as `text` are
-    skipped. An HTML comment lists events for the test to carry out, separated by semicolons; each is yielded without machine names.
+    A command extends to the next prompt. In a block without prompts, each line is a command for alpha. Blocks that are marked as `text` or `yaml`
+    are skipped. An HTML comment lists events for the test to carry out, separated by semicolons; each is yielded without machine names.
     """
     text = read_file(f"{REPOSITORY}/{path}")
     if heading:
@@ -19,7 +19,7 @@ def steps(path, heading=None):
     for language, block, comment in BLOCK_OR_COMMENT.findall(text):
         if comment:
             yield from (([], event.strip()) for event in comment.split(";"))
-        elif language != "text":
+        elif language not in ("text", "yaml"):
             unprompted, *parts = PROMPT.split(block)
             yield from ((["alpha"], line) for line in unprompted.splitlines())
             yield from ((["alpha", "beta"] if name == "both" else [name], command.strip()) for name, command in zip(parts[::2], parts[1::2]))
@@ -31,6 +31,12 @@ def commands(path, heading=None):
     if not found:
         raise ValueError(f"{path} has no commands below the heading {heading}")
     return found
+
+
+def yaml_files(path):
+    """Returns the contents of the page's YAML blocks by file name, which each gives in a comment on its first line."""
+    blocks = (block for language, block, _ in BLOCK_OR_COMMENT.findall(read_file(f"{REPOSITORY}/{path}")) if language == "yaml")
+    return {block.split()[1]: block for block in blocks}
 
 
 def debian_packages(*paths):

@@ -23,7 +23,7 @@ def pytest_collection_modifyitems(config, items):
         return [item for item in items if any(item.get_closest_marker(name) for name in names)]
 
     if not config.option.markexpr:
-        unwanted = [item for item in marked("long", "recorded") if item.path not in _named_files(config)]
+        unwanted = [item for item in marked("long", "recorded", "ansible") if item.path not in _named_files(config)]
         config.hook.pytest_deselected(items=unwanted)
         items[:] = [item for item in items if item not in unwanted]
     serial = marked("serial")

@@ -33,7 +33,7 @@ same_lists() {
 # 1. The first node, and a service on it.
 began=$(date +%s%N)
 join=$(crm alpha cluster init --name pair 2>"$scratch/said") || fail "init: $(cat "$scratch/said")"
-[[ "$join" =~ ^crm\ cluster\ join\ [0-9a-z-]+@10\.97\.0\.1$ ]] || fail "init prints: $join"
+[[ "$join" =~ ^crm\ cluster\ join\ [0-9a-z-]+@10\.97\.0\.1:7632$ ]] || fail "init prints: $join"
 
 # 2. The second, with the line that the first one printed.
 # shellcheck disable=SC2086
@@ -43,7 +43,7 @@ took=$((($(date +%s%N) - began) / 1000000))
 same_lists alpha beta
 [ "$(votes alpha)" = 1 ] || fail "the pair has no two_node"
 # The inviting node notices within a second that no invitation is left.
-is_closed() { ! in_node gamma bash -c ': </dev/tcp/10.97.0.1/2224'; }
+is_closed() { ! in_node gamma bash -c ': </dev/tcp/10.97.0.1/7632'; }
 wait_for 5 "the door to close" is_closed
 # shellcheck disable=SC2086
 refuses "cannot connect to .* on TCP port" gamma ${join#crm }
@@ -64,7 +64,7 @@ withdrawn=$(crm alpha cluster invite --quiet)
 crm alpha cluster invite --withdraw
 first=$(crm alpha cluster invite --quiet)
 second=$(crm alpha cluster invite --quiet)
-[ "${first##*@}${second##*@}${withdrawn##*@}" = 10.97.0.110.97.0.110.97.0.1 ] || fail "an invitation has a port of its own: $first, $second"
+[ "${first##*:} ${second##*:} ${withdrawn##*:}" = "7632 7632 7632" ] || fail "an invitation has a port of its own: $first, $second"
 refuses "does not recognize this invitation" gamma cluster join "${withdrawn##* }"
 token=${first##* }
 case $token in z*) wrong=y ;; *) wrong=z ;; esac

@@ -32,7 +32,7 @@ package struct NodeDirectory: Sendable, Equatable {
     package var cib: String { state + "/cib" }
     /// A file that exists while `crm cluster migrate` is unfinished.
     package var migrationRecord: String { state + "/migration.xml" }
-    /// Shadow CIBs, in the directory where Pacemaker's tools look for them.
+    /// Pacemaker's CIB directory, where tools look for shadow CIBs and for the links to the files in `cib`.
     package var shadows: String { place("var/lib/pacemaker/cib", system: "/var/lib/pacemaker/cib") }
     /// Secret parameter values that are kept out of the CIB, in the same directory as in Pacemaker.
     package var secrets: String { place("var/lib/pacemaker/lrm/secrets", system: "/var/lib/pacemaker/lrm/secrets") }
@@ -56,6 +56,12 @@ package struct NodeDirectory: Sendable, Equatable {
     package var agentTools: String { run + "/tools" }
     /// The directory with a file for each resource action that is running.
     package var runningActions: String { run + "/actions" }
+    /// The directory with the join tokens that this node has issued.
+    package var invitations: String { run + "/invitations" }
+    /// The directory with the changes that are rolled back unless they are confirmed.
+    package var pendingRollbacks: String { run + "/trials" }
+    /// The ID and key of an unfinished witness setup, so that the command that was printed for the witness stays valid.
+    package var pendingWitnessSetup: String { run + "/witness-setup" }
     /// The socket of the local API.
     package var socket: String { run + "/lockstep.sock" }
     /// The socket of the AIS services. The C libraries in `Libraries/` compute the same path.

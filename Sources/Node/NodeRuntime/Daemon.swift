@@ -64,11 +64,7 @@ package enum Daemon {
         do { try EventLoop.blockSignals(Node.signals) } catch { throw DaemonFailure(.system, error.description) }
         loadLibXML2()
         let settings = try NodeSettings(options)
-        do {
-            for directory in settings.directory.directories {
-                try Directory.create(directory.path, mode: directory.mode)
-            }
-        } catch { throw DaemonFailure(.system, error.description) }
+        try settings.directory.createDirectories()
         let lock = try NodeLock(path: settings.directory.lock)
         defer { withExtendedLifetime(lock) {} }
         let log = try startLog(settings)
@@ -78,6 +74,7 @@ package enum Daemon {
             log.error("\($0). This is a bug in Lockstep. To report it, run: crm report")
         }
         do {
+            try settings.directory.discardDestroyedCluster(log: log)
             try Node(settings, options: options, log: log).run()
             log.notice("lockstepd \(lockstepVersion) has stopped")
             return 0

@@ -184,6 +184,7 @@ final class Node {
     ) throws {
         let manager = loopWorker.mailbox
         let store = CIBFileStore(directory: settings.directory.cib)
+        if let note = try settings.directory.pacemakerCIB.adoptChanges() { log.warning(note) }
         let loaded = store.load()
         for note in loaded.notes { log.warning(note) }
         let disk = try startCIBWriter(store, manager)
@@ -252,7 +253,8 @@ final class Node {
     ) throws -> Mailbox<CIBWriteRequest> {
         let loopWorker = try LoopWorker<CIBWriteRequest>()
         let mailbox = loopWorker.mailbox
-        CIBWriteRequest.serve(loopWorker, in: store, answering: manager)
+        CIBWriteRequest.serve(
+            loopWorker, in: store, shownIn: settings.directory.pacemakerCIB, log: log, answering: manager)
         threads.append(try LoopWorker.start(loopWorker, name: "CIB disk"))
         return mailbox
     }

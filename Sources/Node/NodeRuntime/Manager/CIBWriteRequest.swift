@@ -13,17 +13,26 @@ struct CIBWriteRequest: Sendable {
     var lineage: CIBLineage
 
     /// Sets up a worker thread as the CIB disk thread. It writes each request to `store`, and reports success or
-    /// failure to `manager`.
+    /// failure to `manager`. Only other programs need the `links`, so they cannot make a write fail.
     static func serve(
-        _ loopWorker: LoopWorker<CIBWriteRequest>, in store: CIBFileStore,
-        answering manager: Mailbox<ManagerDriver.Message>
+        _ loopWorker: LoopWorker<CIBWriteRequest>, in store: CIBFileStore, shownIn links: PacemakerCIBDirectory,
+        log: Log, answering manager: Mailbox<ManagerDriver.Message>
     ) {
         var store = store
+        var hasWarned = false
+        func updateLinks() {
+            do { try links.update() } catch {
+                if !hasWarned { log.warning("pcs may not find the stored CIB, or may fail to destroy it: \(error)") }
+                hasWarned = true
+            }
+        }
+        updateLinks()
         loopWorker.setReceiver { request in
             do throws(SystemCallFailure) {
                 if let document = request.document { try store.store(document) }
                 try store.store(request.lineage)
                 manager.post(.stored(request.id))
+                if request.document != nil { updateLinks() }
             } catch { manager.post(.storeFailed(request.id, error.description)) }
         }
     }

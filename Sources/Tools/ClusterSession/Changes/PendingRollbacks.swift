@@ -16,7 +16,7 @@ package struct PendingRollbacks {
     package static let revertCommandName = "__take-back"
 
     private let root: String?
-    private var directory: String { NodeDirectory(root: root).run + "/trials" }
+    private var directory: String { NodeDirectory(root: root).pendingRollbacks }
 
     package init(root: String?) { self.root = root }
 

@@ -66,6 +66,10 @@ package final class FileConnection: ClusterConnection {
         }
         let text = Array(document.root.formatted().utf8)
         try path == "-" ? writeFile(path, text, mode: nil) : overwriteFile(path, text)
+        // pcs edits the stored CIB of a stopped node, which the daemon would reject with its old digest.
+        if path.hasSuffix("/pacemaker/cib/cib.xml"), fileExists(path + ".sig") {
+            try overwriteFile(path + ".sig", Array(storageDigest(of: document.root).utf8))
+        }
         return document.version
     }
 

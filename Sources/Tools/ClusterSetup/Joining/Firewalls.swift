@@ -4,7 +4,9 @@ internal import CommandLineSupport
 extension Session {
     /// Warns if a local firewall is active and has no rule for the cluster. The package installs a profile for each
     /// supported firewall.
-    func warnOfFirewalls() {
+    ///
+    /// - Parameter isInviting: Whether the port for joining must be open too, which Pacemaker's profile lacks.
+    func warnOfFirewalls(isInviting: Bool = false) {
         guard root == nil else { return }
         let firewalls = [
             (
@@ -16,11 +18,13 @@ extension Session {
             ),
         ]
         let isClosed = """
-            rules=$(LC_ALL=C $1 2>/dev/null); echo "$rules" | grep -q "$2" && ! echo "$rules" | grep -qiE 'lockstep|high-availability|5405'
+            rules=$(LC_ALL=C $1 2>/dev/null); echo "$rules" | grep -q "$2" || exit 1
+            lacks() { ! echo "$rules" | grep -qiE "lockstep|$1"; }
+            lacks 'high-availability|5405' || { \(isInviting) && lacks \(InvitationToken.standardPort); }
             """
         for firewall in firewalls where runShellLine(isClosed, firewall.rules, firewall.isOn) {
             console.warning(
-                "\(firewall.name) is active but has no rule for the cluster ports. To open them, run: \(firewall.remedy)"
+                "\(firewall.name) is active but does not allow all cluster ports. To open them, run: \(firewall.remedy)"
             )
         }
     }

@@ -88,7 +88,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
         throw .usage("invalid value \"\(cluster)\" for --name, expected a name without spaces or braces")
     }
     for address in addresses { try requireFreePort(UInt16(LinkSettings.defaultPort), at: address.address) }
-    session.warnOfFirewalls()
+    session.warnOfFirewalls(isInviting: true)
     let directory = NodeDirectory(root: session.root)
     let text = InitialCorosyncConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address))
         .text

@@ -17,7 +17,7 @@ struct InvitationStore {
     init(root: String?, host: String) { path = Self.baseDirectory(root: root) + "/" + host }
 
     /// Returns the directory under which invitations are stored. It has one subdirectory for each local address.
-    static func baseDirectory(root: String?) -> String { NodeDirectory(root: root).run + "/invitations" }
+    static func baseDirectory(root: String?) -> String { NodeDirectory(root: root).invitations }
 
     /// Adds an invitation, calling `open` to start a listener if none is running.
     ///

@@ -6,8 +6,10 @@ internal import XMLTree
 /// Users sometimes type it by hand, so its alphabet has no similar-looking characters. A final check character
 /// distinguishes a typo from an expired token.
 struct InvitationToken: Sendable, Equatable {
-    /// The port that pcsd uses, which the firewall service `high-availability` already opens.
-    static let standardPort: UInt16 = 2224
+    /// The port on which a node waits for joining hosts, unless it is in use.
+    static let standardPort: UInt16 = 7632
+    /// The port of a token that names none. Version 1.0.0 listened on it, but it belongs to pcsd.
+    private static let impliedPort: UInt16 = 2224
     /// The number of characters in a secret. At 5 bits each, they hold 120 random bits.
     static let secretLength = 24
     private static let groupLength = 5
@@ -29,17 +31,17 @@ extension InvitationToken {
     /// digest, so it contains no part of the secret.
     static func name(of secret: String) -> String { String(md5Digest(of: Array(secret.utf8)).prefix(8)) }
 
-    /// The token as it is passed to `crm cluster join`.
+    /// The token as it is passed to `crm cluster join`. It always names the port, so that every release reads it alike.
     var text: String {
         let letters = Array(secret + (Self.checkCharacter(of: secret).map(String.init) ?? ""))
         let groups = stride(from: 0, to: letters.count, by: Self.groupLength).map {
             String(letters[$0..<min($0 + Self.groupLength, letters.count)])
         }
         let place = host.contains(":") ? "[\(host)]" : host
-        return groups.joined(separator: "-") + "@" + place + (port == Self.standardPort ? "" : ":\(port)")
+        return groups.joined(separator: "-") + "@" + place + ":\(port)"
     }
 
-    /// Parses a token of the form `SECRET@ADDRESS`.
+    /// Parses a token of the form `SECRET@ADDRESS[:PORT]`.
     ///
     /// - Throws: `.usage` with the reason why the token is invalid.
     init(reading text: String) throws(CommandFailure) {
@@ -71,7 +73,7 @@ extension InvitationToken {
     private static func port(
         _ text: Substring, _ wrong: (String) -> CommandFailure
     ) throws(CommandFailure) -> UInt16 {
-        if text.isEmpty { return standardPort }
+        if text.isEmpty { return impliedPort }
         guard text.first == ":", let port = UInt16(text.dropFirst()), port > 0 else {
             throw wrong("\"\(text)\" is not a valid port")
         }

@@ -16,13 +16,13 @@ let inviteCommand = Command(
     details: """
         Prints a join command with a token that is valid for one host. The token contains an address of this node and a
         secret. The new host uses it to fetch the cluster's configuration and key over an encrypted connection (TCP port
-        2224, or another port if that one is in use). All nodes add the new node before it starts. With --wait, the
+        7632, or another port if that one is in use). All nodes add the new node before it starts. With --wait, the
         command returns when the host has joined, and Ctrl-C withdraws the invitation.
         """,
     options: [
         CommandOption("for", value: "TIME", "How long the invitation is valid (default: 30min)"),
         CommandOption("address", value: "ADDRESS", "Address to listen on (default: this node's cluster address)"),
-        CommandOption("port", value: "PORT", "TCP port (default: 2224, or a free port if it is in use)"),
+        CommandOption("port", value: "PORT", "TCP port (default: 7632, or a free port if it is in use)"),
         CommandOption("quiet", "q", "Print only the join command"),
         CommandOption("withdraw", "Withdraw all invitations issued by this node"),
     ]
@@ -36,8 +36,9 @@ let inviteCommand = Command(
         throw CommandFailure.usage(
             "cluster invite: unexpected argument \"\(word)\"", advice: "An invitation does not name a host.")
     }
-    guard arguments.has("withdraw") else { return try invite(session, arguments) }
-    withdrawInvitations(session)
+    if arguments.has("withdraw") { return withdrawInvitations(session) }
+    if !arguments.has("port") { session.warnOfFirewalls(isInviting: true) }
+    try invite(session, arguments)
 }.checkingOwnArguments
 
 /// The argument that marks a background process as the handler for one joining host.

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import ClusterConfiguration
 internal import ClusterSession
+internal import ClusterStore
 internal import CommandLineSupport
 internal import Glibc
 internal import SystemAccess
@@ -78,7 +79,7 @@ struct NewNodeSetup {
     ///
     /// - Returns: The paths of the backups.
     func establish(_ files: NodeFiles) throws(CommandFailure) -> [String] {
-        var former: [String] = []
+        var former = try clearPacemakerDirectory(of: directory)
         if !directoryEntries(directory.cib).isEmpty { former.append(try moveToBackup(directory.state)) }
         // Install corosync.conf last, because its presence makes this host a node.
         for (path, _, _) in places(of: files).reversed() {
@@ -101,6 +102,16 @@ struct NewNodeSetup {
         if let key = files.remoteKey { places.append((directory.remoteKey, key, 0o400)) }
         return places
     }
+}
+
+/// Removes what pcs would take for a cluster, and what the daemon would take for its CIB. Pacemaker's own files stay.
+///
+/// - Returns: The paths of the backups.
+func clearPacemakerDirectory(of directory: NodeDirectory) throws(CommandFailure) -> [String] {
+    let shown = PacemakerCIBDirectory(path: directory.shadows, store: directory.cib)
+    do { try shown.withdraw() } catch { throw CommandFailure(.cannotCreate, error.description) }
+    guard let file = shown.preparedFile else { return [] }
+    return [try moveToBackup(file)]
 }
 
 /// Renames a file or directory to an unused backup name.

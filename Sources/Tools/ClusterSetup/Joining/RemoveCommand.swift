@@ -153,5 +153,6 @@ private func discardConfiguration(_ session: Session) throws(CommandFailure) {
         try runServiceManager("disable")
         try setUnitAliases(false)
     }
+    for backup in try clearPacemakerDirectory(of: directory) { session.console.note("kept a backup: \(backup)") }
     for file in files { session.console.note("kept a backup: \(try moveToBackup(file))") }
 }

@@ -122,6 +122,7 @@ struct MigrationNode: ProcedureNode {
             lockstep-unit-names \(stack == .lockstep ? "on" : "off")
             sync -f /etc/systemd/system
             mkdir -p -m 700 \(stack.cibDirectory); cd \(stack.cibDirectory)
+            find . -lname '\(NodeDirectory.system.cib)/*' -delete
             [ ! -e cib.xml ] || [ -e cib.xml.before-migration ] || mv cib.xml cib.xml.before-migration
             rm -f cib.xml cib.xml.new cib.xml.sig cib.lineage
             \(ManagedHost.replacement(of: "cib.xml", with: text))

@@ -18,8 +18,7 @@ struct WitnessSetup {
     /// Whether the ID and key are from an earlier run, so that the witness may already know them.
     private var isResumed: Bool
 
-    /// Keeps the ID and key of an unfinished setup, so that the command that was printed for the witness stays valid.
-    private var pendingFile: String { local.directory.run + "/witness-setup" }
+    private var pendingFile: String { local.directory.pendingWitnessSetup }
     private var isNew: Bool { local.settings.witness == nil }
 
     init(

@@ -18,9 +18,14 @@ import ToolReports
             let token = InvitationToken(secret: Self.token.secret, host: host, port: UInt16(port))
             #expect(try InvitationToken(reading: token.text) == token)
         }
-        #expect(Self.token.text == "12345-6789a-bcdef-ghjkm-npqr\(Self.token.text.dropFirst(28).first ?? "?")@10.0.0.1")
+        let check = Self.token.text.dropFirst(28).first ?? "?"
+        #expect(Self.token.text == "12345-6789a-bcdef-ghjkm-npqr\(check)@10.0.0.1:7632")
         let typed = Self.token.text.uppercased().replacing("1", with: "l", maxReplacements: 1).replacing("-", with: "")
         #expect(try InvitationToken(reading: typed) == Self.token)
+    }
+
+    @Test func invitationTokenWithoutAPortMeansThePortOfVersion1_0() throws {
+        #expect(try InvitationToken(reading: Self.token.text.replacing(":7632", with: "")).port == 2224)
     }
 
     @Test func invitationTokenWithOneWrongOrTransposedCharacterIsRejected() throws {
