@@ -56,6 +56,8 @@ nav:
       - The cluster:
           - how-to/cluster-lifecycle.md
           - how-to/joining.md
+          - Using pcs: how-to/pcs.md
+          - Using Ansible: how-to/ansible.md
           - how-to/network.md
           - Upgrades: how-to/upgrade.md
           - Configuration in Git: how-to/configuration-in-git.md
