@@ -42,6 +42,9 @@ def test_cluster_is_created_resized_restarted_destroyed_and_created_again(start_
     assert not third.is_active("nginx") and not third.is_active("lockstepd")
     third.sh("systemctl is-enabled lockstepd", status=1)
 
+    first.sh("pcs cluster node add n3; crm_resource --wait; crm status; pcs cluster node remove n3 --force")
+    assert members(first) == ["n1", "n2"]
+
     follow(lab, "Stop and start the cluster")
     eventually(lambda: lab.locations("web"), "the web server")
 

@@ -134,6 +134,7 @@ extension ResourceManagerNode {
         guard settings.nodes != previous else { return }
         tellReplica(.othersAreDown(isOnlyCIB))
         perform(configuration.logNodeListChange(from: previous, document: document))
+        if isSettledDC { change(HoldingRules(cluster).statesOfNewNodes(previous: previous)) }
         // A node that becomes the active DC later does this then.
         if controller.isActive, isSettledDC { change(document.corrections(of: settings.nodes)) }
     }

@@ -95,6 +95,20 @@ struct HoldingRules {
 
     // MARK: - The DC
 
+    /// Returns the CIB operations that record as down the nodes which a reload has added to the `previous` ones.
+    ///
+    /// pcs reloads the members before it starts a new node, which would meanwhile be fenced for never having been seen.
+    /// A node that a quorate partition knows nothing about cannot have been given any resource.
+    func statesOfNewNodes(previous: [NamedNode]) -> [CIBOperation] {
+        guard cluster.isQuorate else { return [] }
+        let entries = cluster.document.section(.nodes)?.children("node") ?? []
+        return absentNodes.filter { node in
+            !previous.contains { $0.id == node.id } && cluster.document.nodeState(of: node.id) == nil
+                && !entries.contains { $0.id == node.id.description || NodeName(node.name).matches($0["uname"]) }
+                && (holdings[node.name] == nil || unreleasedWork(of: node.name) == nil)
+        }.flatMap(NodeStates.departed)
+    }
+
     /// Returns the CIB operations that make each node's `LeftRunningNote` agree with the record.
     var noteCorrections: [CIBOperation] {
         guard cluster.isQuorate, cluster.witness != .undecided else { return [] }

@@ -159,6 +159,8 @@ func pairWithWeb() throws -> TestCluster {
         cluster.give(1, .nodesConfigured(nodes))
         cluster.run(.milliseconds(100))
         #expect(names(1) == ["n1", "n2", "n3"] && names(2) == ["n1", "n2", "n3"])
+        // It would otherwise be fenced before it has had time to start.
+        #expect(cluster[2].document.nodeState(of: NodeID(3))?["expected"] == "down")
         // A removed node's entry stays until the administrator deletes it, and is then not recreated.
         for node in 1...2 { cluster.give(node, .nodesConfigured(Array(nodes.prefix(2)))) }
         #expect(cluster.nodes[0].reports.contains { $0.contains("crm node delete n3") })
