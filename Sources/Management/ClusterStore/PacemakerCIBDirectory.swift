@@ -1,12 +1,15 @@
 internal import Accounts
+internal import CIB
 internal import Glibc
 package import SystemAccess
+internal import XMLTree
 
 /// The directory /var/lib/pacemaker/cib, in which pcs and Ansible read, edit and delete the stored CIB.
 ///
 /// The CIB stays in Lockstep's own directory, so that removing Pacemaker's packages cannot delete it, and each stack has
-/// its own copy during a migration. This directory has a link to each file. One link to the whole directory would not do,
-/// because `pcs cluster destroy` does not follow it, and pcsd would then still find a cluster.
+/// its own copy during a migration. This directory has links to the digest and the backups, and a copy of cib.xml, because
+/// `pcs config backup` would archive a link. One link to the whole directory would not do either: `pcs cluster destroy`
+/// does not follow it, and pcsd would then still find a cluster.
 ///
 /// Nothing happens on a host without the directory, and Pacemaker's own CIB is never touched. All methods block.
 package struct PacemakerCIBDirectory: Sendable {
@@ -14,6 +17,7 @@ package struct PacemakerCIBDirectory: Sendable {
 
     private let path: String
     private let store: String
+    private let owner = Account(name: "hacluster")
     package let marker: DestroyMarker
 
     /// - Parameter store: The directory of the `CIBFileStore`.
@@ -23,9 +27,13 @@ package struct PacemakerCIBDirectory: Sendable {
         marker = DestroyMarker(in: String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)]))
     }
 
-    /// The path of a cib.xml that a tool has created here for the next start, if there is one.
+    private var file: String { "\(path)/\(Self.current)" }
+    private var stored: String { "\(store)/\(Self.current)" }
+
+    /// The path of cib.xml if a tool has created or edited it for the next start. Tools say so by deleting its digest.
     package var preparedFile: String? {
-        linkTarget(path) != store && isOwnFile(Self.current) && !belongsToPacemaker ? "\(path)/\(Self.current)" : nil
+        guard linkTarget(path) != store, !belongsToPacemaker else { return nil }
+        return isOwnFile(Self.current) && !links.contains(Self.digest) ? file : nil
     }
 
     /// Takes over what tools have changed while the daemon was stopped. Call it before the CIB is loaded.
@@ -33,44 +41,66 @@ package struct PacemakerCIBDirectory: Sendable {
     /// - Returns: A message for the administrator, if a file was used or ignored.
     package func adoptChanges() throws(SystemCallFailure) -> String? {
         try replaceDirectoryLink()
-        let (stored, storedDigest) = ("\(store)/\(Self.current)", "\(store)/\(Self.digest)")
-        guard let file = preparedFile else {
-            // Deleting the digest is how tools say that they have edited the CIB on purpose.
-            if links.contains(Self.current), !links.contains(Self.digest) { unlink(storedDigest) }
-            return nil
+        guard preparedFile != nil else {
+            guard links.contains(Self.digest), let copy = try? File.read(file), let original = try? File.read(stored),
+                copy != original
+            else { return nil }
+            return "\(file) differs from \(stored), and is replaced. After an edit by hand, delete \(file).sig"
         }
         // Without links, the tool saw no CIB and began with an empty one, which must not replace the cluster's.
-        guard !links.isEmpty || !Directory.names(in: store).contains(where: Self.isShown) else {
+        guard !links.isEmpty || !Directory.names(in: store).contains(where: { $0 == Self.current || Self.isBackup($0) })
+        else {
             return "\(file) is ignored, because this node already has a CIB in \(store). Delete the file, or use it "
                 + "by running: cibadmin --replace --scope configuration --xml-file \(file)"
         }
         let content = try File(file, flags: O_RDONLY | O_NOFOLLOW).readAll(limit: 512 << 20)
-        unlink(storedDigest)
+        guard let root = try? XMLElement(parsing: content), (try? CIBDocument(root)) != nil else {
+            try File.rename(file, to: file + ".damaged")
+            return "\(file) is not a CIB, and was renamed to cib.xml.damaged"
+        }
+        unlink(stored + ".sig")
         try File.replace(stored, with: content, permissions: .exactly(0o600))
+        try replaceStoredFile(stored + ".sig", with: storageDigest(of: root))
         unlink(file)
         try Directory.sync(containing: file)
-        return "using the CIB that was written to \(file) while this node was stopped"
+        return "using the CIB that was written to \(file)"
     }
 
-    /// Makes the links match the stored files, and creates the marker.
+    /// Makes the copy and the links match the stored files, and creates the marker.
     package func update() throws(SystemCallFailure) {
         guard Directory.exists(path), linkTarget(path) != store else { return }
         try marker.create()
-        guard !belongsToPacemaker, !isOwnFile(Self.current) else { return }
-        let (wanted, present) = (Set(Directory.names(in: store).filter(Self.isShown)), links)
-        for name in present.subtracting(wanted) { unlink("\(path)/\(name)") }
-        // In this order, the digest is never missing beside its file.
-        for name in wanted.subtracting(present).sorted(by: >) where symlink("\(store)/\(name)", "\(path)/\(name)") != 0
-        {
-            throw .latest("cannot create the link \(path)/\(name)")
+        let present = links
+        guard !belongsToPacemaker, !(present.isEmpty && isOwnFile(Self.current)) else { return }
+        guard let content = try readStoredFile(stored) else { return removeFiles() }
+        // The lineage ensures that a link remains when a tool deletes the digest.
+        let wanted = Set(Directory.names(in: store).filter(Self.isBackup) + [Self.digest, "cib.lineage"])
+        // The digest comes first, because a copy without it would count as an edit.
+        for name in wanted.subtracting(present).sorted(by: >) {
+            guard symlink("\(store)/\(name)", "\(path)/\(name)") == 0 else {
+                throw .latest("cannot create the link \(path)/\(name)")
+            }
         }
+        for name in present.subtracting(wanted) { unlink("\(path)/\(name)") }
+        do { try File.replace(file, with: content, permissions: .exactly(0o600)) } catch {
+            // An edit of the outdated copy would undo the later changes.
+            removeFiles()
+            throw error
+        }
+        if let owner { lchown(file, owner.number, owner.primaryGroup) }
     }
 
-    /// Removes the links and the marker, for a host that leaves its cluster.
+    /// Removes the copy, the links and the marker, for a host that leaves its cluster.
     package func withdraw() throws(SystemCallFailure) {
         try replaceDirectoryLink()
-        for name in links { unlink("\(path)/\(name)") }
+        removeFiles()
         marker.remove()
+    }
+
+    private func removeFiles() {
+        let present = links
+        if present.contains(Self.digest), !belongsToPacemaker { unlink(file) }
+        for name in present { unlink("\(path)/\(name)") }
     }
 
     /// In 1.0.0, the directory was itself a link to the store, which therefore also held the shadow CIBs.
@@ -78,14 +108,13 @@ package struct PacemakerCIBDirectory: Sendable {
         guard linkTarget(path) == store else { return }
         unlink(path)
         try Directory.create(path, mode: 0o750)
-        if let owner = Account(name: "hacluster") { chown(path, owner.number, owner.primaryGroup) }
+        if let owner { chown(path, owner.number, owner.primaryGroup) }
         for name in Directory.names(in: store) where name.hasPrefix("shadow.") || name.hasPrefix(".origin.") {
             try File.write(File.read("\(store)/\(name)"), to: "\(path)/\(name)", mode: 0o640)
             unlink("\(store)/\(name)")
         }
     }
 
-    private static func isShown(_ name: String) -> Bool { name == current || name == digest || isBackup(name) }
     private static func isBackup(_ name: String) -> Bool { name.hasPrefix("cib-") && name.hasSuffix(".raw") }
 
     /// The names of the links to the store.

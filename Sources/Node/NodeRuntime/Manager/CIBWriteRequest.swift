@@ -13,26 +13,26 @@ struct CIBWriteRequest: Sendable {
     var lineage: CIBLineage
 
     /// Sets up a worker thread as the CIB disk thread. It writes each request to `store`, and reports success or
-    /// failure to `manager`. Only other programs need the `links`, so they cannot make a write fail.
+    /// failure to `manager`. Only other programs need the `copy`, so it cannot make a write fail.
     static func serve(
-        _ loopWorker: LoopWorker<CIBWriteRequest>, in store: CIBFileStore, shownIn links: PacemakerCIBDirectory,
+        _ loopWorker: LoopWorker<CIBWriteRequest>, in store: CIBFileStore, shownIn copy: PacemakerCIBDirectory,
         log: Log, answering manager: Mailbox<ManagerDriver.Message>
     ) {
         var store = store
         var hasWarned = false
-        func updateLinks() {
-            do { try links.update() } catch {
+        func updateCopy() {
+            do { try copy.update() } catch {
                 if !hasWarned { log.warning("pcs may not find the stored CIB, or may fail to destroy it: \(error)") }
                 hasWarned = true
             }
         }
-        updateLinks()
+        updateCopy()
         loopWorker.setReceiver { request in
             do throws(SystemCallFailure) {
                 if let document = request.document { try store.store(document) }
                 try store.store(request.lineage)
                 manager.post(.stored(request.id))
-                if request.document != nil { updateLinks() }
+                if request.document != nil { updateCopy() }
             } catch { manager.post(.storeFailed(request.id, error.description)) }
         }
     }

@@ -1,8 +1,10 @@
 package import APIMessages
 package import CIB
 internal import ClusterClient
+internal import ClusterConfiguration
 internal import ClusterTypes
 package import CommandLineSupport
+internal import Glibc
 internal import ToolReports
 package import XMLTree
 
@@ -67,9 +69,7 @@ package final class FileConnection: ClusterConnection {
         let text = Array(document.root.formatted().utf8)
         try path == "-" ? writeFile(path, text, mode: nil) : overwriteFile(path, text)
         // pcs edits the stored CIB of a stopped node, which the daemon would reject with its old digest.
-        if path.hasSuffix("/pacemaker/cib/cib.xml"), fileExists(path + ".sig") {
-            try overwriteFile(path + ".sig", Array(storageDigest(of: document.root).utf8))
-        }
+        if path == NodeDirectory.system.shadows + "/cib.xml" { unlink(path + ".sig") }
         return document.version
     }
 

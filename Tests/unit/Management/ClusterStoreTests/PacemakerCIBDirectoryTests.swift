@@ -6,6 +6,8 @@ import Testing
 
 /// What pcs and Ansible do below /var/lib/pacemaker, and what the next start makes of it.
 @Suite final class PacemakerCIBDirectoryTests {
+    private static let edited = #"<cib admin_epoch="0" epoch="7" num_updates="0"><configuration/><status/></cib>"#
+
     private let temporary: TemporaryDirectory
     private let directory: PacemakerCIBDirectory
 
@@ -43,10 +45,10 @@ import Testing
     @Test func destroyDiscardsTheStateOnceAndKeepsTheFencingToken() throws {
         try start()
         destroyAsPCSDoes()
-        try write("new", to: "pacemaker/cib/cib.xml")
+        try write(Self.edited, to: "pacemaker/cib/cib.xml")
         for _ in 1...2 { try start() }
-        #expect(Directory.names(in: path("lockstep/cib")) == ["cib.xml"])
-        #expect(text("lockstep/cib/cib.xml") == "new")
+        #expect(Directory.names(in: path("lockstep/cib")) == ["cib.xml", "cib.xml.sig"])
+        #expect(text("lockstep/cib/cib.xml") == Self.edited)
         #expect(text("lockstep/ring/witness") == nil)
         #expect(text("lockstep/fencing-token") == "old")
     }
@@ -77,16 +79,18 @@ import Testing
     }
 
     @Test func fileFromAToolThatSawNoCIBDoesNotReplaceTheStoredOne() throws {
-        try write("empty", to: "pacemaker/cib/cib.xml")
+        try write(Self.edited, to: "pacemaker/cib/cib.xml")
         for _ in 1...2 { try start() }
         #expect(text("lockstep/cib/cib.xml") == "old")
     }
 
-    @Test func deletingTheDigestLinkDeletesTheDigest() throws {
+    @Test(arguments: [false, true]) func editIsUsedOnlyIfTheDigestIsDeleted(deletesDigest: Bool) throws {
         try start()
-        unlink(path("pacemaker/cib/cib.xml.sig"))
+        try write(Self.edited, to: "pacemaker/cib/cib.xml")
+        if deletesDigest { unlink(path("pacemaker/cib/cib.xml.sig")) }
         try start()
-        #expect(text("lockstep/cib/cib.xml.sig") == nil)
+        #expect(text("lockstep/cib/cib.xml") == (deletesDigest ? Self.edited : "old"))
+        #expect(text("pacemaker/cib/cib.xml") == text("lockstep/cib/cib.xml"))
     }
 
     @Test func directoryLinkOfVersion1_0IsReplacedAndShadowsStayVisible() throws {
