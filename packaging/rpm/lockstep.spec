@@ -104,7 +104,7 @@ for name in attrd_updater cibadmin cibsecret 'crm_*' crmadmin iso8601 stonith_ad
     rm -f names/usr/bin/$name names/usr/sbin/$name names/usr/share/man/man8/$name.8
 done
 rm names/usr/bin/crm names/usr/sbin/crm names/usr/share/man/man8/crm.8
-install -D -m 755 -t names/usr/lib/lockstep %{tree}/packaging/debian/compat-links
+install -D -m 755 -t names/usr/lib/lockstep %{tree}/packaging/compat-links
 mkdir -p names/usr/share/lockstep names/usr/libexec names/var/log/cluster
 mv names/usr/share/bash-completion/completions/crm names/usr/share/lockstep/crm.bash
 # pcs and crmsh look for the daemons in one of two directories, depending on the distribution.
@@ -157,6 +157,7 @@ fi
 systemctl --quiet disable --now lockstepd.service lockstep-web.service 2>/dev/null || :
 # Installing the package again later must not take the unit names from Pacemaker.
 rm -f /etc/lockstep/unit-names
+find /var/lib/pacemaker/cib -lname '/var/lib/lockstep/*' -delete 2>/dev/null || :
 
 %postun
 %reload_systemd
@@ -200,6 +201,7 @@ systemd-sysusers /usr/lib/sysusers.d/lockstep-witness.conf || :
 %license LICENSE NOTICE
 %ghost %config(noreplace) %attr(644, root, root) /etc/pam.d/lockstep
 %ghost %dir %attr(700, root, root) /var/lib/lockstep
+%ghost %dir %attr(700, root, root) /var/lib/lockstep/cib
 %ghost %dir %attr(2750, root, lockstep-log) /var/log/lockstep
 %dir /etc/corosync
 %dir /etc/corosync/uidgid.d
