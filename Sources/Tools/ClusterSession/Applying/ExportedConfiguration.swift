@@ -20,7 +20,12 @@ package struct ExportedConfiguration {
         }
         // Full agent names mean the same on a host without the agents.
         let renderer = ConfigurationText(of: configuration) { _ in false }
-        let objects = orderedObjects(of: configuration).map { (element: $0.element, text: renderer.render($0)) }
+        let objects = orderedObjects(of: configuration).map { object -> (element: XMLElement, text: String) in
+            let text = renderer.render(object)
+            // The schema allows some constraints that the parser refuses, such as a set of one resource.
+            let isReadable = object.section != "constraints" || StatementFile(text) { _ in }.failures.isEmpty
+            return (object.element, isReadable ? text : "xml " + object.element.compact())
+        }
         // A container that can be written only as XML includes the definitions of its members.
         var included: Set<String?> = []
         for (element, text) in objects where text.hasPrefix("xml ") {
