@@ -4,7 +4,7 @@ package import SystemAccess
 /// Detects that `pcs cluster destroy` has run on this host, and then sets the old cluster's state aside.
 ///
 /// pcs deletes files below /var/lib/pacemaker by name, and does not know Lockstep's directory. The marker is a directory
-/// there with two files, of which pcs deletes only one. If both are gone, somebody has removed Pacemaker's directory,
+/// there with two files, of which pcs deletes only one. If both are gone, Pacemaker's directory has been removed,
 /// which says nothing about the cluster.
 ///
 /// - Source: behavior of pcs 0.11.5.
