@@ -157,6 +157,8 @@ fi
 systemctl --quiet disable --now lockstepd.service lockstep-web.service 2>/dev/null || :
 # Installing the package again later must not take the unit names from Pacemaker.
 rm -f /etc/lockstep/unit-names
+# The daemon's copy of the CIB for pcs may contain passwords.
+[ ! -L /var/lib/pacemaker/cib/cib.xml.sig ] || rm -f /var/lib/pacemaker/cib/cib.xml
 find /var/lib/pacemaker/cib -lname '/var/lib/lockstep/*' -delete 2>/dev/null || :
 
 %postun

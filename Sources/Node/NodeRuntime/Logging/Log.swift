@@ -179,7 +179,12 @@ private final class LogWriter {
 
     /// Reopens syslog with the current facility.
     private func openSyslog() {
-        if settings.usesSyslog { openlog("lockstepd", LOG_PID, settings.syslogFacility.number) }
+        // openlog keeps the pointer, which for a String would be valid only during the call.
+        let name: StaticString = "lockstepd"
+        guard settings.usesSyslog else { return }
+        openlog(
+            UnsafeRawPointer(name.utf8Start).assumingMemoryBound(to: CChar.self), LOG_PID,
+            settings.syslogFacility.number)
     }
 
     deinit { if file >= 0 { close(file) } }

@@ -56,6 +56,10 @@ package let rollbackCommand = Command(
 }
 
 private func logToSystem(_ text: String) {
-    openlog("lockstep", LOG_PID, LOG_DAEMON)
-    text.withCString { text in withVaList([text]) { vsyslog(LOG_WARNING, "%s", $0) } }
+    // openlog keeps the pointer to the name until closelog.
+    "lockstep".withCString { name in
+        openlog(name, LOG_PID, LOG_DAEMON)
+        text.withCString { text in withVaList([text]) { vsyslog(LOG_WARNING, "%s", $0) } }
+        closelog()
+    }
 }
