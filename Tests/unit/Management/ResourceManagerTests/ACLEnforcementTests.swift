@@ -49,7 +49,7 @@ import XMLTree
         .setAttribute(NodeAttributeChange(node: "n1", name: "a", value: "1", lifetime: .reboot)),
         .setAttribute(NodeAttributeChange(node: "n1", name: "a", value: "1", lifetime: .forever)),
         .changeCIB([.bump], expectedVersion: nil), .refresh(resource: "web", node: nil), .forgetFencing(node: nil),
-        .confirmFenced(node: "n2"), .fence(node: "n2", action: .reboot), .shutDown, .shutDownLast,
+        .confirmFenced(node: "n2"), .fence(node: "n2", action: .reboot), .shutDown,
     ]
 
     /// A letter a request: `n` for what is forbidden.
