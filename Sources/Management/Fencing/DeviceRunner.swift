@@ -221,8 +221,7 @@ struct DeviceRunner: Sendable {
         }
     }
 
-    /// Applies the delays that prevent two nodes from fencing each other at the same time, and the pause before a
-    /// node is powered on again.
+    /// Applies the delays that keep two nodes from fencing each other at once, or the pause before a repeated `on`.
     private mutating func delay(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
