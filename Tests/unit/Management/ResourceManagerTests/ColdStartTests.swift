@@ -1,9 +1,10 @@
 import APIMessages
 import CIB
 import ClusterTypes
-import ResourceManager
 import Testing
 import XMLTree
+
+@testable import ResourceManager
 
 let web = """
     <primitive id="web" class="ocf" provider="lockstep" type="Dummy"><operations>\

@@ -10,7 +10,9 @@ import XMLTree
         /// The rack of each node; a hyphen is a node without one.
         var racks = "aabbcc"
         var meta = ["clone-max": "3", "spread-over": "rack"]
-        var (running, promoted, standby) = ([Int](), [Int](), [Int]())
+        var running: [Int] = []
+        var promoted: [Int] = []
+        var standby: [Int] = []
         var preferences: [Int: String] = [:]
         var isGroup = false
         var more = (resources: "", constraints: "")
@@ -122,13 +124,14 @@ import XMLTree
             let chosen = try cluster.place()
             let free = (1...6).filter { !chosen.contains($0) && !cluster.standby.contains($0) }
             let count = { (node: Int) in chosen.count { rack($0) == rack(node) } }
+            let change = "\(cluster.running) became \(chosen)"
             #expect(chosen.count == total)
             for node in free {
-                #expect(chosen.allSatisfy { count($0) <= count(node) + 1 }, "\(cluster.running) became \(chosen)")
+                #expect(chosen.allSatisfy { count($0) <= count(node) + 1 }, "\(change)")
             }
             for left in free where cluster.running.contains(left) {
                 for new in chosen where !cluster.running.contains(new) {
-                    #expect(rack(new) != rack(left) && count(new) <= count(left), "\(cluster.running) became \(chosen)")
+                    #expect(rack(new) != rack(left) && count(new) <= count(left), "\(change)")
                 }
             }
             cluster.running = chosen
