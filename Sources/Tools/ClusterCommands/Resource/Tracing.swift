@@ -32,7 +32,7 @@ struct TraceRequest {
         guard rest.isEmpty, directory?.hasPrefix("/") != false else { throw .usage("expected \(usage)") }
     }
 
-    fileprivate func concerns(_ element: XMLElement) -> Bool {
+    private func concerns(_ element: XMLElement) -> Bool {
         guard element.name == "op", operation == nil || element["name"] == operation else { return false }
         return interval == nil || interval == element.operationInterval
     }
@@ -48,7 +48,9 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
             advice: "Nothing was changed. To enable tracing anyway, use --force.")
     }
     // This reports any resources that the change restarts.
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in try draft.trace(request) }
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+        try request.enable(in: &draft)
+    }
     let what = request.resource + (request.operation.map { ":" + $0 } ?? "")
     let directory = request.directory ?? "/var/lib/heartbeat/trace_ra"
     session.console.note("Trace for \(what) is written to \(directory)/\(agent?.type ?? "")")
@@ -57,51 +59,51 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
 func untraceResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL]]")
     _ = try session.currentDraft().requireResource(request.resource, ofKind: "primitive")
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in try draft.untrace(request) }
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in request.disable(in: &draft) }
     session.console.note(
         "Stop tracing \(request.resource)" + (request.operation.map { " for operation \($0)" } ?? ""))
 }
 
 private let traceParameters: Set<String> = ["trace_ra", "trace_dir"]
 
-extension ConfigurationDraft {
+extension TraceRequest {
     /// Adds the tracing parameters to the selected operations.
     ///
     /// A recurring monitor must already be configured. Other operations are added if they are missing.
-    fileprivate mutating func trace(_ request: TraceRequest) throws(CommandFailure) {
+    fileprivate func enable(in draft: inout ConfigurationDraft) throws(CommandFailure) {
         let present =
-            try requireResource(request.resource, ofKind: "primitive").child("operations")?.children("op") ?? []
+            try draft.requireResource(resource, ofKind: "primitive").child("operations")?.children("op") ?? []
         var missing: [String] = []
-        if request.operation == nil {
+        if operation == nil {
             missing = ["start", "stop"].filter { name in !present.contains { $0["name"] == name } }
-        } else if let name = request.operation, !present.contains(where: request.concerns) {
-            guard name != "monitor" || request.interval == .zero else {
-                throw .noSuchObject("No monitor operation configured for \(request.resource)")
+        } else if let name = operation, !present.contains(where: concerns) {
+            guard name != "monitor" || interval == .zero else {
+                throw .noSuchObject("No monitor operation configured for \(resource)")
             }
             missing = [name]
         }
-        var identifiers = IDGenerator(configuration)
-        edit(request.resource) { resource in
+        var identifiers = IDGenerator(draft.configuration)
+        edit(&draft) { resource in
             resource.withChild("operations") { operations in
                 let new = missing.map { XMLElement("op", ["name": $0, "interval": "0"]) }
                 operations.children.insert(contentsOf: new, at: 0)
-                for index in operations.children.indices where request.concerns(operations.children[index]) {
+                for index in operations.children.indices where concerns(operations.children[index]) {
                     operations.children[index].withChild("instance_attributes") { set in
                         set.setPair("trace_ra", "1")
-                        if let directory = request.directory { set.setPair("trace_dir", directory) }
+                        if let directory = directory { set.setPair("trace_dir", directory) }
                     }
                 }
             }
-            identifiers.fill(&resource, prefix: request.resource)
+            identifiers.fill(&resource, prefix: self.resource)
         }
     }
 
     /// Removes the tracing parameters, and any operations that have no other settings.
-    fileprivate mutating func untrace(_ request: TraceRequest) throws(CommandFailure) {
-        edit(request.resource) { resource in
+    fileprivate func disable(in draft: inout ConfigurationDraft) {
+        edit(&draft) { resource in
             guard let list = resource.childIndex("operations") else { return }
             resource.children[list].children = resource.children[list].children.compactMap { operation in
-                guard request.concerns(operation) else { return operation }
+                guard concerns(operation) else { return operation }
                 var operation = operation
                 var hadTrace = false
                 for index in operation.children.indices where operation.children[index].name == "instance_attributes" {
@@ -122,8 +124,8 @@ extension ConfigurationDraft {
         }
     }
 
-    private mutating func edit(_ id: String, _ body: (inout XMLElement) -> Void) {
-        configuration.withChild("resources") { resources in _ = resources.editResource(id, body) }
+    private func edit(_ draft: inout ConfigurationDraft, _ body: (inout XMLElement) -> Void) {
+        draft.configuration.withChild("resources") { resources in _ = resources.editResource(resource, body) }
     }
 }
 

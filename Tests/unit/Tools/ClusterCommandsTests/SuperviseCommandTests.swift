@@ -3,8 +3,8 @@ import Glibc
 import Supervision
 import Testing
 
-@testable import ClusterCommands
 @testable import ClusterSession
+@testable import ClusterShell
 @testable import CommandLineSupport
 
 @Suite struct SuperviseCommandTests {

@@ -1,14 +1,14 @@
 internal import ClusterConfiguration
-package import ClusterSession
+internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import CorosyncIPC
 internal import Glibc
 internal import ProcessSupervision
-package import Supervision
+internal import Supervision
 
 /// `supervise -- COMMAND`: provides the features of Corosync's SAM library for any command.
-package let superviseCommand = Command(
+let superviseCommand = Command(
     "supervise", "Run a command, monitor it, and restart it if it fails",
     usage: ["[OPTIONS] -- COMMAND [ARGUMENT …]"],
     details: """
@@ -49,7 +49,7 @@ package let superviseCommand = Command(
     throw ProgramExit(status: session.facilities.supervise(order))
 }
 
-package func superviseLocally(_ order: SupervisionRequest, _ environment: [String: String]) -> Int32 {
+func superviseLocally(_ order: SupervisionRequest, _ environment: [String: String]) -> Int32 {
     ProcessSupervisor.run(
         order.command, order.settings, environment: environment,
         place: order.root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine,
