@@ -119,7 +119,10 @@ wait_for 20 "the pair of corosync nodes" has_pair
 wait_for 10 "the size of packets" knows_packet_size
 interview "$scratch/corosync.txt"
 own interview "$scratch/corosync-own.txt"
-diff "$scratch/corosync.txt" "$scratch/corosync-own.txt" || fail "on corosync, lockstep's tools (>) say something else than Debian's (<)"
+# Debian's tools ignore a surplus argument in silence.
+warning='^corosync-cfgtool: warning: the argument "extra" is ignored$'
+grep -q "$warning" "$scratch/corosync-own.txt" || fail "there is no warning about a surplus argument"
+diff -I "$warning" "$scratch/corosync.txt" "$scratch/corosync-own.txt" || fail "on corosync, lockstep's tools (>) say something else than Debian's (<)"
 without_daemon() {
     local line
     while read -r line; do
@@ -153,7 +156,7 @@ wait_for 20 "the pair of lockstep nodes" has_pair
 wait_for 10 "the size of packets" knows_packet_size
 interview "$scratch/lockstep.txt"
 own interview "$scratch/lockstep-own.txt"
-diff "$scratch/lockstep.txt" "$scratch/lockstep-own.txt" || fail "on lockstepd, lockstep's tools (>) say something else than Debian's (<)"
+diff -I "$warning" "$scratch/lockstep.txt" "$scratch/lockstep-own.txt" || fail "on lockstepd, lockstep's tools (>) say something else than Debian's (<)"
 diff "$scratch/corosync.txt" "$scratch/lockstep.txt" || fail "the tools say something else on lockstepd (>) than on corosync (<)"
 
 # A reload on all nodes: a timeout and a second link, without a new ring.
