@@ -180,6 +180,8 @@ struct HealthCount: Sendable {
     private var countedAt: Instant?
     private var excusedUntil: Instant?
     private var checkedAt: Instant?
+    /// When the service was started, according to the monitor before the last check.
+    private var knownStart: Instant?
 
     init(hasPassed: Bool = true) { self.hasPassed = hasPassed }
 
@@ -195,7 +197,10 @@ struct HealthCount: Sendable {
         _ problem: String?, of check: HealthCheck, interval: Duration, activeSince: Instant?, at now: Instant
     ) {
         if let activeSince {
-            if checkedAt.map({ $0 < activeSince }) ?? true { excuseFailures(until: activeSince + check.startup) }
+            // A restart during the last check is earlier than that check's result, but unknown to its monitor.
+            let isNew = knownStart.map { $0 != activeSince } ?? checkedAt.map { $0 < activeSince } ?? true
+            if isNew { excuseFailures(until: activeSince + check.startup) }
+            knownStart = activeSince
         } else if checkedAt.map({ now - $0 > interval * 2 + check.programTimeout }) ?? true {
             excuseFailures(until: now + check.startup)
         }

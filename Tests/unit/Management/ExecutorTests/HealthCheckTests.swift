@@ -101,7 +101,7 @@ extension ExecutorHarness {
     }
 
     @Test func restartByHandGetsAStartupPeriod() throws {
-        var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "25s"])
+        var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "30s"])
         try bench.startMonitoring()
         bench.send(.monitorTriggered(ResourceEvent("d", reason: "restarted", activity: .systemdJob)))
         let run = try #require(bench.runs.first).id
@@ -114,6 +114,16 @@ extension ExecutorHarness {
         var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "20s"])
         try bench.startMonitoring()
         let restart = bench.now + .seconds(5)
+        #expect(
+            try (0..<3).map { _ in try bench.monitor(unhealthy, activeSince: restart) } == [nil, nil, .genericError])
+    }
+
+    @Test func unitThatWasRestartedDuringACheckGetsAStartupPeriod() throws {
+        var bench = ExecutorHarness(checking: ["health-fall": "1", "health-startup": "30s"])
+        let start = bench.now
+        try bench.startMonitoring()
+        #expect(try bench.monitor(healthy, activeSince: start) == nil)
+        let restart = start + .seconds(5)
         #expect(
             try (0..<3).map { _ in try bench.monitor(unhealthy, activeSince: restart) } == [nil, nil, .genericError])
     }
