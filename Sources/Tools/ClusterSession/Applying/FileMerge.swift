@@ -247,12 +247,6 @@ extension XMLElement {
         return chosen != nil && chosen == plainValue("pcmk_delay_base", in: "instance_attributes")
     }
 
-    /// The IDs to which a constraint refers.
-    fileprivate var constrainedResources: [String] {
-        ["rsc", "with-rsc", "first", "then"].compactMap { self[$0] }
-            + children("resource_set").flatMap(\.children).compactMap(\.id)
-    }
-
     fileprivate var primitiveIDs: [String] {
         name == "primitive" ? [id ?? ""] : children.filter(isResource).flatMap(\.primitiveIDs)
     }
