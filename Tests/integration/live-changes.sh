@@ -127,6 +127,9 @@ three_online() { on "$1" status | grep -q "Online: \[ n1 n2 n3 \]"; }
 wait_for 20 "the third node to be online" three_online n1
 wait_for 5 "the votes of the third node" votes_are "3 3"
 if on n1 node delete n3 2>/dev/null; then fail "a node that is online was deleted"; fi
+configure 1 2
+if in_node n1 corosync-cfgtool -R >/dev/null 2>&1; then fail "a reload has dropped a member"; fi
+configure 1 2 3
 timeout 60 "$bin/lockstep" --root "$scratch/n1" events >"$scratch/events" 2>&1 &
 watcher=$!
 # Not before the events really come.

@@ -58,3 +58,36 @@ def test_only_addresses_of_resources_are_removed_and_not_during_maintenance(star
     assert assigned() == []
     assert [interfaces(n1, address) for address in ("10.77.1.1", "fd00::1", "10.77.1.62")] == [["eth1"], ["eth1"], ["lo"]]
     assert n1.status().find("failures/failure[@task='stop']") is None
+
+
+def test_virtual_ip_does_not_follow_the_default_route_when_its_network_is_gone(pair):
+    n1, n2 = pair.hosts
+    for host in pair.hosts:
+        host.sh("ip route add default via 10.77.2.254")
+    pair.configure(f"primitive vip ocf:lockstep:VirtualIP params ip={SERVICE_ADDRESS} op monitor interval=2s\nlocation home vip 10: n1")
+    n1.sh("ip address flush dev eth1")
+    eventually(lambda: interfaces(n2, SERVICE_ADDRESS) == ["eth1"], "the failover")
+    n1.sh("systemctl restart lockstepd")
+    pair.wait_until_online()
+    n1.sh("crm_resource --wait")
+    assert interfaces(n1, SERVICE_ADDRESS) == []
+    n2.sh("ip address flush dev eth1")
+    eventually(lambda: "eth1 on n2 has no carrier" in n1.sh("crm status"), "the warning")
+    n1.sh("ip address add 10.77.1.1/24 dev eth1")
+    eventually(lambda: [interfaces(host, SERVICE_ADDRESS) for host in pair.hosts] == [["eth1"], []], "the move back")
+
+    # An address that has never been in a network of the nodes does follow the route.
+    pair.configure("primitive routed ocf:lockstep:VirtualIP params ip=10.99.0.1\nlocation away routed 10: n2")
+    assert interfaces(n2, "10.99.0.1") == ["eth2"]
+
+    # So does one that was deleted since.
+    n1.sh("crm --wait --force configure delete vip")
+    pair.configure(f"primitive again ocf:lockstep:VirtualIP params ip={SERVICE_ADDRESS}\nlocation there again 10: n2")
+    assert interfaces(n2, SERVICE_ADDRESS) == ["eth2"]
+
+
+def test_virtual_ip_is_removed_from_an_interface_that_was_renamed(pair):
+    n1, n2 = pair.hosts
+    pair.configure(f"primitive vip ocf:lockstep:VirtualIP params ip={SERVICE_ADDRESS} nic=eth1\nlocation home vip 10: n1")
+    n1.sh("ip link set eth1 down; ip link set eth1 name lan; ip link set lan up; crm --wait node standby n1")
+    assert [interfaces(host, SERVICE_ADDRESS) for host in pair.hosts] == [[], ["eth1"]]

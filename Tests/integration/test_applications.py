@@ -111,13 +111,14 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     n1.sh("mv /run/myapp.py /usr/local/bin")
 
     pair.network.set_cable("n2", False, CLIENTS)
-    eventually(lambda: pair.locations("myapp") == ["n1"], "the application to leave the dead link")
+    # The address follows only when the start has finished, which includes the first health check.
+    eventually(lambda: pair.locations("myapp") == pair.locations("myapp-vip") == ["n1"], "the application to leave the dead link")
     assert "eth1 on n2 has no carrier" in words(n1, "crm status") and n1.status().find("failures/failure") is None
     pair.network.set_cable("n2", True, CLIENTS)
     eventually(lambda: "no carrier" not in words(n1, "crm status"), "the link to count again")
 
     n1.sh("touch /run/sick /run/broken")
-    eventually(lambda: pair.locations("myapp") == ["n2"], "the application to leave the node where it is sick")
+    eventually(lambda: pair.locations("myapp") == pair.locations("myapp-vip") == ["n2"], "the application to leave the node where it is sick")
     eventually(lambda: "cannot open the ledger" in words(n2, "crm status"), "the status to show the last lines")
     assert "cannot open the ledger" in words(n2, "crm resource log myapp")
 
@@ -328,7 +329,7 @@ def test_addresses_are_announced_and_leave_a_dead_link_only_for_a_better_one(pai
 
     n1.sh("crm --wait node standby n2")
     set_cables(False, "n1")
-    wait_for_status(n1, "eth1 on n1 has no carrier, so clients cannot reach four, old and six there")
+    wait_for_status(n1, "eth1 on n1 has no carrier or no address, so clients cannot reach four, old and six there")
     assert (actions(n1, "job"), actions(n1, "old")) == before, "something has stopped although no other node could run it"
     n1.sh("crm --wait node online n2")
     assert [holders(pair, address) for address in (SERVICE_ADDRESS, six, "10.77.1.51")] == [["n2"], ["n2"], ["n1"]]

@@ -45,3 +45,47 @@ def test_file_is_exported_applied_and_undone_without_touching_operational_state(
     n1.sh("echo 'primitive b Dummy' | crm configure apply - --allow-deletion --wait")
     assert pair.locations("a") == [] and n1.sh("crm configure show").count("stonith:") == before.count("stonith:") > 0
     assert pair.fenced() == [] and n2.is_powered
+
+
+def test_renamed_command_never_runs_twice_and_an_interrupted_unprotect_starts_it_again(pair):
+    n1, _ = pair.hosts
+    n1.write("/run/lab/slow", "exec 9>/run/lab/lock; flock -n 9 || touch /run/lab/twice; trap 'sleep 3; exit' TERM; while :; do sleep 0.1; done\n")
+    n1.sh("crm protect --command 'sh /run/lab/slow' --name shop")
+    assert "already has" in n1.sh("crm protect --command 'sh /run/lab/slow' --name again 2>&1 || true")
+    n1.sh("crm configure export | sed s/shop/store/g | crm configure apply - --allow-deletion")
+    n1.sh("sleep 1; crm --wait node attribute n1 set reason to-reschedule")
+    n1.sh("crm --wait maintenance on")
+    assert "would run twice" in n1.sh("crm configure export | sed s/store/shop/g | crm configure apply - --allow-deletion 2>&1", status=107)
+    n1.sh("crm --wait maintenance off")
+    n1.sh("timeout --signal INT 1 crm unprotect store", status=124)
+    n1.sh("crm_resource --wait; test ! -e /run/lab/twice")
+    assert len(pair.locations("store")) == 1 and n1.status().find("failures/failure") is None
+    assert "contains no statements" in n1.sh("crm configure load replace /dev/null 2>&1", status=1)
+
+
+def test_deleted_group_stops_in_order_and_a_deleted_member_disturbs_no_other(pair):
+    n1, _ = pair.hosts
+    n1.write("/run/lab/member", "trap \"sleep $2; echo $1 >>/run/lab/stops; exit\" TERM; while :; do sleep 0.1; done\n")
+
+    def group(*names):
+        members = [f'primitive {name} ocf:lockstep:Process params command="sh /run/lab/member {name} {4 if name == "app" else 0}"' for name in names]
+        return "\n".join([*members, f"group g {' '.join(names)} meta resource-stickiness=1"])
+
+    n1.sh("crm configure apply - --wait", group("cache", "disk", "app"))
+    n1.sh("crm configure apply - --allow-deletion --wait", group("disk", "app"))
+    assert n1.sh("cat /run/lab/stops").split() == ["cache"]
+    n1.sh("crm configure apply - --allow-deletion --wait", group("volume", "app"))
+    n1.sh("crm configure apply - --allow-deletion --wait", "primitive other Dummy")
+    assert n1.sh("cat /run/lab/stops").split() == ["cache", "app", "disk", "app", "volume"]
+    assert "target-role" not in n1.sh("crm configure show")
+
+    n1.sh("crm configure apply - --allow-deletion --wait; : >/run/lab/stops", group("disk", "app", "cache"))
+    assert "restarts cache" in n1.sh("crm configure apply - --allow-deletion --wait 2>&1", group("cache"))
+    assert n1.sh("cat /run/lab/stops").split() == ["cache", "app", "disk"]
+
+    n1.sh("crm configure apply - --wait", group("cache", "app"))
+    n1.start("sh", "-c", "until crm configure show | grep -q Stopped; do sleep 0.1; done; crm maintenance on")
+    assert "did not stop" in n1.sh("crm configure apply - --allow-deletion 2>&1", group("cache2", "app2"), status=107)
+    n1.sh("crm --wait maintenance off; crm --wait resource stop g; crm --wait configure delete g")
+    assert pair.locations("cache") == pair.locations("app") == []
+    assert "target-role=Stopped" in n1.sh("crm configure delete app; crm history undo 2>&1")

@@ -84,6 +84,33 @@ def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluste
     assert not cluster.lost()
     assert not former_directories(cluster, "n1")
 
+    # The server keeps running, and refuses every client.
+    cluster.sh("n2", f"rm -r {cluster.data_directory}/base/*")
+    cluster.wait_for_commit(lambda commit: commit.node == "n1")
+    cluster.wait_until_replicating()
+    assert not cluster.lost()
+
+    # Here it refuses only new clients.
+    cluster.sh("n1", "rm /dev/shm/PostgreSQL.*")
+    cluster.wait_for_commit(lambda commit: commit.node == "n2")
+    cluster.wait_until_replicating()
+    assert not cluster.lost()
+
+
+def test_only_node_with_every_commit_is_not_removed(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.crm("--wait node standby n2")
+    cluster.write(limit=60)
+    assert "only n1 has every commit of db" in words(cluster, "cluster remove n1", "n2", status=1)
+
+
+def test_primary_without_its_socket_stops_waiting_for_a_lost_standby(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.sh("n1", "rm /run/postgresql/.s.PGSQL.5432")
+    assert lose_standby(cluster)
+
 
 def test_old_record_cannot_be_brought_back(new_cluster):
     cluster = new_cluster()
@@ -305,7 +332,7 @@ def test_readers_and_an_archive_do_not_hold_up_a_recovery(new_cluster):
     cluster.create_database()
     cluster.sh("n1", f"""install -d -m 777 /run/lab/archive
         printf '%s\\n' "max_standby_streaming_delay = -1" "archive_mode = on" "archive_command = 'cp %p /run/lab/archive/%f'" \\
-            "restore_command = 'cp /run/lab/archive/%f %p'" >{CONFIGURATION}/conf.d/mine.conf""")
+            "restore_command = 'cp /run/lab/archive/%f %p || ! flock -s /run/lab/archive true'" >{CONFIGURATION}/conf.d/mine.conf""")
     cluster.crm(cluster.setup_command())
     cluster.nodes["n2"].start("runuser", "-u", "postgres", "--", "psql", "shop", "-c", "begin; lock commits in access share mode; select pg_sleep(900)")
     cluster.expect("the reader", lambda: cluster.sql("n2", "select 1 from pg_stat_activity where wait_event = 'PgSleep'"), 0.2)
@@ -318,6 +345,13 @@ def test_readers_and_an_archive_do_not_hold_up_a_recovery(new_cluster):
     cluster.wait_until_replicating()
     assert not former_directories(cluster, "n1")
     assert cluster.sql("n1", "show restore_command").startswith("cp ")
+
+    cluster.start_writer()
+    cluster.nodes["n1"].start("flock", "/run/lab/archive", "sleep", "900")
+    cluster.power_off("n2")
+    cluster.wait_for_commit(lambda commit: commit.node == "n1")
+    assert "restarting without restore_command" in cluster.log_tails(500)
+    assert not cluster.lost()
 
 
 def test_full_disks_and_exhausted_connections(new_cluster):
@@ -344,6 +378,7 @@ def test_full_disks_and_exhausted_connections(new_cluster):
         cluster.expect("no connection to be left", lambda: cluster.sh("n1", "psql -c ''", user="postgres", check=False).returncode and not time.sleep(1), 0.5)
         cluster.kill("n1", KEEPER, signal.SIGCONT)
         fill("n1")
+        expect_status(cluster, "on n1 reports: its disk is full")
         cluster.power_off("n2")
         assert cluster.commit(connection, limit=60)
 

@@ -18,12 +18,17 @@ package final class ServiceLinkWatcher {
     private let loop: EventLoop
     private let report: ([String: LinkLoss]) -> Void
     private var entries: [Entry] = []
+    private var networks: KnownNetworks
     private var reported: [String: LinkLoss] = [:]
     private var notifier: Int32?
     private var review: (timer: TimerID, time: Instant)?
 
-    /// - Parameter report: Receives the resources whose link has no carrier, or has only just regained it, whenever that changes.
-    package init(loop: EventLoop, report: @escaping ([String: LinkLoss]) -> Void) {
+    /// - Parameters:
+    ///   - directory: Where to remember the interfaces. It is created when needed.
+    ///   - report: Receives the resources whose link has no carrier or has lost its network, or has only just recovered,
+    ///     whenever that changes.
+    package init(loop: EventLoop, directory: String, report: @escaping ([String: LinkLoss]) -> Void) {
+        networks = KnownNetworks(directory: directory)
         self.loop = loop
         self.report = report
     }
@@ -34,6 +39,10 @@ package final class ServiceLinkWatcher {
             if let entry = known[settings.resource], entry.settings == settings { return entry }
             let address = try? VirtualAddress(parameters: ["ip": settings.address, "nic": settings.link ?? ""])
             return address.map { Entry(settings: settings, address: $0) }
+        }
+        // A deleted address may come back as a routed one.
+        for address in Set(known.values.map(\.address.address)).subtracting(entries.map(\.address.address)) {
+            networks.record(nil, for: address)
         }
         if !entries.isEmpty, notifier == nil, case let descriptor = lockstep_open_network_events(), descriptor >= 0 {
             notifier = descriptor
@@ -63,17 +72,22 @@ package final class ServiceLinkWatcher {
 
     private func reviewNow() {
         let (all, carriers, now) = (InterfaceAddress.ofLocalHost(), InterfaceAddress.carrierStates(), Instant.now())
+        let services = Set(entries.map(\.address.address))
+        let own = all.filter { !services.contains($0.address) }
         var dead: [String: LinkLoss] = [:]
         for index in entries.indices {
             let (settings, address) = (entries[index].settings, entries[index].address)
-            guard
-                let link = settings.link ?? address.network(among: all)?.link ?? entries[index].link
-                    ?? address.routedLink(among: all)
+            let network = settings.link == nil ? address.network(among: own)?.link : nil
+            if network != nil || settings.link != nil { networks.record(network, for: address.address) }
+            let known = networks.link(of: address.address)
+            let hasLostNetwork = network == nil && known != nil
+            let usual = settings.link ?? known ?? address.network(among: all)?.link
+            guard let link = usual ?? entries[index].link ?? address.routedLink(among: all)
             else { continue }
             entries[index].link = link
             let wasLost = entries[index].carrier.isLost
             // An interface that does not exist yet may be created by another resource.
-            let hasCarrier = carriers[link] ?? true
+            let hasCarrier = (carriers[link] ?? true) && !hasLostNetwork
             if let due = entries[index].carrier.record(hasCarrier, delay: settings.linkDelay, at: now) {
                 reviewAgain(at: due)
             }

@@ -92,7 +92,9 @@ package struct VirtualAddress: Sendable {
     private func isEligible(_ entry: InterfaceAddress) -> Bool { link.map { $0 == entry.link } ?? (entry.link != "lo") }
 
     package func assignments(among all: [InterfaceAddress]) -> [InterfaceAddress] {
-        all.filter { $0.address == address && isEligible($0) }
+        // An interface keeps its addresses when it is renamed.
+        let isRenamed = link.map { if_nametoindex($0) == 0 } ?? false
+        return all.filter { $0.address == address && (isRenamed ? $0.link != "lo" : isEligible($0)) }
     }
 
     private func read() throws(Failure) -> [InterfaceAddress] {

@@ -12,7 +12,7 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     let placement: Placement = place(cluster, constraints, &shared)
     let plan: ActionPlan = planActions(cluster, placement, requiredPlan, &shared)
     let graph: TransitionGraph = buildGraph(cluster, plan, &shared)
-    let ordered: TransitionGraph = orderAfterProbes(graph, input.options)
+    let ordered: TransitionGraph = addSafetyOrderings(to: graph, cluster, plan)
     return report(cluster, plan, ordered, shared)
 }
 

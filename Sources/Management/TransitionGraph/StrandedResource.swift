@@ -1,6 +1,7 @@
 package import ClusterTypes
 
-/// A resource that should run, but has no node left because of its own failures. The controller retries it.
+/// A resource that should run, but has no node left because of its own failures, or only nodes on which the link of its
+/// address is dead. The controller retries it.
 ///
 /// - Source: docs/explanation/recovery.md, "Retries".
 package struct StrandedResource: Sendable, Equatable {

@@ -12,8 +12,10 @@ internal import SystemAccess
 extension Node {
     /// Reloads the configuration. If it is invalid, the running configuration stays in effect.
     ///
-    /// - Parameter completion: called on the main thread once the new configuration has been applied or rejected.
-    func reload(requester: UInt64, completion: @escaping () -> Void = {}) {
+    /// - Parameters:
+    ///   - members: the nodes that must still be listed.
+    ///   - completion: called on the main thread once the new configuration has been applied or rejected.
+    func reload(requester: UInt64, keeping members: [NodeID] = [], completion: @escaping () -> Void = {}) {
         let reply = loop.makeMailbox { [unowned self] (result: Result<NodeSettings, DaemonFailure>) in
             finishReload(result, requester: requester)
             completion()
@@ -23,6 +25,7 @@ extension Node {
                 Result { () throws(DaemonFailure) in
                     let changed = try NodeSettings(options, running: settings)
                     try changed.checkOwnAddresses(beyond: settings)
+                    try changed.checkListed(Self.nodes(settings).filter { members.contains($0.id) })
                     return changed
                 })
         }
@@ -146,5 +149,18 @@ extension Node {
         return isInitial
             ? .initial(cluster, text: settings.text, localNode: settings.local.id, users: users, groups: groups)
             : .configuration(cluster, text: settings.text, localNode: settings.local.id, users: users, groups: groups)
+    }
+}
+
+extension NodeSettings {
+    /// Dropping the links to a member would split the cluster, and get a healthy node fenced.
+    fileprivate func checkListed(_ members: [NamedNode]) throws(DaemonFailure) {
+        guard let lost = members.first(where: { member in !cluster.nodes.contains { $0.id == member.id } }) else {
+            return
+        }
+        throw DaemonFailure(
+            .configuration,
+            "\(cluster.file) no longer lists \(lost.name) (nodeid \(lost.id)), which is still a member. Stop it first, or "
+                + "restore the file and run: crm cluster remove \(lost.name)")
     }
 }

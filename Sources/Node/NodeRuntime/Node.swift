@@ -52,6 +52,7 @@ final class Node {
         case messagingStopped
         case nodeRequest(NodeRequest)
         case ringFormed(String)
+        case membersChanged([NodeID])
         case threadAnswered
         case changeFiles(ClusterFileRequest)
         case stopLockHolders
@@ -81,6 +82,8 @@ final class Node {
     private var server: LocalServer?
     private var programs: Mailbox<PacemakerIPCServer.Message>?
     private var threads: [EventLoopThread] = []
+    /// The members of the built-in ring. Corosync reloads its own node list.
+    private var members: [NodeID] = []
     /// Settings that clients have changed since the configuration was last read.
     var runtimeOverrides = RuntimeOverrides()
     private var failure: DaemonFailure?
@@ -300,7 +303,7 @@ final class Node {
         case SIGHUP:
             log.reopen()
             log.notice("SIGHUP received: reloading the configuration")
-            reload(requester: 0)
+            reload(requester: 0, keeping: members)
         default:
             log.notice(
                 "ignoring signal \(signal), which has no meaning here. For recent events, run: crm history events")
@@ -327,7 +330,8 @@ final class Node {
 
     private func receive(_ message: Message) {
         switch message {
-        case .nodeRequest(.reload(let requester)): reload(requester: requester)
+        case .nodeRequest(.reload(let requester)): reload(requester: requester, keeping: members)
+        case .membersChanged(let members): self.members = members
         case .nodeRequest(.tune(let changes)): tune(changes)
         case .changeFiles(let order): changeFiles(order)
         case .nodeRequest(.reopenLogs): log.reopen()

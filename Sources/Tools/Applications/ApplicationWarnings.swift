@@ -56,8 +56,8 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
     for (node, link, resources) in grouped(activity.findings(.linkDown)) {
         let named = resources.count > 3 ? resources.prefix(2) + ["\(resources.count - 2) more addresses"] : resources
         lines.append(
-            "\(link) on \(node) has no carrier, so clients cannot reach \(list(named, last: "and")) there. Check the cable and "
-                + "the switch port. To see the state, run there: ip link show \(link)")
+            "\(link) on \(node) has no carrier or no address, so clients cannot reach \(list(named, last: "and")) there. "
+                + "To see which, run there: ip address show \(link)")
     }
     // A missing unit has a warning of its own.
     let explained = activity.findings(.unitMissing).map { [$0.node, $0.subject] }

@@ -1,6 +1,7 @@
 internal import CorosyncIPC
 internal import Glibc
 internal import SystemAccess
+internal import ToolReports
 
 /// A tool's output streams and the location of its daemon. As in C programs, standard output is buffered and standard
 /// error is not.
@@ -37,7 +38,7 @@ final class ToolStreams {
 
     /// Corosync's tools ignore surplus arguments, so a script that passes one must keep working.
     func warn(ofIgnored words: some Sequence<String>) {
-        for word in words where !word.isEmpty { complain("\(shortName): warning: the argument \"\(word)\" is ignored") }
+        for warning in ignoredArgumentWarnings(words) { complain("\(shortName): \(warning)") }
     }
 
     func flush() {

@@ -116,6 +116,13 @@ private struct AgentActions {
         if connection == nil, Instant.now() - began > timeout / 2 {
             throw databaseFailure("PostgreSQL does not answer")
         }
+        // Other refusals, as after a mistake in pg_hba.conf, may affect only the agent. The keeper reports those.
+        if connection == nil, !node.directory.isStandby, node.directory.hasLostFiles {
+            throw databaseFailure("PostgreSQL refuses connections, and files are missing from \(node.directory.path)")
+        }
+        if connection == nil, server.hasLostSharedMemory {
+            throw databaseFailure("PostgreSQL refuses connections, because its files in /dev/shm were deleted")
+        }
         let timeline = try? connection?.primaryTimeline()
         let isPrimary = timeline != nil || !node.directory.isStandby
         if isProbe, isPrimary, let (state, data) = try? node.read() {
@@ -151,7 +158,9 @@ private struct AgentActions {
                 server.reload()
             case .promote where row?[1] ?? "0" != "0" && state.facts.record?.primary == state.facts.node:
                 timeline = try restartWithLowerLimits().primaryTimeline()
-            case .promote: timeline = try endRecovery(connection)
+            case .promote:
+                // A backup that an administrator has chosen is rolled forward from the archive.
+                timeline = try endRecovery(connection, needsArchive: state.facts.record?.isChoice == true)
             case .verifyAwaited, .disconnect: break
             }
         }
@@ -160,13 +169,18 @@ private struct AgentActions {
     }
 
     /// Promotes the server, which first replays all the WAL that it has. Returns its new timeline.
-    private func endRecovery(_ known: SQLConnection?) throws -> UInt32 {
+    private func endRecovery(_ known: SQLConnection?, needsArchive: Bool) throws -> UInt32 {
         var (connection, timeline, isRequested) = (known, UInt32?.none, false)
+        var (archive, starter) = (ArchiveWatch(server), BackgroundProgram?.none)
         let began = Instant.now()
         _ = try waitUntil(within: timeout) {
+            if !needsArchive, starter == nil, archive.hasStalled() {
+                (connection, isRequested) = (nil, false)
+                starter = try restartWithoutArchive()
+            }
             connection = connection ?? (try? server.connect())
             guard let connection else {
-                guard server.postmaster != nil else {
+                guard server.postmaster != nil || starter.map({ $0.poll() == nil }) == true else {
                     throw databaseFailure("PostgreSQL has exited: \(server.lastError ?? "")")
                 }
                 // pg_ctl refuses for as long as crash recovery lasts.
@@ -185,6 +199,15 @@ private struct AgentActions {
         }
         guard let timeline else { throw databaseFailure("PostgreSQL is still replaying WAL") }
         return timeline
+    }
+
+    /// This server has every commit in its own WAL, and asks the archive only for an unused timeline. It exits if its
+    /// `restore_command` is killed, so only a restart gets past one that hangs.
+    private func restartWithoutArchive() throws -> BackgroundProgram {
+        server.log("restarting without restore_command, which has not returned within \(ArchiveWatch.limit.timeText)")
+        try server.stop(within: .seconds(10))
+        return try BackgroundProgram(
+            try server.starter(overrides: ["restore_command="], variables: node.serverVariables))
     }
 
     /// Ends the sessions of readers while one of them holds up the replay, which it may do forever.

@@ -165,7 +165,8 @@ package struct DatabaseOverview {
         }
         let known = nodes.filter { holders.contains($0.name) }
         if let node = known.first(where: { $0.state == .starting }) {
-            return "\(id) has no primary yet: \(node.name) is starting, and may have to replay WAL first"
+            return "\(id) has no primary yet: \(node.name) is starting, "
+                + (node.details.text.map { "and reports: \($0)" } ?? "and may have to replay WAL first")
         }
         // Nothing has to be lost if a node with the data is merely kept from starting it.
         if let node = known.first(where: { $0.state == .stopped }) {

@@ -2,7 +2,7 @@ internal import APIMessages
 internal import CIB
 internal import CIBReading
 package import ClusterSession
-internal import CommandLineSupport
+package import CommandLineSupport
 internal import ConfigurationLanguage
 internal import JSONText
 internal import PostgreSQLAgent
@@ -26,7 +26,8 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     let draft = try session.currentDraft()
     let constraints = draft.configuration.child("constraints")?.children ?? []
     let addresses = constraints.filter {
-        $0.id == "\($0["rsc"] ?? "")-with-\(id)" || $0.placesReaders(of: database.primitive)
+        $0["with-rsc"] == id && $0.id?.hasPrefix("\($0["rsc"] ?? "")-with-") == true
+            || $0.placesReaders(of: database.primitive)
     }
     .compactMap { $0["rsc"] }.filter { draft.resource($0)?["type"] == "VirtualIP" }
     let partners = constraints.filter { constraint in
@@ -42,11 +43,15 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
         session,
         "\(list([id] + addresses, last: "and")) will be stopped and deleted. The database will then run on \(primary) only."
     )
-    try session.run(["resource", "stop", id] + addresses)
-    let stopped = try watch.wait(for: "\(id) to stop") {
-        $0.nodes.allSatisfy { $0.state == nil || $0.state == .stopped }
+    session.facilities.interruptions.hold()
+    defer { session.facilities.interruptions.release() }
+    let stopped = try stopForRemoval([id] + addresses, wereRunning: true, session) {
+        let stopped = try watch.wait(for: "\(id) to stop") {
+            $0.nodes.allSatisfy { $0.state == nil || $0.state == .stopped }
+        }
+        try session.waitUntilIdle(advice: "Nothing was deleted. To find out why, run: \(program) status")
+        return stopped
     }
-    try session.waitUntilIdle(advice: "Nothing was deleted. To find out why, run: \(program) status")
     // A failover may have come in between.
     let last = stopped.state.facts.record?.primary ?? primary
     session.invalidateCachedCIB()
@@ -68,6 +73,20 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
         session.console.warning("PostgreSQL is stopped. Start it on \(last), which has the latest commits")
     }
     return true
+}
+
+/// Refuses to remove a node for good while it alone has every commit of a database. With `--force`, it only warns.
+package func requireOtherCopies(than node: String, _ session: Session) throws(CommandFailure) {
+    for database in try DatabaseOverview.all(session) where database.state.facts.record?.holders == [node] {
+        let problem = "only \(node) has every commit of \(database.id), which would stay down without it"
+        guard session.options.forces else {
+            throw CommandFailure(
+                .unsafe, "cannot remove \(node): \(problem)",
+                advice: "Wait until a standby is synchronous; see: \(session.programName) postgresql status. "
+                    + "If \(node) is gone for good, use --force.")
+        }
+        session.console.warning(problem)
+    }
 }
 
 extension XMLElement {

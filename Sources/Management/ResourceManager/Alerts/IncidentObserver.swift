@@ -62,7 +62,8 @@ struct IncidentObserver: Sendable {
         } else if operation == "stop", context.isWanted(resource),
             let interface = surroundings.finding(.linkDown, resource, node)
         {
-            var failure = Failure(.linkDown(address: resource), on: node, reason: "\(interface) has no carrier")
+            var failure = Failure(
+                .linkDown(address: resource), on: node, reason: "\(interface) has no carrier or no address")
             failure.unnoticedSeconds = Double(surroundings.links.delay(of: resource).milliseconds) / 1000
             tracker.add(failure, in: context)
         } else if report.key.interval > .zero {

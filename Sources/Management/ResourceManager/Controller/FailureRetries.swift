@@ -87,15 +87,15 @@ struct FailureRetries: Sendable {
                 max(.seconds(wallTime.seconds) - .seconds(ban.failedAt.seconds), now - since)
             }
             let quiet = resource.bans.filter { !$0.movesOthers }
-            let moving = resource.bans.filter { $0.movesOthers && $0.isStopped && haveRun.contains(resource.id) }
+            let moving = resource.bans.filter { $0.movesOthers && haveRun.contains(resource.id) }
             // After an attempt, the whole pause applies. Otherwise slow failures would keep the cluster busy.
             let oldest = outage.hasRetried ? nil : quiet.filter(\.isStopped).map(age).max()
             let quietWait = quiet.isEmpty ? nil : pause - (oldest ?? now - since)
             let moveWait = moving.isEmpty ? nil : max(outage.nextMove, since + Self.pauses.lowerBound) - now
             guard let wait = [quietWait, moveWait].compactMap(\.self).min() else { continue }
-            let moves = moveWait.map { $0 <= .zero } ?? false
+            let moves = moveWait.map { $0 <= .zero } == true && moving.contains(where: \.isStopped)
             // A node on which the resource has only just failed should not get its turn before the others.
-            let due = moves ? moving : quiet.filter { $0.isStopped && age($0) >= pause / 2 }
+            let due = moves ? moving.filter(\.isStopped) : quiet.filter { $0.isStopped && age($0) >= pause / 2 }
             (outage.lastSeen, outage.startedAt) = (now, nil)
             if wait <= .zero, !due.isEmpty {
                 plan.due[resource.id] = due.map(\.node)

@@ -2,6 +2,7 @@ import Agents
 import CIBReading
 import ClusterTypes
 import TransitionGraph
+import XMLTree
 
 extension ConstraintReader {
     /// Applies the scores that are known before placement: shutdown locks, locations, stickiness and failures.
@@ -15,7 +16,10 @@ extension ConstraintReader {
             }
         }
         applyLocations()
-        for resource in placement.topLevel { applyStickiness(resource) }
+        for resource in placement.topLevel {
+            applyStickiness(resource)
+            if state.resources[resource].isClone { preferLatestData(resource) }
+        }
         if !state.options.delayedStarts.isEmpty {
             for resource in placement.topLevel { applyRestartBackoff(resource) }
         }
@@ -47,6 +51,23 @@ extension ConstraintReader {
         addScore(index, on: node, resource.stickiness, because: .stickiness)
     }
 
+    /// Gives the instances of a database without a primary to the nodes that have every commit. With fewer instances
+    /// than nodes, they could otherwise all go to nodes that must not be promoted.
+    private mutating func preferLatestData(_ clone: ResourceIndex) {
+        let instances = children(of: clone)
+        guard let first = instances.first, state.resources[first].agent?.requiresPromotionScore == true,
+            state.cloneTraits(clone).maximum < state.nodeOrder.count,
+            !instances.contains(where: { placement[$0].currentRole == .promoted }),
+            let configuration = state.input.cib.child("configuration"),
+            let record = ReplicationRecord(of: state.resources[first].configurationID, in: configuration)
+        else { return }
+        for node in record.holders.compactMap(state.node(named:)) {
+            for instance in instances where placement[instance, node].isCandidate {
+                addScore(instance, on: node, .infinity, because: .latestData)
+            }
+        }
+    }
+
     /// Keeps an active resource from moving to a node on which its start would have to wait.
     private mutating func applyRestartBackoff(_ index: ResourceIndex) {
         for child in children(of: index) { applyRestartBackoff(child) }
@@ -63,19 +84,9 @@ extension ConstraintReader {
     /// Bans a virtual IP address from the nodes on which its link is dead, provided that another node can take it. The
     /// addresses of a group are decided together, because banning them from different nodes would stop them all.
     private mutating func applyDeadLinks(_ index: ResourceIndex) {
-        let resource = state.resources[index]
-        let members = resource.isPrimitive ? [index] : children(of: index)
-        guard members.allSatisfy({ state.resources[$0].isPrimitive }), resource.isPrimitive || resource.isGroup else {
-            return
-        }
-        let names = members.map { (member: $0, attribute: ServiceAddress.deadLinkPrefix + state.resources[$0].id) }
-        let losses = state.nodeOrder.flatMap { node in
-            names.compactMap { member, attribute in
-                state.nodes[node].attributes[attribute].map {
-                    (member: member, node: node, isConfirmed: $0 != ServiceAddress.pendingLoss)
-                }
-            }
-        }
+        let losses = deadLinks(of: index)
+        if losses.isEmpty { return }
+        let members = state.resources[index].isPrimitive ? [index] : children(of: index)
         let candidates = state.nodeOrder.filter { node in
             placement.isAvailable(node)
                 && ([index] + members).allSatisfy {
@@ -86,7 +97,7 @@ extension ConstraintReader {
         // A running address never moves to a link that is dead or has only just changed, whatever it prefers.
         let current = members.flatMap { state.resources[$0].activeNodes }.filter(candidates.contains)
         for loss in losses where loss.isConfirmed && hasRefuge || !current.isEmpty && !current.contains(loss.node) {
-            addScore(loss.member, on: loss.node, .minusInfinity, because: .deadLink)
+            addScore(loss.address, on: loss.node, .minusInfinity, because: .deadLink)
         }
     }
 

@@ -24,6 +24,8 @@ package enum ScoreCause: Sendable, Hashable {
     case restartBackoff
     /// The interface that a virtual IP address would use on this node has no carrier.
     case deadLink
+    /// A database has no primary, and the node has every commit.
+    case latestData
     /// A failed operation bans the resource, through `on-fail` or a hard or fatal error.
     case failure(Failure)
     /// The named ticket is revoked, missing or in standby.

@@ -44,3 +44,8 @@ extension PlanReader {
 
     func graphID(_ action: ActionIndex) -> TransitionGraph.ActionID { TransitionGraph.ActionID(action.int + 1) }
 }
+
+extension ActionIndex {
+    /// The inverse of `PlanReader.graphID`.
+    init(_ id: TransitionGraph.ActionID) { self.init(id.rawValue - 1) }
+}

@@ -106,6 +106,8 @@ struct Resource: Sendable {
     var launcher: ResourceIndex?
     var launched: [ResourceIndex] = []
 
+    /// Whether it is gone from the configuration, unlike an instance that merely exceeds `clone-max`.
+    var isDeleted: Bool { flags.contains(.removed) && parent == nil }
     var isPrimitive: Bool { if case .primitive = variant { true } else { false } }
     var isGroup: Bool { if case .group = variant { true } else { false } }
     var isClone: Bool { if case .clone = variant { true } else { false } }

@@ -41,7 +41,7 @@ extension PlanReader {
         }
         let inputs = Dictionary(graph.synapses.map { ($0.actions[0], $0.inputs) }) { first, _ in first }
         for index in plan.actions.indices.reversed() {
-            // The orderings that `orderAfterProbes` added are in the graph, but not in the plan.
+            // The orderings that `addSafetyOrderings` added are in the graph, but not in the plan.
             var added = Set(inputs[graphID(index)] ?? [])
             var next = plan.firstEdge(before: index)
             while let edge = next {
@@ -58,7 +58,7 @@ extension PlanReader {
                     DrawableGraph.Edge(first: first, then: then, isGraphed: link.isGraphed, isDrawn: isDrawn))
             }
             for input in added.sorted() {
-                guard let first = positions[ActionIndex(input.rawValue - 1)], let then = positions[index] else {
+                guard let first = positions[ActionIndex(input)], let then = positions[index] else {
                     continue
                 }
                 result.edges.append(DrawableGraph.Edge(first: first, then: then, isGraphed: true, isDrawn: true))

@@ -27,11 +27,12 @@ extension PlanReader {
         let bans = Dictionary(grouping: shared.failureBans) { name(of: $0.resource) }
         return bans.sorted { $0.key < $1.key }.compactMap { id, bans in
             let instances = instances(like: bans[0].resource)
-            guard !bans.contains(where: { $0.extent == .untilCleanup }), instances.allSatisfy(mayBeRetried),
-                isOutOfService(instances)
+            guard !bans.contains(where: { $0.extent == .untilCleanup }), instances.allSatisfy(mayBeRetried)
             else { return nil }
-            let banned = state.nodeOrder.filter { node in bans.contains { $0.node == node } }
-            let quiet = quietNodes(among: banned, for: bans[0].resource)
+            let isDown = isOutOfService(instances)
+            let useful = isDown ? state.nodeOrder : reachableNodes(forUnreachable: bans[0].resource)
+            let banned = useful.filter { node in bans.contains { $0.node == node } }
+            let quiet = isDown ? quietNodes(among: banned, for: bans[0].resource) : []
             // A fail count without a failed operation was set by an administrator, in order to ban the node.
             let retried = banned.compactMap { node -> StrandedResource.Ban? in
                 let name = state.nodes[node].name
@@ -89,6 +90,17 @@ extension PlanReader {
         }
         return state.resources[state.resources[first].root].flags.contains(.promotable)
             && state.targetRole(of: first) == nil && !placed.contains { placement[$0].nextRole == .promoted }
+    }
+
+    /// A running resource serves no client if the link of its address is dead. Returns the nodes on which that link
+    /// works, or none if the resource can be reached where it is.
+    private func reachableNodes(forUnreachable index: ResourceIndex) -> [NodeIndex] {
+        let followers = colocationsAsPrimary(index).map { placement.colocations[$0] }.filter(\.score.isInfinite)
+        let links = ([index] + followers.map(\.dependent)).flatMap { deadLinks(of: state.resources[$0].root) }
+        guard links.contains(where: { $0.isConfirmed && $0.node == placement[index].assignedNode }),
+            !state.resources[state.resources[index].root].isClone
+        else { return [] }
+        return state.nodeOrder.filter { node in !links.contains { $0.node == node } }
     }
 
     /// Returns the nodes on which a resource can be tried without pulling or pushing a resource that it is colocated

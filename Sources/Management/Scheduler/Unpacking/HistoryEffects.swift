@@ -293,6 +293,8 @@ extension ClusterReader {
         case "start":
             placement[index].flags.insert(.startPending)
             setActive(index)
+        // The stop must stay in the graph, because starts wait for it (see `holdStartsForDeletions`).
+        case "stop" where state.resources[index].isDeleted && !state.input.options.matchesPacemaker: setActive(index)
         case "promote": placement[index].currentRole = .promoted
         case "migrate_to" where placement[reading.node].flags.contains(.unclean):
             if let target = state.node(named: entry.element["migrate_target"]) {

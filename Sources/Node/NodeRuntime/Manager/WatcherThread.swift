@@ -35,7 +35,9 @@ struct WatcherThread {
         let watcher = ResourceWatcher(
             loop: worker.loop, ledger: ledger, warn: { log.warning($0) }, trigger: upgrades.pass)
         watcher.reportUnits = { manager.post(.unitsRead($0)) }
-        let serviceLinks = ServiceLinkWatcher(loop: worker.loop) { manager.post(.linksRead(dead: $0)) }
+        let serviceLinks = ServiceLinkWatcher(loop: worker.loop, directory: directory.state + "/networks") {
+            manager.post(.linksRead(dead: $0))
+        }
         var links: [String] = []
         worker.setReceiver { message in
             switch message {

@@ -73,7 +73,10 @@ final class MessagingThreads {
         try startMessaging(
             loopWorker, stored: stored,
             MessagingDriver.Callbacks(
-                deliver: { Node.deliver($0, ais: ais, manager: manager) },
+                deliver: { event in
+                    Node.deliver(event, ais: ais, manager: manager)
+                    if case .quorumChanged(let view) = event { own.post(.membersChanged(view.members)) }
+                },
                 deliveriesSafe: { ais.post(.event(.deliveriesSafe)) }, ringFormed: ringFormed,
                 storeRingSequence: { ringDisk.post(.ringSequence($0)) },
                 storeExpectedVotes: { ringDisk.post(.expectedVotes($0)) },

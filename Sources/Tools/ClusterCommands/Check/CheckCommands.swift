@@ -41,7 +41,7 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         !present.status.nodes.contains(where: { settings?.node(named: $0.name) != nil })
     {
         settings = nil
-        session.console.warning("this host's corosync.conf lists none of the nodes, so quorum is not simulated")
+        session.console.warning("no corosync.conf on this host lists these nodes, so quorum is not simulated")
     }
     let activity = try session.connection().activity()
     let findings = activity.map { $0.findings.merging(readinessFindings(of: $0.members, session)) { $1 } } ?? [:]
@@ -49,11 +49,12 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     var trial = FailureSimulation(
         present, settings, network: activity?.network, witnessProblems: Set((problems ?? [:]).keys))
     trial.note(findings)
-    var losses = try arguments.words.flatMap { try namedLosses($0, trial.members, present) }
+    let domains = present.failureDomains
+    var losses = try arguments.words.flatMap { try namedLosses($0, trial.members, domains) }
     if arguments.words.isEmpty {
         losses = trial.members.map(FailoverPrediction.Loss.node)
         for attribute in FailureDomains.spreadResources(in: present.status).map(\.attribute).uniqued {
-            losses += present.failureDomains.domains(of: attribute).map(FailoverPrediction.Loss.domain)
+            losses += domains.domains(of: attribute).map(FailoverPrediction.Loss.domain)
         }
         losses += session.lostLinks(among: trial.members, settings, activity?.network)
         if settings?.witness != nil, trial.members.count == 2 {
@@ -101,13 +102,13 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
 }
 
 /// Returns the losses that an argument names: that of a node, or those of failure domains.
-private func namedLosses(_ word: String, _ members: [String], _ present: ClusterSnapshot) throws(CommandFailure)
+private func namedLosses(_ word: String, _ members: [String], _ domains: FailureDomains) throws(CommandFailure)
     -> [FailoverPrediction.Loss]
 {
-    if word.contains("=") { return try present.failureDomains.domains(named: word).map(FailoverPrediction.Loss.domain) }
+    if word.contains("=") { return try domains.domains(named: word).map(FailoverPrediction.Loss.domain) }
     let name = NodeName(word).spelling(among: members)
     if members.contains(name) { return [.node(name)] }
-    let isAttribute = !present.failureDomains.domains(of: word).isEmpty
+    let isAttribute = !domains.domains(of: word).isEmpty
     throw .noSuchObject(
         "\"\(name)\" is not an online cluster node",
         advice: isAttribute ? "For each value of the attribute, write \(word)=" : suggestion(for: name, among: members))

@@ -132,7 +132,7 @@ struct FailureSimulation {
                 switch finding.kind {
                 case .notReady: (node, finding.subject, finding.detail)
                 case .unitMissing: (node, finding.subject, unitIsMissing(finding.detail))
-                case .linkDown: (node, finding.subject, "\(finding.detail) has no carrier")
+                case .linkDown: (node, finding.subject, "\(finding.detail) has no carrier or no address")
                 default: nil
                 }
             }

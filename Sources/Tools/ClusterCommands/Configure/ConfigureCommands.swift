@@ -309,6 +309,7 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
                 session.once("there is no object \(id) to delete", session.console.note)
                 continue
             }
+            try keepMembersStopped(of: id, in: &draft)
             for gone in try draft.delete(id) where !arguments.words.contains(gone) {
                 session.once("also deleting \(gone), which depends on \(id)", session.console.note)
             }
@@ -321,6 +322,14 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
                     session.console.warning)
             }
         }
+    }
+}
+
+/// The members of a stopped group or clone would otherwise start when it is deleted, each on any node.
+private func keepMembersStopped(of id: String, in draft: inout ConfigurationDraft) throws(CommandFailure) {
+    guard let parent = draft.resource(id), parent.isSetToStopped else { return }
+    for member in parent.children where ["primitive", "group"].contains(member.name) && member.ownTargetRole == nil {
+        try draft.setValue("target-role", "Stopped", in: "meta_attributes", ofResource: member.id ?? "")
     }
 }
 

@@ -22,6 +22,12 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
         if words[0] == "replace" { draft.erase() }
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
         let named = try draft.load(bytes, from: source, session)
+        // A pipe from a command that has failed looks like this.
+        guard words[0] == "update" || !named.isEmpty || isXML(bytes) || session.options.forces else {
+            throw CommandFailure(
+                .dataError, "\(source) contains no statements, so everything would be deleted",
+                advice: "If that is intended, use --force.")
+        }
         if words[0] == "replace" { draft.restoreOrder() }
         for object in present
         where words[0] == "push" && !named.contains(object.id) && !named.contains(object.element.name) {
@@ -89,8 +95,12 @@ extension ConfigurationDraft {
     mutating func load(
         _ bytes: [UInt8], from source: String, _ session: Session
     ) throws(CommandFailure) -> Set<String> {
-        if isXML(bytes) { return try loadXML(bytes, from: source) }
-        return try loadLines(String(decoding: bytes, as: UTF8.self), from: source, session)
+        let named =
+            isXML(bytes)
+            ? try loadXML(bytes, from: source)
+            : try loadLines(String(decoding: bytes, as: UTF8.self), from: source, session)
+        MissingSecret.warn(in: self, session)
+        return named
     }
 
     private mutating func loadLines(

@@ -249,10 +249,7 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
 extension ConfigurationDraft {
     /// Returns whether any of the resources has `target-role=Stopped`.
     fileprivate func isAnyStopped(_ ids: [String]) -> Bool {
-        resolveTargets(ids).contains { id in
-            resource(id)?.values(in: "meta_attributes").contains { $0.name == "target-role" && $0.value == "Stopped" }
-                == true
-        }
+        resolveTargets(ids).contains { resource($0)?.isSetToStopped == true }
     }
 
     /// Returns the `target-role` of the resources and their children, omitting those that have none.
@@ -261,7 +258,7 @@ extension ConfigurationDraft {
         for resource in resolveTargets(ids).compactMap(resource) {
             resource.forEachDescendant { part in
                 guard let id = part.id else { return }
-                roles[id] = part.values(in: "meta_attributes").first { $0.name == "target-role" }?.value
+                roles[id] = part.ownTargetRole
             }
         }
         return roles

@@ -74,7 +74,7 @@ package struct ConfigurationFile {
         for loaded in LoadedStatement.inOrder(statements.filter(isOld) + statements.filter { !isOld($0) }) {
             add(loaded, inCluster: cluster != nil)
         }
-        verify()
+        verify(hasWatchdog: cluster.map { ConfigurationDraft($0).clusterOption("have-watchdog") == "true" } ?? true)
     }
 
     /// Returns the problems of a file, as far as they can be found without a cluster. It may also be a CIB in XML.
@@ -181,8 +181,17 @@ package struct ConfigurationFile {
     }
 
     /// The schema reports only its first violation, so the check is repeated without the faulty objects.
-    private mutating func verify() {
+    ///
+    /// - Parameter hasWatchdog: Whether the cluster may have watchdog fencing, which a file never states.
+    private mutating func verify(hasWatchdog: Bool) {
         var rest = draft
+        rest.configuration.editAll { set in
+            guard hasWatchdog, set.name == "cluster_property_set", let id = set.id,
+                !set.children.contains(where: { $0["name"] == "have-watchdog" })
+            else { return }
+            set.children.append(
+                XMLElement("nvpair", ["id": "\(id)-assumed", "name": "have-watchdog", "value": "true"]))
+        }
         for _ in 0..<100 {
             guard let document = try? CIBDocument(rest.edited) else { return }
             // Whether the cluster has fencing cannot be told from a file, which may leave it out.

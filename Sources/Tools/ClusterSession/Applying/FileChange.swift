@@ -1,10 +1,7 @@
 internal import Agents
 package import CIB
-internal import ClusterConfiguration
-internal import ClusterStore
 package import CommandLineSupport
 internal import ConfigurationLanguage
-internal import Incidents
 internal import ToolReports
 internal import XMLTree
 
@@ -28,6 +25,7 @@ package struct FileChange {
     /// The predicted effects, or `nil` if nothing changes.
     package private(set) var impact: ChangeImpact?
     package private(set) var risks: [Risk] = []
+    private var orderedStop: OrderedStop?
 
     package var isChange: Bool { new.configuration != old.configuration }
 
@@ -63,21 +61,35 @@ package struct FileChange {
         }
         let impact = try session.consequences(of: new, insteadOf: old, includesStarts: true)
         self.impact = impact
-        risks = Self.risks(of: merge, impact) + (isLive ? missingSecrets(session) : [])
+        risks = Self.risks(of: merge, impact)
+        guard isLive else { return }
+        risks += MissingSecret.all(in: new.configuration, insteadOf: old.configuration, session).map {
+            Risk(phrase: $0.phrase, advice: $0.advice)
+        }
+        orderedStop = try OrderedStop(before: impact, of: old, session)
+        if let stop = orderedStop, !stop.bystanders.isEmpty {
+            let (restarted, deleted) = (list(stop.bystanders, last: "and"), list(stop.resources, last: "and"))
+            risks.append(Risk(phrase: "restarts \(restarted), so that \(deleted) can stop in order", isDeletion: true))
+        }
     }
 
-    /// Makes the change in one step. What others have changed since the CIB was read is kept.
+    /// Makes the change in one step, after any `OrderedStop`. What others have changed since the CIB was read is kept.
     ///
     /// - Parameter committed: Called as soon as the change is made, before any `--wait`.
     /// - Throws: `.outdated` if another change contradicts this one.
     package func commit(_ session: Session, committed: () -> Void) throws(CommandFailure) {
         var draft = ConfigurationDraft(old)
-        (draft.configuration, draft.replaysSavedState) = (new.configuration, true)
+        draft.configuration = new.configuration
         let (waits, reportsImpact) = (session.options.waits, session.reportsImpact)
         (session.options.waits, session.reportsImpact) = (false, false)
         defer { (session.options.waits, session.reportsImpact) = (waits, reportsImpact) }
         session.printedMessages.formUnion(problems.map(\.message))
-        if isChange { try session.commit(draft, checks: false) }
+        if let stop = orderedStop {
+            try stop.run(session) { stopped throws(CommandFailure) in try commitChange(from: stopped, to: new, session)
+            }
+        } else if isChange {
+            try commitChange(from: old, to: new, session)
+        }
         session.draft = nil
         committed()
         session.options.waits = waits
@@ -100,29 +112,21 @@ package struct FileChange {
         if !running.isEmpty {
             risks.append(Risk(phrase: "deletes \(list(running, last: "and")) while running", isDeletion: true))
         }
+        let unstoppable = running.filter { impact.stops[baseName($0)] == nil }
+        if !unstoppable.isEmpty, !Set(new.resourceIDs).isSubset(of: old.resourceIDs) {
+            risks.append(
+                Risk(
+                    phrase:
+                        "adds resources, and deletes \(list(unstoppable, last: "and")), which the cluster cannot stop now",
+                    advice:
+                        "A renamed service would run twice. First end the maintenance, or manage and stop the resource."
+                ))
+        }
         for id in old.configuration.child("alerts")?.children.compactMap(\.id) ?? [] where new.object(id) == nil {
             risks.append(Risk(phrase: "deletes the alert \(id)", isDeletion: true))
         }
         return risks
     }
-
-    /// A resource whose secret is missing cannot start, and would be stopped for the restart anyway.
-    private func missingSecrets(_ session: Session) -> [Risk] {
-        let stored = SecretDirectory(path: NodeDirectory(root: session.root).secrets)
-        let known = Set(old.configuration.secretReferences)
-        return new.configuration.secretReferences.uniqued.filter {
-            !known.contains($0) && stored.value(of: $0.name, ofResource: $0.owner) == nil
-        }.map {
-            Risk(
-                phrase: "needs the secret \($0.name) of \($0.owner), which this node does not have",
-                advice: "To store it, run as root: cibsecret -C set \($0.owner) \($0.name)")
-        }
-    }
-}
-
-private struct SecretReference: Hashable {
-    var owner: String
-    var name: String
 }
 
 extension XMLElement {
@@ -130,18 +134,5 @@ extension XMLElement {
         (child("fencing-topology")?.children ?? []).map { level in
             ["target", "target-pattern", "target-attribute", "target-value"].map { level[$0] }
         }
-    }
-
-    fileprivate var secretReferences: [SecretReference] {
-        var references: [SecretReference] = []
-        forEachDescendant { owner in
-            guard owner.name == "primitive" || owner["path"] == NoticeRecipient.path else { return }
-            owner.forEachDescendant { part in
-                guard part["value"] == Secret.placeholder else { return }
-                // A recipient has no name, and its value is a URL.
-                references.append(SecretReference(owner: owner.id ?? "", name: part["name"] ?? "url"))
-            }
-        }
-        return references
     }
 }

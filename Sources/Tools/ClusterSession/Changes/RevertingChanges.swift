@@ -90,6 +90,20 @@ extension ConfigurationChange {
                     + "them, run: \(program) history changes \(number). To revert them all, run: "
                     + "\(program) history undo \(number) --force")
         }
+        // A deletion follows a stop, and `unprotect` has then handed the service to systemd.
+        let (before, remaining) = (ConfigurationDraft(old), Set(ConfigurationDraft(new).resourceIDs))
+        let stopped = before.resourceIDs.filter {
+            !remaining.contains($0) && before.resource($0)?.isSetToStopped == true
+        }
+        if !stopped.isEmpty {
+            session.console.warning(
+                "this restores \(list(stopped, last: "and")) with target-role=Stopped, so the cluster stops any running copy"
+            )
+            session.console.hint("Afterwards, run: \(program) resource start \(stopped.joined(separator: " "))")
+            guard !session.asksForConfirmation || session.console.confirms("Continue?") else {
+                throw CommandFailure(.failure, "nothing was changed")
+            }
+        }
         guard try revert("change \(number)", session) else {
             throw CommandFailure(.failure, "nothing was changed: change \(number) has already been reverted")
         }

@@ -6,6 +6,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import Fencing
 internal import Glibc
+internal import PostgreSQLSetup
 internal import ToolReports
 
 /// `cluster remove`: permanently removes a node.
@@ -59,6 +60,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     }
     let change = ClusterFileChange(.remove(NamedNode(id: node.id, name: node.name)), basis: settings.nodeListDigest)
     try requireLastingQuorum(without: node.name, settings)
+    try requireOtherCopies(than: node.name, session)
     try requireNoEssentialRelay(among: [node.name], activity, session)
     if activity.members.contains(node.name) { try checkResources(on: node.name, session, arguments) }
     let witness = WitnessPairRemoval(of: node.name, from: settings, session)

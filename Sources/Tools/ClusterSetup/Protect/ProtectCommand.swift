@@ -97,7 +97,7 @@ private struct ProtectProcedure {
         let reader = ConfigurationReader(draft.configuration)
         if let other = reader.primitives().first(where: { Self.conflicts($0, with: protection, reader) }) {
             throw CommandFailure(
-                .exists, "the resource \(other.id) already has this name, unit or address",
+                .exists, "the resource \(other.id) already has this name, application or address",
                 advice: "To see it, run: \(session.programName) configure show \(other.id)")
         }
         if reader.nodes.contains(where: { NodeName(protection.id).matches($0["uname"]) }) {
@@ -121,9 +121,10 @@ private struct ProtectProcedure {
     ) -> Bool {
         let agent = AgentReference(of: other.element)
         let units = agent?.competingUnits.map { AgentReference(.systemd, $0).unitName } ?? []
-        let address =
-            agent?.type.contains("IP") == true ? reader.parameters(of: other).first { $0.name == "ip" }?.value : nil
+        let parameters = reader.parameters(of: other)
+        let address = agent?.type.contains("IP") == true ? parameters.first { $0.name == "ip" }?.value : nil
         return other.id == protection.id
+            || agent == protection.agent && protection.isIdentified(by: parameters.map { "\($0.name)=\($0.value)" })
             || protection.agent.standard == .systemd && units.contains(protection.agent.unitName)
             || protection.addresses.contains { $0.parameters["ip"] == address }
     }

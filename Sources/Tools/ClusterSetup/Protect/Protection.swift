@@ -55,6 +55,15 @@ struct Protection {
         if !files.isEmpty { meta.append("required-files=" + files.joined(separator: " ")) }
     }
 
+    /// Returns whether another resource of the same agent, with these `NAME=VALUE` parameters, runs the same command or
+    /// container.
+    func isIdentified(by others: [String]) -> Bool {
+        func identity(_ pairs: [String]) -> Set<String> {
+            Set(pairs.filter { ["command=", "user=", "directory=", "name="].contains(where: $0.hasPrefix) })
+        }
+        return !parameters.isEmpty && identity(others) == identity(parameters)
+    }
+
     private static let dependentOptions = [
         ("user", "command"), ("directory", "command"), ("run-options", "image"), ("interface", "address"),
         ("copy-files", "file"),

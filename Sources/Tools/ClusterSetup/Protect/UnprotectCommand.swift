@@ -53,10 +53,11 @@ package let unprotectCommand = Command(
     try confirm(session, "\(list(ids, last: "and")) will be stopped and deleted.\(handover)")
 
     let tops = ids.map(draft.outermost).uniqued
-    try session.run(["resource", "stop"] + tops)
+    session.facilities.interruptions.hold()
+    defer { session.facilities.interruptions.release() }
     session.options.waitLimit = max(session.options.waitLimit, 600)
     let advice = "Nothing was deleted. To find out why, run: \(session.programName) status"
-    try session.waitUntilIdle(advice: advice)
+    try stopForRemoval(tops, wereRunning: !places(id).isEmpty, session) { try session.waitUntilIdle(advice: advice) }
     session.invalidateCachedCIB()
     for resource in ids {
         guard let node = try places(resource).first else { continue }

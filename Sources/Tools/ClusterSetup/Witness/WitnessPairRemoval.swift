@@ -26,11 +26,15 @@ struct WitnessPairRemoval {
         (self.session, self.witness, self.timeouts, self.node) = (session, witness, timeouts, node)
     }
 
+    private func isOnlyFencing() throws(CommandFailure) -> Bool {
+        let present = try session.clusterSnapshot(of: session.connection().document())
+        return present.status.summary.options.isFencingEnabled && present.fencing().devices.isEmpty
+    }
+
     /// Asks for confirmation if the witness is the cluster's only means of fencing, and checks that the node can be
     /// stopped or, if it has already left, removed.
     func prepare(isConfirmed: Bool) throws(CommandFailure) {
-        let present = try session.clusterSnapshot(of: session.connection().document())
-        if present.status.summary.options.isFencingEnabled, present.fencing().devices.isEmpty {
+        if try isOnlyFencing() {
             try session.requireConsent(
                 "Removing \(node) also removes the witness. After that, no resource can be started, stopped or "
                     + "recovered until fencing is set up again.", isGiven: isConfirmed)
@@ -100,6 +104,9 @@ struct WitnessPairRemoval {
         session.console.warning(
             "the cluster no longer uses the witness \(witness.location), which requires two nodes. After another node "
                 + "has joined, run: \(setupCommand)")
+        if try isOnlyFencing() {
+            session.console.warning("until fencing is set up again, no resource can be started, stopped or recovered")
+        }
         if let timeout = witness.watchdogTimeout {
             session.console.note("the witness section had watchdog_timeout: \(timeout.components.seconds)")
         }

@@ -114,6 +114,19 @@ struct DataDirectory {
         return names.map { normalizedPath("\(parent)/\($0)") }.filter { $0.hasPrefix(path + ".old-") }
     }
 
+    /// Whether files are gone without which no client can connect to any database in the default tablespace.
+    var hasLostFiles: Bool {
+        let databases = (try? user.acting { Directory.names(in: path + "/base") }) ?? []
+        return !["global/pg_control", "global/pg_filenode.map"].allSatisfy(contains)
+            || !databases.contains { contains("base/\($0)/PG_VERSION") }
+    }
+
+    /// A warning if there is too little room for the new WAL files of a promotion or a checkpoint.
+    var shortage: String? {
+        let room = room
+        return room < 48 << 20 ? "its disk is full (\(room.sizeText) are free)" : nil
+    }
+
     /// Whether there is anything besides what `initdb` creates. Objects of users have numbers from 16384.
     var hasUserData: Bool {
         func hasUserObjects(_ directory: String) -> Bool {

@@ -120,15 +120,25 @@ struct LocalServer {
             && stat("/proc/\(process.id)/cwd", &other) == 0 && (own.st_dev, own.st_ino) == (other.st_dev, other.st_ino)
     }
 
+    /// Whether the server's files in /dev/shm have been deleted, as systemd's `RemoveIPC` does. It then refuses every
+    /// new connection until it is restarted.
+    var hasLostSharedMemory: Bool {
+        guard let postmaster, let maps = try? File.readText("/proc/\(postmaster.id)/maps") else { return false }
+        return maps.split(separator: "\n").contains { $0.contains("/PostgreSQL.") && $0.hasSuffix("(deleted)") }
+    }
+
     func reload() { if let postmaster { kill(postmaster.id, SIGHUP) } }
 
     // MARK: - Connections
 
     private func address(timeout: Duration) throws(CommandFailure) -> ConnectionString {
         guard let postmaster, let port = postmaster.port else { throw databaseFailure("PostgreSQL is not running") }
+        // Something may have cleaned the socket's directory. TCP then still tells whether the server is up.
+        let sockets = postmaster.socketDirectory
+        let hasSocket = sockets.hasPrefix("@") || !sockets.isEmpty && fileExists("\(sockets)/.s.PGSQL.\(port)")
         // The options override settings for the application's sessions, which would end ours or fill the log.
         return ConnectionString([
-            "host": postmaster.socketDirectory.isEmpty ? "localhost" : postmaster.socketDirectory, "port": String(port),
+            "host": hasSocket ? sockets : "localhost", "port": String(port),
             "user": settings.user, "dbname": "postgres", "application_name": "lockstep agent",
             "connect_timeout": String(max(2, timeout.components.seconds)),
             "options": "-c statement_timeout=0 -c log_statement=none -c log_min_duration_statement=-1 "

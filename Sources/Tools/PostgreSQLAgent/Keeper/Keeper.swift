@@ -140,8 +140,11 @@ final class Keeper {
         do { return try node.server.connect() } catch {
             let user = node.server.settings.user
             if node.server.ping() == PQPING_OK, (try? node.server.connect()) == nil {
-                refusal =
-                    "the agent cannot connect as \(user), which needs peer authentication in pg_hba.conf: \(reason(for: error).split(separator: "FATAL: ").last ?? "")"
+                let cause = reason(for: error).split(separator: "FATAL: ").last ?? ""
+                let hint =
+                    ["pg_hba", "authentication", "password"].contains(where: cause.contains)
+                    ? ", which needs peer authentication in pg_hba.conf" : ""
+                refusal = "the agent cannot connect as \(user)\(hint): \(cause)"
             }
             return nil
         }

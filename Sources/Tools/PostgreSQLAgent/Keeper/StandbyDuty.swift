@@ -36,8 +36,6 @@ final class StandbyDuty {
     private static let courtesy = Duration.seconds(1)
     /// How long a starting server may replay nothing before it is given up.
     private static let replayLimit = Duration.seconds(60)
-    /// A promotion writes a new WAL file or two, and fails without room for them.
-    private static let roomForPromotion: UInt64 = 48 << 20
 
     private let node: DatabaseNode
     private let began = Instant.now()
@@ -101,9 +99,7 @@ final class StandbyDuty {
             condition.readersScore = facts.record?.standbys.contains(facts.node) == true ? 1000 : nil
         }
         if facts.runningPrimary == nil, let obstacle { condition.details.text = obstacle.reason }
-        if case let room = node.directory.room, room < Self.roomForPromotion {
-            (condition.score, condition.details.text) = (nil, "its disk is full (\(room.sizeText) are free)")
-        }
+        if let shortage = node.directory.shortage { (condition.score, condition.details.text) = (nil, shortage) }
         return condition
     }
 
@@ -261,12 +257,12 @@ final class StandbyDuty {
     /// changing to a new timeline. That WAL may be gone, and only the title of its startup process shows any progress.
     private func watchReplay(_ facts: ClusterFacts) throws {
         guard facts.runningPrimary != nil else { return replayTitle = nil }
+        if node.directory.hasLostFiles { return copyReason = "files are missing from its data directory" }
         if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) {
             try? RemotePrimary(facts, node)?.reserveSlot(evicts: true)
             server.reload()
         }
-        let titles = server.processes.flatMap { procStrings("/proc/\($0.id)/cmdline").prefix(1) }
-        let title = titles.map { String(decoding: $0, as: UTF8.self) }.first {
+        let title = server.processes.map(\.title).first {
             $0.contains("startup recovering") || $0.contains("startup waiting")
         }
         guard let title, let known = replayTitle, known.text.suffix(24) == title.suffix(24) else {

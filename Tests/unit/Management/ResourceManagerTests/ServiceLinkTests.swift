@@ -72,6 +72,29 @@ import XMLTree
         #expect(holders(cluster, after: [1: ["a"]]) == [1])
     }
 
+    /// The service is either in the address's group, or the addresses follow it.
+    @Test(arguments: ["a", "web"]) func oldFailuresDoNotKeepAServiceOnADeadLink(service: String) throws {
+        let cluster = try pair()
+        try cluster.configure(
+            1, "<rsc_colocation id='with' rsc='g' with-rsc='web' score='INFINITY'/>", in: .constraints)
+        cluster.behavior = { node, resource, operation in
+            node == "n2" && resource == service && operation == "start" ? (1, .milliseconds(10)) : nil
+        }
+        _ = holders(cluster, after: [1: ["b"]])
+        cluster.run(.seconds(600))
+        let attempts = cluster.operations.count { $0 == "n2 \(service) start" }
+        #expect((3...6).contains(attempts), "the pauses grow")
+        #expect(holders(cluster, after: [1: []]) == [1])
+        cluster.run(.seconds(3600))
+        #expect(
+            cluster.operations.count { $0 == "n2 \(service) start" } == attempts, "a working link ends the attempts")
+
+        cluster.behavior = { _, _, _ in nil }
+        _ = holders(cluster, after: [1: ["b"]])
+        cluster.run(.seconds(20))
+        #expect(holders(cluster, after: [:]) == [2] && cluster.violations.isEmpty)
+    }
+
     @Test func ipaddr2IsOnlyReported() throws {
         let cluster = try pair(agent: #"provider="heartbeat" type="IPaddr2""#)
         #expect(holders(cluster, after: [1: ["a"]]) == [1] && cluster[2].status.findings(.linkDown).count == 1)

@@ -67,6 +67,26 @@ import XMLTree
 
     private let unfenced = ["stonith-enabled": "false"]
 
+    /// `isProbed` is the state after a rename in maintenance mode.
+    @Test(arguments: [false, true], [false, true])
+    func renamedResourceWaitsUntilItHasStoppedUnderItsOldName(isProbed: Bool, isStopping: Bool) throws {
+        let stopping = result("old", "stop", 193, call: -1).replacing(#"op-status="0""#, with: #"op-status="-1""#)
+            .replacing("0:193", with: "-1:193")
+        let probed = isProbed ? history("new", result("new", "monitor", 7, call: 3)) : ""
+        let running =
+            history("old", isStopping ? stopping : result("old", "start", 0, call: 1))
+            + history("other", result("other", "start", 0, call: 2))
+        let graph = try decide(
+            primitive("new") + primitive("other"), status: state(1, running + probed) + state(2, probed),
+            options: unfenced, matchesPacemaker: false
+        ).graph
+        let stop = try #require(graph.actions.first { $0.operationKey == "old_stop_0" })
+        let waiting = graph.actions.filter { GraphAncestry(graph).everything(before: [$0.id]).contains(stop.id) }
+        #expect(
+            waiting.map(\.operationKey).sorted()
+                == (isProbed ? [] : ["new_monitor_0", "new_monitor_0"]) + ["new_start_0", "old_delete_0", "old_stop_0"])
+    }
+
     @Test(
         arguments: [
             (last: "promote", code: 0, most: 1, inMaintenance: true, promotes: false),

@@ -1,4 +1,5 @@
 import Agents
+import CIBReading
 import ClusterTypes
 import Scheduler
 import Testing
@@ -15,6 +16,8 @@ import XMLTree
         var standby: [Int] = []
         var preferences: [Int: String] = [:]
         var isGroup = false
+        /// The nodes that have every commit, if the resource is a database.
+        var holders: [Int] = []
         var more = (resources: "", constraints: "")
 
         /// Returns the numbers of the nodes that get an instance.
@@ -52,16 +55,34 @@ import XMLTree
             let locations = preferences.map {
                 #"<rsc_location id="l\#($0.key)" rsc="c" node="n\#($0.key)" score="\#($0.value)"/>"#
             }
-            let web = #"<primitive id="web" class="ocf" provider="pacemaker" type="Stateful"/>"#
+            let agent = holders.isEmpty ? #""pacemaker" type="Stateful""# : #""lockstep" type="PostgreSQL""#
+            let web = #"<primitive id="web" class="ocf" provider=\#(agent)/>"#
+            let record = holders.first.map {
+                ReplicationRecord(choosing: "n\($0)", system: "1", after: nil, at: 1)
+                    .next(standbys: holders.dropFirst().map { "n\($0)" }, isAsynchronous: false)
+            }
+            let recorded = record.map {
+                #"<cluster_property_set id="replication-record-web">\#(pairs(["record": $0.description]))</cluster_property_set>"#
+            }
             return """
                 <cib have-quorum="1"><configuration><crm_config><cluster_property_set id="o">
-                \(pairs(["stonith-enabled": "false"]))</cluster_property_set></crm_config><nodes>\(nodes.joined())</nodes>
+                \(pairs(["stonith-enabled": "false"]))</cluster_property_set>\(recorded ?? "")</crm_config>
+                <nodes>\(nodes.joined())</nodes>
                 <resources><clone id="c"><meta_attributes id="m">\(pairs(meta))</meta_attributes>
                 \(isGroup ? #"<group id="g">\#(web)</group>"# : web)</clone>\(more.resources)</resources>
                 <constraints>\(locations.joined())\(more.constraints)</constraints></configuration>
                 <status>\((1...racks.count).map(state).joined())</status></cib>
                 """
         }
+    }
+
+    @Test(arguments: [["clone-max": "2"], ["clone-max": "2", "spread-over": "rack"]])
+    func databaseWithoutPrimaryStartsOnTheNodesThatHaveEveryCommit(meta: [String: String]) throws {
+        var cluster = Cluster()
+        (cluster.meta, cluster.holders) = (meta.merging(["promotable": "true"]) { $1 }, [6, 2])
+        #expect(try cluster.place() == [2, 6])
+        (cluster.holders, cluster.running) = ([6], [1, 3])
+        #expect(try cluster.place().contains(6))
     }
 
     @Test(arguments: [false, true]) func eachRackGetsOneInstance(isGroup: Bool) throws {

@@ -103,8 +103,21 @@ import XMLTree
         }
     }
 
+    /// The output of a command that has failed looks like this.
+    @Test(arguments: ["replace", "push"])
+    func configureLoadRequiresForceForFileWithoutStatements(method: String) throws {
+        try withDirectory { directory in
+            let (cluster, path) = (try cluster(), directory + "/new")
+            try "\n".write(toFile: path, atomically: true, encoding: .utf8)
+            let refused = try run("configure load \(method) \(path)", on: cluster)
+            #expect(refused.status == ExitCode.dataError.rawValue && cluster.changes.isEmpty, "\(refused)")
+            #expect(try run("--force configure load \(method) \(path)", on: cluster).status == 0)
+            #expect(cluster.changes.count == 1)
+        }
+    }
+
     /// Without fence devices the cluster would do nothing for now: that is no reason to say nothing.
-    @Test(arguments: ["\n", "primitive vip ocf:heartbeat:IPaddr2 params ip=1\n"])
+    @Test(arguments: ["rsc_defaults resource-stickiness=1\n", "primitive vip ocf:heartbeat:IPaddr2 params ip=1\n"])
     func configureLoadAsksBeforeRemovingRunningResourcesEvenIfTheyCannotStopYet(_ text: String) throws {
         try withDirectory { directory in
             let path = directory + "/new"

@@ -32,6 +32,13 @@ import XMLTree
         #expect(cluster.calls == ["secret password of web: none"])
     }
 
+    @Test func renamingResourceInTheTextWarnsThatItsSecretIsMissing() throws {
+        let cluster = try cluster("password=lrm:// port=8077")
+        #expect(try !run("--force configure filter 'sed s/8077/8078/'", on: cluster).errors.contains("secret"))
+        let outcome = try run("--force configure filter 'sed s/web/site/'", on: cluster)
+        #expect(outcome.status == 0 && outcome.errors.contains("cibsecret -C set site password"), "\(outcome)")
+    }
+
     @Test func deletingLeftoverSecretKeepsThePlainTextValueInTheCIB() throws {
         let cluster = try cluster("port=8077")
         try withDirectory { root in

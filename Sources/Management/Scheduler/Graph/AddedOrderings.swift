@@ -1,13 +1,14 @@
 internal import Agents
 package import TransitionGraph
 
-/// The scheduler's last phase: makes restarts and promotions wait for the probes whose results could make them
-/// unnecessary or unsafe.
+/// The scheduler's last phase: makes actions wait for the probes and stops whose results could make them unnecessary
+/// or unsafe.
 ///
-/// Pacemaker has neither ordering, so `SchedulerOptions.matchesPacemaker` skips this phase.
-func orderAfterProbes(_ graph: TransitionGraph, _ options: SchedulerOptions) -> TransitionGraph {
-    if options.matchesPacemaker { return graph }
+/// Pacemaker has none of these orderings, so `SchedulerOptions.matchesPacemaker` skips this phase.
+func addSafetyOrderings(to graph: TransitionGraph, _ state: ClusterState, _ plan: ActionPlan) -> TransitionGraph {
+    if state.input.options.matchesPacemaker { return graph }
     var graph = graph
+    graph.holdStartsForDeletions(state, plan)
     graph.holdRestartsForProbes()
     graph.holdPromotionsForProbes()
     return graph
@@ -17,6 +18,28 @@ extension TransitionGraph {
     private struct Place: Hashable {
         var resource: String
         var node: String?
+    }
+
+    /// Makes the probes and starts of resources that run nowhere wait until deleted resources have stopped.
+    ///
+    /// A renamed resource looks like a deleted one and a new one, and nothing tells which of them are the same service.
+    /// The new one would start while the old one is still stopping, or its probe would adopt what is being stopped.
+    fileprivate mutating func holdStartsForDeletions(_ state: ClusterState, _ plan: ActionPlan) {
+        let resources = state.resources.elements
+        guard resources.contains(where: \.isDeleted) else { return }
+        let planned = actions.compactMap { action in
+            plan.actions[ActionIndex(action.id)].resource.map { (action: action, resource: state.resources[$0]) }
+        }.filter { $0.resource.isPrimitive && !$0.resource.flags.contains(.fenceDevice) }
+        let stops = planned.filter { $0.action.operation == "stop" && $0.resource.isDeleted }.map(\.action.id)
+        if stops.isEmpty { return }
+        let running = Set(resources.filter { !$0.activeNodes.isEmpty }.map(\.configurationID))
+        // A stop may need a start itself, such as that of a remote node's connection.
+        let needed = GraphAncestry(self).everything(before: stops)
+        var awaited: [ActionID: [ActionID]] = [:]
+        for (action, resource) in planned where action.isProbe || action.operation == "start" {
+            if !running.contains(resource.configurationID), !needed.contains(action.id) { awaited[action.id] = stops }
+        }
+        addInputs(awaited)
     }
 
     /// Delays a restart until the probes that could make it unnecessary have completed. The restart's start already
