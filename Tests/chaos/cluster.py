@@ -44,8 +44,8 @@ class Cluster:
             time.sleep(0.05)
 
     def token_timeout(self):
-        """Returns the effective token timeout in seconds; see token and token_coefficient in corosync.conf(5)."""
-        return 3 + 0.65 * max(0, len(self.names) - 2)
+        """Returns the token timeout in seconds. With the defaults, it does not grow with the number of nodes."""
+        return 3
 
     def write_configuration(self):
         """Writes the same corosync.conf for all nodes, with their current addresses."""

@@ -1,6 +1,7 @@
 """A node under chaos: its power, disk and clock, and the supervision of its daemon."""
 import contextlib
 import os
+import shutil
 import signal
 import struct
 import threading
@@ -76,6 +77,8 @@ class Machine(Node):
             self.disk.thaw()
             if not self._has_power():
                 self.truth.boot(self.name)
+                # It is in memory on a real node. Its records would tell the daemon that it has crashed.
+                shutil.rmtree(f"{self.directory}/run", ignore_errors=True)
             if self.disk.has_failed or not self.disk.is_attached:
                 self._replug_disk()
             if self._isolation:

@@ -155,7 +155,7 @@ class Lab:
         eventually(lambda: len(self._any_host().status().findall("nodes/node[@online='true']")) == len(self.hosts), "all nodes to be online")
 
     def locations(self, resource):
-        """Returns the names of the nodes on which the cluster considers a primitive active."""
+        """Returns the names of the nodes on which the cluster considers a primitive active. It may still be starting there."""
         return sorted(node.get("name") for node in self._any_host().status().iterfind(f"resources//resource[@id='{resource}'][@active='true']/node"))
 
     def fenced(self):

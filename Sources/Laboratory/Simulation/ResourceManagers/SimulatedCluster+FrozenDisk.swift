@@ -37,7 +37,16 @@ extension SimulatedCluster {
         trace(node, "its disk freezes")
         frozenDisk = FrozenDisk(node: node)
         defer { thaw() }
-        guard isChangeAnswered(on: chance.below(nodes.count), naming: node) else { return false }
+        let fencings = outcome.fencingCount
+        askForChange(chance.below(nodes.count))
+        let request = RequestID(UInt64(changeCount))
+        _ = wait { frozenDisk?.answers[request] != nil || outcome.fencingCount > fencings }
+        // A slow device from the fault phase may have powered off the node that was asked. `FencingChecker` checks that.
+        if frozenDisk?.answers[request] == nil, outcome.fencingCount > fencings {
+            thaw()
+            return waitUntilSettled(for: .seconds(1)) != nil
+        }
+        guard isAnswered(request, naming: node) else { return false }
         powerOff((node + 1 + chance.below(nodes.count - 1)) % nodes.count)
         guard waitUntilSettled(for: .seconds(1), or: .recoveryWithoutDisk) != nil else { return false }
         advance(to: max(now, thawTime))
@@ -51,10 +60,8 @@ extension SimulatedCluster {
         return isForgotten
     }
 
-    private func isChangeAnswered(on asked: Int, naming frozen: Int) -> Bool {
-        askForChange(asked)
-        let request = RequestID(UInt64(changeCount))
-        guard wait(until: { frozenDisk?.answers[request] != nil }) else {
+    private func isAnswered(_ request: RequestID, naming frozen: Int) -> Bool {
+        guard frozenDisk?.answers[request] != nil else {
             violations.append(.init(.recoveryWithoutDisk, at: now, "change-\(request) waits for a frozen disk"))
             return false
         }
