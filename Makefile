@@ -25,6 +25,9 @@ COMPAT ?= yes
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only -Xlinker -zrelro -Xlinker -znow
 BIN = .build/release
+# CI builds from scratch, so its debug build need not be incremental. Whole modules compile much faster than single files.
+export DEBUG_OPTIONS ?= $(if $(CI),$(addprefix -Xswiftc , \
+	-whole-module-optimization -no-emit-module-separately-wmo -disable-batch-mode -num-threads 1 -gline-tables-only))
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
 PYTEST = /usr/bin/python3 -m pytest --verbose --numprocesses $(TEST_JOBS)
 # The files of the integration tests in ONLY: NAME.sh or test_NAME.py.
@@ -43,8 +46,8 @@ help: ## list the targets
 
 # The demo uses a debug build: it compiles in a third of the time, is fast enough for one resource, and the unit tests reuse it.
 demo: check-compiler ## start two nodes on loopback, kill the active one, and watch the failover
-	@$(SWIFT) build --product lockstepd
-	@$(SWIFT) build --product lockstep
+	@$(SWIFT) build $(DEBUG_OPTIONS) --product lockstepd
+	@$(SWIFT) build $(DEBUG_OPTIONS) --product lockstep
 	@.build/debug/lockstep demo
 
 check-compiler:
@@ -90,7 +93,7 @@ long-checkers:
 	@$(BIN)/lockstep-witness-model large rules
 	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/simulator/witness-guards
-	@LOCKSTEP_LARGE_MODEL=1 $(SWIFT) test --filter PromotionModelTests
+	@LOCKSTEP_LARGE_MODEL=1 $(SWIFT) test $(DEBUG_OPTIONS) --filter PromotionModelTests
 
 long-integration:
 	@$(PYTEST) --numprocesses $(JOBS) --junitxml .build/test-results/long.xml -m long Tests/integration
@@ -134,7 +137,7 @@ test-machines: package ## follow the guides on machines with their own kernel, a
 test-recorded: build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
-	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test --filter InCases
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test $(DEBUG_OPTIONS) --filter InCases
 
 test-ansible: programs ## follow the Ansible guide with the ha_cluster role, which no Debian or PyPI package has; ROLE=DIRECTORY
 	@test -f "$(ROLE)/tasks/main.yml" || { echo "Set ROLE to the role's directory. To get it, run: ansible-galaxy role install linux-system-roles.ha_cluster,1.32.1"; exit 64; }
@@ -147,7 +150,7 @@ previous-release:
 
 # Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
 test-low-priority:
-	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
+	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build $(DEBUG_OPTIONS) --build-tests # some containers forbid chrt
 	@nice $(MAKE) --no-print-directory unit simulate fuzz
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
@@ -167,7 +170,7 @@ reference: programs ## regenerate the pages in docs/reference that come from the
 	@tools/reference/generate
 
 unit: ## run the unit tests
-	@$(SWIFT) test --skip InCases
+	@$(SWIFT) test $(DEBUG_OPTIONS) --skip InCases
 
 simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --self-tests
@@ -195,7 +198,7 @@ integration: ## run the integration tests; ONLY="NAME ..." selects some
 
 try: check-compiler ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
 	@test -n "$(ONLY)" || { echo 'Name the tests to run, for example: make try ONLY=systemd-units'; exit 64; }
-	@$(SWIFT) build
+	@$(SWIFT) build $(DEBUG_OPTIONS)
 	@LOCKSTEP_BIN=$(CURDIR)/.build/debug $(MAKE) --no-print-directory integration
 
 chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=, SEED=, ONLY=KIND,...
