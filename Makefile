@@ -30,6 +30,7 @@ export DEBUG_OPTIONS ?= $(if $(CI),$(addprefix -Xswiftc , \
 	-whole-module-optimization -no-emit-module-separately-wmo -disable-batch-mode -num-threads 1 -gline-tables-only))
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
 PYTEST = /usr/bin/python3 -m pytest --verbose --numprocesses $(TEST_JOBS)
+RESULTS = .build/test-results/integration.xml
 # The files of the integration tests in ONLY: NAME.sh or test_NAME.py.
 named_tests = $(foreach name,$(ONLY),$(or $(wildcard Tests/integration/$(name).sh Tests/integration/test_$(subst -,_,$(name)).py), \
 	$(error There is no test "$(name)" in Tests/integration)))
@@ -72,7 +73,8 @@ test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@tools/packages test
 	@$(MAKE) --no-print-directory libraries
 	@$(MAKE) --no-print-directory --jobs 2 --old-file libraries build lint previous-release
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority
+	@rm -f $(RESULTS)
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority || { tools/failed-tests $(RESULTS); exit 1; }
 	@echo "make test: nothing failed"
 
 PARTS ?= simulator checkers integration chaos operator week postgresql
@@ -194,7 +196,7 @@ fuzz: ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
 	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
 integration: ## run the integration tests; ONLY="NAME ..." selects some
-	@$(PYTEST) --junitxml .build/test-results/integration.xml $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
+	@$(PYTEST) --junitxml $(RESULTS) $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
 
 try: check-compiler ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
 	@test -n "$(ONLY)" || { echo 'Name the tests to run, for example: make try ONLY=systemd-units'; exit 64; }

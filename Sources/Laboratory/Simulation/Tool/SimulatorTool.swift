@@ -118,12 +118,12 @@ package enum SimulatorTool {
         options.selfTest = arguments.selfTest
         options.stopAtCheck = arguments.stopAtCheck
         options.allowsHostileUsers = !arguments.omitsHostileUsers
-        options.hasQuorumDevice = arguments.hasQuorumDevice
-        options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
+        options.hasQuorumDevice = arguments.hasQuorumDevice || options.hasQuorumDevice
+        options.hasWatchdogs = (arguments.hasWatchdogs || options.hasWatchdogs) && options.scope == .cluster
         options.hasWitness = (arguments.hasWitness || options.hasWitness) && options.scope == .cluster
         options.hasOperator = (arguments.hasOperator || options.hasOperator) && options.scope == .cluster
-        options.usesAIS = arguments.usesAIS && options.scope == .cluster
-        options.runsTransport = arguments.runsTransport
+        options.usesAIS = (arguments.usesAIS || options.usesAIS) && options.scope == .cluster
+        options.runsTransport = arguments.runsTransport || options.runsTransport
         options.hasBrokenNetwork = arguments.hasBrokenNetwork || options.hasBrokenNetwork
         return options
     }

@@ -221,6 +221,16 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         #expect(runs.map(\.isMild) == [true, false, false])
     }
 
+    @Test func seedFileSpecifiesWhichFeaturesEachSimulationUses() throws {
+        let arguments = try SimulatorArguments.parse(["--seed-file", "seeds"])
+        let listed = try SeedList(parsing: "ais 1\nquorum-device 2\nwatchdog 3\nkronosnet 4").runs
+        let runs = (UInt64(0)..<4).map { SimulatorTool.options(at: $0, arguments, listed: listed) }
+        #expect(runs.map(\.usesAIS) == [true, false, false, false])
+        #expect(runs.map(\.hasQuorumDevice) == [false, true, false, false])
+        #expect(runs.map(\.hasWatchdogs) == [false, false, true, false])
+        #expect(runs.map(\.runsTransport) == [false, false, false, true])
+    }
+
     @Test(arguments: [
         ["--seed"], ["--seed", "x"], ["--seeds", "9..5"], ["--jobs", "0"], ["--self-test", "none"], ["-x"],
     ])
