@@ -16,8 +16,8 @@ DECODER_SEEDS ?= 500
 MINUTES ?= 5
 FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
-# The number of integration tests that run at a time. They mostly wait, so a core can serve several.
-TEST_JOBS ?= $(shell echo $$((4 * $(JOBS))))
+# The number of integration tests that run at a time. With more, their daemons compete for the cores and miss timeouts.
+TEST_JOBS ?= $(shell echo $$((2 * $(JOBS))))
 # COMPAT=no installs Lockstep without the Pacemaker and Corosync command names (crm, crm_mon, corosync-cfgtool, and so on).
 COMPAT ?= yes
 

@@ -85,13 +85,13 @@ def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluste
     assert not former_directories(cluster, "n1")
 
     # The server keeps running, and refuses every client.
-    cluster.sh("n2", f"rm -r {cluster.data_directory}/base/*")
+    cluster.sh("n2", f"until rm -rf {cluster.data_directory}/base/*; do :; done")
     cluster.wait_for_commit(lambda commit: commit.node == "n1")
     cluster.wait_until_replicating()
     assert not cluster.lost()
 
     # Here it refuses only new clients.
-    cluster.sh("n1", "rm /dev/shm/PostgreSQL.*")
+    cluster.sh("n1", "rm -f /dev/shm/PostgreSQL.*")
     cluster.wait_for_commit(lambda commit: commit.node == "n2")
     cluster.wait_until_replicating()
     assert not cluster.lost()
