@@ -8,7 +8,7 @@ need mmdebstrap python3 xmllint
 
 make_layer
 for suite in ${SUITES:-trixie sid}; do
-    with_mirror mmdebstrap --quiet --variant=extract --include=corosync,pacemaker,pacemaker-cli-utils "$suite" "$scratch/$suite" ||
+    with_mirror "$top/Tests/harness/bootstrap-debian" --extract "$suite" "$scratch/$suite" corosync,pacemaker,pacemaker-cli-utils ||
         skip "the packages of Debian $suite are not available"
     "$top/Tests/peers/tool-interfaces" "$layer/usr/local" "$scratch/$suite" || fail "the tools differ from those of Debian $suite"
 done

@@ -10,8 +10,8 @@ need unshare nsenter podman crun iptables mmdebstrap /usr/lib/podman/netavark /u
 make_layer
 mkdir -p "$scratch/shared" "$layer"/etc/{containers,pacemaker}
 image=$scratch/shared/image
-with_mirror mmdebstrap --quiet --variant=extract --include=pacemaker-remote,pacemaker-resource-agents,base-files,bash,coreutils,dash,grep,mawk,sed \
-    bookworm "$image" >"$scratch/image.log" 2>&1 || skip "the image cannot be built: $(tail -n 1 "$scratch/image.log")"
+with_mirror "$top/Tests/harness/bootstrap-debian" --extract bookworm "$image" pacemaker-remote,pacemaker-resource-agents,base-files,bash,coreutils,dash,grep,mawk,sed \
+    >"$scratch/image.log" 2>&1 || skip "the image cannot be built: $(tail -n 1 "$scratch/image.log")"
 # The packages are only unpacked, so the accounts that they would create are missing.
 printf 'root:x:0:0::/root:/bin/sh\nhacluster:x:189:189::/:/bin/false\n' >"$image/etc/passwd"
 printf 'root:x:0:\nhaclient:x:189:\n' >"$image/etc/group"
