@@ -16,6 +16,8 @@ struct QuorumChecker {
     private var views: [NodeID: QuorumView] = [:]
     private var ringsFormedAt: [NodeID: Instant] = [:]
     private var rings: [RingID: [NodeID]] = [:]
+    /// The ring on whose quorum each node last began to decide. Its view follows only when all members have reported.
+    private var latestRings: [NodeID: RingID] = [:]
     /// Until when each node may still count a vote that the quorum device's server has withdrawn without telling it.
     private var staleVoteEnds: [NodeID: Instant] = [:]
     private(set) var violations: [Violation] = []
@@ -30,7 +32,12 @@ struct QuorumChecker {
         self.init(Promise(votes: Dictionary(uniqueKeysWithValues: nodes.map { ($0, 1) }), allowsPairs: allowsPairs))
     }
 
-    mutating func nodeStopped(_ node: NodeID) { (views[node], staleVoteEnds[node]) = (nil, nil) }
+    mutating func nodeStopped(_ node: NodeID) {
+        (views[node], latestRings[node], staleVoteEnds[node]) = (nil, nil, nil)
+    }
+
+    /// Records that a node has entered a new ring. It delivers no messages until it has a view of that ring.
+    mutating func entered(_ ring: RingID, on node: NodeID) { latestRings[node] = ring }
 
     /// Records that the quorum device's server has timed out a running node. The node's partition may then be quorate
     /// alongside another one, but only until `end`, when the node must have noticed that it has lost the vote.
@@ -67,15 +74,15 @@ struct QuorumChecker {
         }
     }
 
-    /// Returns whether a node's quorum state is out of date, because another member of its ring has already moved to a
-    /// newer ring.
+    /// Returns whether a node's quorum state is out of date, because a member of its ring has already moved to a newer
+    /// ring.
     ///
     /// Always returns `false` without a tie breaker. With one, a suspended node can still appear quorate in a partition
     /// that no longer exists, and that must not count as a second quorate partition.
     private func isOutdated(_ view: QuorumView) -> Bool {
         promise.breaksTies
             && view.members.contains { node in
-                views[node].map { $0.ring != view.ring && $0.ring.sequence > view.ring.sequence } ?? false
+                [views[node]?.ring, latestRings[node]].contains { ($0?.sequence ?? 0) > view.ring.sequence }
             }
     }
 

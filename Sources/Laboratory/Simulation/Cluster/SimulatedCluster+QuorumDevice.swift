@@ -61,6 +61,7 @@ extension SimulatedCluster {
     func votingBegan(_ ring: RingID, on node: Int) {
         guard qnetd != nil else { return }
         qnetd?.rings[node] = ring
+        quorumChecker.entered(ring, on: nodes[node].id)
         schedule(
             .quorumDevicePolls(node: node, incarnation: nodes[node].incarnation, repeats: false),
             after: adversary.duration(in: .milliseconds(1)...(.milliseconds(60))))
@@ -123,6 +124,8 @@ extension SimulatedCluster {
             return now + delay..<now + duration
         }
         let (cutOff, stalled) = (generator.chance(0.7) ? period() : nil, generator.chance(0.5) ? period() : nil)
+        // A silence that began anew would revive a vote that has already timed out.
+        guard qnetd?.clients[node].silence(at: now) == nil else { return }
         qnetd?.clients[node].cutOff = cutOff
         qnetd?.clients[node].stalled = stalled
         trace(

@@ -15,6 +15,7 @@ struct SeedList {
         "ais": { $0.usesAIS = true },
         "quorum-device": { $0.hasQuorumDevice = true },
         "watchdog": { $0.hasWatchdogs = true },
+        "watchdog+quorum-device": { ($0.isMild, $0.hasWatchdogs, $0.hasQuorumDevice) = (true, true, true) },
         "kronosnet": { $0.runsTransport = true },
     ]
 

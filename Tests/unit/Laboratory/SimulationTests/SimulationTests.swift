@@ -166,6 +166,15 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         checker.changed(view([3, 4], ring: 8, isQuorate: true), on: NodeID(3), at: .origin + .seconds(second))
         #expect(checker.violations.map(\.promise) == (isExcused ? [] : [.oneQuorum]))
     }
+
+    @Test(arguments: [false, true])
+    func checkerToleratesOldQuorumOnlyOfNodeThatHasEnteredNewerRing(hasEntered: Bool) {
+        var checker = QuorumChecker(.init(votes: [NodeID(1): 1, NodeID(2): 1], breaksTies: true))
+        checker.changed(view([2], ring: 4, isQuorate: true), on: NodeID(2), at: .origin)
+        checker.entered(view([2], ring: hasEntered ? 8 : 4, isQuorate: true).ring, on: NodeID(2))
+        checker.changed(view([1], ring: 12, isQuorate: true), on: NodeID(1), at: .origin)
+        #expect(checker.violations.map(\.promise) == (hasEntered ? [] : [.oneQuorum]))
+    }
 }
 
 @Suite struct EventQueueTests {
