@@ -35,7 +35,7 @@ class Cluster:
         self.network = Network(name, {host: number for number, host in enumerate(hosts, 1)}, [f"10.77.{link}" for link in range(links)])
         self.nodes = {host: Container(host, f"{self.directory}/{host}", self.network) for host in hosts}
         self.outsiders = {host: self.nodes.pop(host) for host in outsiders}
-        self._daemons, self._lock, self._is_closed = {}, threading.RLock(), False
+        self._daemons, self.power_lock, self._is_closed = {}, threading.RLock(), False
         for directory in ("answers", "done", "environment", *(f"state/{node}" for node in self.nodes)):
             os.makedirs(f"{self.shared}/{directory}")
         write_file(f"{self.shared}/calls", "")
@@ -94,7 +94,7 @@ class Cluster:
                         self.power_off(target)
                     write_file(f"{self.shared}/done/{call}", "")
                 for name, node in self.nodes.items():
-                    with contextlib.suppress(OSError), self._lock:
+                    with contextlib.suppress(OSError), self.power_lock:
                         # Inside a PID namespace, reboot(2) kills the init process.
                         if node.pid and (not node.is_up() or os.path.getsize(f"{self.shared}/reset.{name}")):
                             write_file(f"{self.shared}/calls", f"begin reset.{name} {name} machine reset 0\nend reset.{name} 0\n", "a")
@@ -102,11 +102,11 @@ class Cluster:
 
     def power_on(self, name):
         """Boots the node without starting its daemons."""
-        with self._lock:
+        with self.power_lock:
             self.nodes[name].boot_overlay(self.layer.path, self.shared)
 
     def power_off(self, name):
-        with self._lock:
+        with self.power_lock:
             if not self.nodes[name].pid:
                 return
             self._daemons.pop(name, None)

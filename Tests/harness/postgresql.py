@@ -205,7 +205,7 @@ class Databases(Cluster):
     # Nodes and their processes.
 
     def power_on(self, name):
-        with self._lock:
+        with self.power_lock:
             with contextlib.suppress(FileNotFoundError):
                 os.unlink(f"{self.shared}/off.{name}")
             super().power_on(name)
@@ -214,7 +214,7 @@ class Databases(Cluster):
             shutil.chown(sockets, "postgres", "postgres")
 
     def power_off(self, *names):
-        with self._lock:
+        with self.power_lock:
             if running := [name for name in names if self.nodes[name].pid]:
                 # The cables go first, because dying processes would close their connections.
                 run("ip", "-batch", "-", input="".join(f"link set {self.network.port(name)} down\n" for name in running))
@@ -421,7 +421,7 @@ class PostgreSQLCluster(Databases):
 
     def start_nodes(self, *names):
         """Powers on the given nodes, or all nodes, and starts their daemons, as far as that is necessary."""
-        with self._lock:
+        with self.power_lock:
             for name in (name for name in names or self.nodes if name not in self.running()):
                 if not self.nodes[name].is_up():
                     self.power_off(name)  # It may just have reset itself.

@@ -29,13 +29,15 @@ class Witness:
 
     def start_node(self, name):
         """Powers the node on if necessary, and starts its daemon."""
-        if not self.cluster.nodes[name].pid:
-            self.cluster.power_on(name)
-        root = f"/proc/{self.cluster.nodes[name].pid}/root"
-        write_file(f"{root}/etc/corosync/witness.key", KEY + "\n")
-        if not os.path.lexists(f"{root}/run/watchdog"):
-            os.symlink(f"/run/lab/watchdog.{name}", f"{root}/run/watchdog")
-        self.cluster.start_daemons(name)
+        # A watchdog that a crashed daemon has left armed may expire meanwhile.
+        with self.cluster.power_lock:
+            if not self.cluster.nodes[name].pid:
+                self.cluster.power_on(name)
+            root = f"/proc/{self.cluster.nodes[name].pid}/root"
+            write_file(f"{root}/etc/corosync/witness.key", KEY + "\n")
+            if not os.path.lexists(f"{root}/run/watchdog"):
+                os.symlink(f"/run/lab/watchdog.{name}", f"{root}/run/watchdog")
+            self.cluster.start_daemons(name)
 
     def _reset(self, name):
         if not self.is_jammed:
