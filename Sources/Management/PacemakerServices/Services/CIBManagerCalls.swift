@@ -161,6 +161,9 @@ enum CIBManagerCalls {
             scope = .section(section)
             // Clients wrap their content in the section's element.
             if input.name == place, operation != "cib_replace" { (elements, isInside) = (input.children, true) }
+        } else if place == "tickets", operation == "cib_delete" {
+            // `crm_attribute --type tickets --delete` names this part of the status as a section.
+            scope = .section(.status)
         } else if !["all", "cib"].contains(place) {
             throw .invalid
         }
