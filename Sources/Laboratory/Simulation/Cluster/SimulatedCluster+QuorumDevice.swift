@@ -124,7 +124,7 @@ extension SimulatedCluster {
             return now + delay..<now + duration
         }
         let (cutOff, stalled) = (generator.chance(0.7) ? period() : nil, generator.chance(0.5) ? period() : nil)
-        // A silence that began anew would revive a vote that has already timed out.
+        // Restarting the silence would revive a vote that has already timed out.
         guard qnetd?.clients[node].silence(at: now) == nil else { return }
         qnetd?.clients[node].cutOff = cutOff
         qnetd?.clients[node].stalled = stalled
