@@ -16,7 +16,7 @@ DECODER_SEEDS ?= 500
 MINUTES ?= 5
 FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
-# The number of integration tests that run at a time. With more, their daemons compete for the cores and miss timeouts.
+# The number of integration tests that run at a time. Four per core overload the host, which puts their timeouts at risk.
 TEST_JOBS ?= $(shell echo $$((2 * $(JOBS))))
 # COMPAT=no installs Lockstep without the Pacemaker and Corosync command names (crm, crm_mon, corosync-cfgtool, and so on).
 COMPAT ?= yes
