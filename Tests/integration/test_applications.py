@@ -325,6 +325,9 @@ def test_addresses_are_announced_and_leave_a_dead_link_only_for_a_better_one(pai
         set_cables(is_plugged, *names)
         for name in names:
             wait_for_status(n1, f"eth1 on {name} has no carrier", is_shown=not is_plugged)
+        if is_plugged:
+            # The warning ends when the carrier returns, but the link takes no address until link_delay has passed.
+            eventually(lambda: "link-down-" not in n1.sh("cibadmin --query --scope status"), "both links to count as working")
         assert (actions(n1, "job"), actions(n1, "old")) == before, f"something has moved when both links went {'up' if is_plugged else 'down'}"
 
     n1.sh("crm --wait node standby n2")
