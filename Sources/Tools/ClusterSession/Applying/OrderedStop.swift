@@ -19,16 +19,17 @@ struct OrderedStop {
 
     /// Returns `nil` if there is no order to keep.
     init?(before impact: ChangeImpact, of old: CIBDocument, _ session: Session) throws(CommandFailure) {
+        let original = ConfigurationDraft(old)
         func stopping(_ ids: [String]) throws(CommandFailure) -> (document: CIBDocument, affected: Set<String>) {
-            var draft = ConfigurationDraft(old)
+            var draft = original
             for id in ids { try draft.setValue("target-role", "Stopped", in: "meta_attributes", ofResource: id) }
             let document: CIBDocument
             do { document = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
             return (document, try session.consequences(of: document, insteadOf: old).affected)
         }
-        let devices = ConfigurationDraft(old).fenceDevices
+        let devices = original.fenceDevices
         var ids = impact.abandoned.map { baseName($0) }.uniqued.filter {
-            impact.stops[$0] != nil && !devices.contains($0) && ConfigurationDraft(old).resource($0) != nil
+            impact.stops[$0] != nil && !devices.contains($0) && original.resource($0) != nil
         }
         if ids.isEmpty { return nil }
         var result = try stopping(ids)
