@@ -172,8 +172,11 @@ package struct Fencer: Sendable {
     private mutating func outcomeDelivered(_ outcome: FencingOutcome, _ context: FencerContext) -> [Effect] {
         var (complete, proof, effects) = coordinator.outcomeDelivered(outcome, context)
         if let proof { holdings.release(outcome.target, by: proof) }
-        if proof == .watchdog { runner.detachReboots(of: outcome.target, context) }
         if outcome.result == .succeeded, outcome.action != .on {
+            // A request for an earlier run of the target yields no proof, but its agent may have cut the power too.
+            if proof == .watchdog || outcome.devices == [FencingConfiguration.watchdog] {
+                runner.detachReboots(of: outcome.target, context)
+            }
             effects += runner.endTasks(for: outcome.target, pending: operations.flatMap(\.requests))
         }
         if outcome.action == .on, outcome.client == FencingRequest.rebootCompletion {

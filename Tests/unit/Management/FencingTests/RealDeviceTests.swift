@@ -60,6 +60,30 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(site.outcomes.count == 1 && site.fencers["a"]?.history.count == 1 && site.runs.isEmpty)
     }
 
+    @Test(arguments: [false, true])
+    func rebootIsCompletedAfterTheWitnessHasOvertakenIt(targetHasRejoined: Bool) throws {
+        var configuration = FencingConfiguration(
+            devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
+        configuration.watchdogResetWait = .seconds(10)
+        var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata, isCurrent: true)
+        site.change(to: ["a"])
+        site.fence("b")
+        if targetHasRejoined {
+            site.change(to: ["a", "b"])
+            site.change(to: ["a"])
+            site.fence("b", id: "again")
+        }
+        var view = QuorumView(
+            isQuorate: true, ring: RingID(representative: NodeID(1), sequence: 8), members: [NodeID(1)], votes: 1,
+            expectedVotes: 2, quorum: 1)
+        view.witness = .peerDown
+        site.send("a", .partitionChanged(FencingPartition(view, names: ["a"])))
+        #expect(site.outcomes.last?.result == .succeeded && site.terminated.isEmpty)
+        try site.end("a off bmc")
+        try site.end("a on bmc")
+        #expect(site.runs.isEmpty)
+    }
+
     @Test func failureToPowerOnIsKeptInTheHistory() throws {
         var site = try Site.losingB([bmc("bmc", ["pcmk_on_retries": "1"])])
         site.fence("b")
