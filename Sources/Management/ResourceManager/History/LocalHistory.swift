@@ -21,10 +21,10 @@ struct LocalHistory: Sendable {
     /// The data that this node is waiting for the DC to write to the CIB after a membership change. `nil` if there is
     /// none.
     ///
-    /// - `reported`: the operation history and transient attributes that this node sent in its `Hello` message.
-    /// - `late`: history changes that the message did not include. They may be missing from the cluster's CIB, so they
-    ///   are submitted again afterwards.
-    private var unwritten: (reported: [XMLElement], late: [CIBOperation])?
+    /// - `document`: the local CIB at the time of the first `Hello` message.
+    /// - `late`: history changes that `document` lacks. They may be missing from the cluster's CIB, so they are
+    ///   submitted again afterwards.
+    private var unwritten: (document: CIBDocument, late: [CIBOperation])?
 
     /// Records a pending change to this node's operation history. Returns a number for the change, which must be passed
     /// to `acknowledged(_:)` once the change has been applied or rejected.
@@ -43,18 +43,22 @@ struct LocalHistory: Sendable {
     /// Returns this node's `lrm_resource` and `transient_attributes` elements, to be sent to the other members when a
     /// node joins.
     ///
-    /// The first result is cached and returned again until the DC has written it to the CIB. Reading the local CIB
+    /// The first call's `document` is used until the DC has written the result to the CIB. Reading the local CIB
     /// again would be wrong, because it may have been replaced by another partition's CIB in the meantime.
     mutating func tell(from document: CIBDocument, node: NodeID) -> [XMLElement] {
-        if let unwritten { return unwritten.reported }
-        let reported = read(from: document, node: node)
         // Pending edits are applied before the DC records this state, which would overwrite them.
-        unwritten = (reported, pendingEdits.flatMap(\.edits))
-        return reported
+        let state = unwritten ?? (document: document, late: pendingEdits.flatMap(\.edits))
+        unwritten = state
+        return read(from: state.document, with: state.late, node: node)
     }
 
-    private func read(from document: CIBDocument, node: NodeID) -> [XMLElement] {
-        let histories = document.histories(of: node)?.children.filter { resources.contains($0.id ?? "") } ?? []
+    private func read(from document: CIBDocument, with late: [CIBOperation], node: NodeID) -> [XMLElement] {
+        // The DC may run the scheduler before the late changes arrive, and must not miss a start that has begun.
+        var current = document
+        let origin = CIBOrigin(node: "", client: "", user: "", seconds: 0)
+        for edit in late { _ = try? current.apply(CIBChange([edit], origin: origin)) }
+        let histories = current.histories(of: node)?.children.filter { resources.contains($0.id ?? "") } ?? []
+        // The attributes omit those changes, because submitting them again would count a failure twice.
         guard isMember, var attributes = document.nodeState(of: node)?.child("transient_attributes") else {
             return histories
         }

@@ -115,4 +115,13 @@ import XMLTree
         history.acknowledged(number)
         #expect(history.markRecorded() == [.bump])
     }
+
+    @Test(arguments: [false, true]) func helloIncludesOperationsThatAreNotInTheCIBYet(isSecondHello: Bool) {
+        var history = LocalHistory()
+        if isSecondHello { #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty) }
+        let edits = NodeStates.member(
+            NamedNode(id: NodeID(1), name: "n1"), reported: [.init("lrm_resource", ["id": "a"])], origin: "test")
+        _ = history.note(edits, of: "a")
+        #expect(history.tell(from: CIBDocument(), node: NodeID(1)).map(\.id) == ["a"])
+    }
 }
