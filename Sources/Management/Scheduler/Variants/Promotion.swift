@@ -263,6 +263,8 @@ extension Placer {
         guard let node = location(of: index, .assigned) else { return nil }
         if !working.isManaged {
             if role(of: index, current: true) != .promoted { return nil }
+            // Nothing can demote it, so it counts towards `promoted-max` wherever it runs.
+            if !state.input.options.matchesPacemaker { return node }
         } else if working.priority < .zero || !isAvailableForPromotion(node) {
             return nil
         }
