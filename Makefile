@@ -92,7 +92,7 @@ long-simulator:
 long-checkers:
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/simulator/reintroduced-bugs/run
-	@$(BIN)/lockstep-witness-model large rules
+	@$(BIN)/lockstep-witness-model large huge rules
 	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/simulator/witness-guards
 	@LOCKSTEP_LARGE_MODEL=1 $(SWIFT) test $(DEBUG_OPTIONS) --filter PromotionModelTests

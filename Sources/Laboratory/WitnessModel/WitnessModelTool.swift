@@ -13,7 +13,6 @@ package enum WitnessModelTool {
             ("handover", PairModel(faults: [.shutdown, .slowDisk], writes: 1, starts: 1)),
             ("handover-at-witness", PairModel(faults: [.shutdown, .slowDisk], writes: 3, starts: 1)),
             ("left-running", PairModel(faults: [.leftRunning, .shutdown], rings: 1, writes: 1, starts: 1)),
-            ("timed-left-running", PairModel(faults: .leftRunning, hasTime: true, rings: 1, writes: 1, starts: 1)),
             ("confirmation", PairModel(faults: [.powerLoss, .confirmation], writes: 1, starts: 1)),
             ("record-loss", PairModel(writes: 3, recordLosses: 1)),
             ("setup", PairModel(origin: .setup, rings: 1, writes: 3)),
@@ -29,10 +28,16 @@ package enum WitnessModelTool {
         ]
     }
 
-    /// The models by name. `small`, `large` and `rules` stand for all of their kind.
+    /// These take ten minutes and 7 GB of memory.
+    static var huge: [(name: String, model: PairModel)] {
+        [("timed-left-running", PairModel(faults: .leftRunning, hasTime: true, rings: 1, writes: 1, starts: 1))]
+    }
+
+    /// The models by name. `small`, `large`, `huge` and `rules` stand for all of their kind.
     private static var selections: [(name: String, models: [(name: String, model: PairModel)])] {
         let rules = PairRule.allCases.map { (name: $0.rawValue, model: $0.modelWithoutRule) }
-        return [("small", small), ("large", large), ("rules", rules)] + (small + large + rules).map { ($0.name, [$0]) }
+        return [("small", small), ("large", large), ("huge", huge), ("rules", rules)]
+            + (small + large + huge + rules).map { ($0.name, [$0]) }
     }
 
     /// The names that `check` accepts.
