@@ -150,9 +150,9 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    /// Lets the reboots of a node that have begun continue, although the witness has made them unnecessary.
-    mutating func detachReboots(of name: String, _ context: FencerContext) {
-        for index in tasks.indices where tasks[index].target == name && tasks[index].defersPowerOn {
+    /// Lets reboots that have begun continue, although the witness or another member has made them unnecessary.
+    mutating func detachReboots(_ context: FencerContext, where isOvertaken: (DeviceTask) -> Bool) {
+        for index in tasks.indices where tasks[index].defersPowerOn && isOvertaken(tasks[index]) {
             if let options = context.options(tasks[index].device) { tasks[index].detach(options) }
         }
     }

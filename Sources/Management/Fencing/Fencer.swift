@@ -175,7 +175,12 @@ package struct Fencer: Sendable {
         if outcome.result == .succeeded, outcome.action != .on {
             // A request for an earlier run of the target yields no proof, but its agent may have cut the power too.
             if proof == .watchdog || outcome.devices == [FencingConfiguration.watchdog] {
-                runner.detachReboots(of: outcome.target, context)
+                runner.detachReboots(context) { $0.target == outcome.target }
+            } else if outcome.action == .reboot, !outcome.wasAlreadyDown {
+                // This node has stood in for a lost member, which then returned and succeeded.
+                runner.detachReboots(context) {
+                    $0.target == outcome.target && $0.isRunning && outcome.devices.contains($0.device)
+                }
             }
             effects += runner.endTasks(for: outcome.target, pending: operations.flatMap(\.requests))
         }

@@ -31,10 +31,11 @@ struct FencingChecker {
     ///     slow device acts only after the target has come back.
     ///   - isReported: whether the other nodes will learn the result. They will if the daemon that called the device is
     ///     still running and the target has not already rejoined.
+    ///   - orderedAt: when the device was called. If the first executor was lost, a second may call a slow device before
+    ///     the first order takes effect.
     mutating func fenced(
-        _ node: NodeID, by executor: NodeID, isForCurrentIncarnation: Bool, isReported: Bool,
-        _ groundTruth: GroundTruth,
-        at time: Instant
+        _ node: NodeID, by executor: NodeID, isForCurrentIncarnation: Bool, isReported: Bool, orderedAt: Instant,
+        _ groundTruth: GroundTruth, at time: Instant
     ) {
         // A node that fences itself cannot report the result either.
         defer {
@@ -42,7 +43,7 @@ struct FencingChecker {
         }
         if wanted.remove(node) != nil { return }
         if isForCurrentIncarnation, let last = lastFencings[node]?.time, groundTruth.lastFaultEnd(node) <= last,
-            groundTruth.areOthersHealthy(than: node, since: last, at: time)
+            groundTruth.areOthersHealthy(than: node, since: min(last, orderedAt), at: time)
         {
             violations.append(
                 .init(

@@ -140,12 +140,12 @@ extension SimulatedCluster {
         guard let isPartition = witness?.generator.chance(0.5), var loser = witness?.generator.below(2) else {
             return true
         }
-        // A shutdown, a failed stop or a slow fence device that is left over from the fault phase would take out the
-        // other node too. After a lost request to the witness, the record can take over two seconds to open.
-        if nodes.contains(where: \.isAskedToStop) || deviceIsBusyUntil > now || witness?.record?.owner != nil
+        // A shutdown or a failed stop that is left over from the fault phase would take out the other node too. After a
+        // lost request to the witness, the record can take over two seconds to open.
+        if nodes.contains(where: \.isAskedToStop) || witness?.record?.owner != nil
             || witness?.failingStopEnds.contains(where: { now - $0 < token }) == true
         {
-            advance(to: max(now, deviceIsBusyUntil) + .seconds(3))
+            advance(to: now + .seconds(3))
             guard waitUntilSettled(for: .seconds(2)) != nil else { return false }
         }
         // Like a BMC that has lost power together with its node, a fence device must not hold up the recovery.

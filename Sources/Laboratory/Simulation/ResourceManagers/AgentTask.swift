@@ -21,6 +21,8 @@ enum AgentTask {
         /// The node ID and process ID of the target's daemon when the fencing node last saw it, or `nil` if it never
         /// has.
         var incarnation: GroupMember?
+        /// When the fence agent was started.
+        var time: Instant?
     }
 
     static let resourceMetadata = """

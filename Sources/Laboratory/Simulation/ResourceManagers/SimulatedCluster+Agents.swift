@@ -49,7 +49,8 @@ extension SimulatedCluster {
             let victim = nodes.indices.first(where: { name($0) == target })
         {
             let targetView = AgentTask.TargetView(
-                isMember: counts(victim, asMemberOn: node), incarnation: nodes[node].manager?.met[nodes[victim].id])
+                isMember: counts(victim, asMemberOn: node), incarnation: nodes[node].manager?.met[nodes[victim].id],
+                time: now)
             task = .power(action: action, target: target, targetView: targetView)
             if faultProfile.isPresent || options.hasSlowFenceDevice, site?.fencesStorageOnly != true {
                 task = beginPowerSwitch(action, victim, by: node, targetView, duration)
@@ -198,7 +199,7 @@ extension SimulatedCluster {
                 nodes[node].incarnation == incarnation && nodes[node].manager != nil && hasMet && !isBelated
             fencingChecker.fenced(
                 nodes[victim].id, by: nodes[node].id, isForCurrentIncarnation: hasMet, isReported: isReported,
-                groundTruth, at: now)
+                orderedAt: targetView.time ?? now, groundTruth, at: now)
             powerOff(victim)
             activityChecker.fenced(nodes[victim].id)
         }

@@ -154,14 +154,21 @@ extension SimulatedCluster {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
-        guard surviveLossWithWitness(), surviveFrozenDisk() else { return }
+        guard waitForFenceDevice(), surviveLossWithWitness(), surviveFrozenDisk() else { return }
         if let outage = faultProfile.outage, !options.reliesOnWatchdogs, !surviveOutage(outage) { return }
-        guard surviveFaultyMembers() else { return }
+        guard waitForFenceDevice(), surviveFaultyMembers() else { return }
         isSending = false
         // A slow fence device may still fence a node.
         guard waitUntilSettled(for: .seconds(1)) != nil else { return }
         checkReplicas()
         ais?.finish()
+    }
+
+    /// Lets a slow fence device finish its earlier orders, which would take a second node out of the next scenario.
+    private func waitForFenceDevice() -> Bool {
+        guard deviceIsBusyUntil > now else { return true }
+        advance(to: deviceIsBusyUntil + .seconds(3))
+        return waitUntilSettled(for: .seconds(2)) != nil
     }
 
     /// Checks that all nodes have the same CIB, with every change that was acknowledged.
