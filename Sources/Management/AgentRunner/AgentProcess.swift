@@ -120,7 +120,11 @@ final class AgentProcess {
             return giveUpWatching(process, "\(error)")
         }
         state = .running(process, descriptor: descriptor)
-        arm(invocation.timeout) { $0.terminate(as: .timedOut) }
+        arm(invocation.timeout) { run in
+            // If the daemon was paused, the agent may have exited long before this timer is handled.
+            var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+            if poll(&request, 1, 0) > 0 { run.processEnded() } else { run.terminate(as: .timedOut) }
+        }
     }
 
     /// Kills a process whose exit cannot be monitored on the event loop, and reports the run as not started.
