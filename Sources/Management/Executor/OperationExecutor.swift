@@ -151,7 +151,7 @@ package struct OperationExecutor: Sendable {
         if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
         if request.operation == "stop" || request.isServiceReload { queue.running.restoreParameters(&request) }
         let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
-        if request.isRecordedAsPending { effects.append(.began(pending(request, moment))) }
+        if request.isRecordedAsPending { effects.append(.began(pending(request, at: moment.wallTime))) }
         effects += queue.insert(operation)
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)
@@ -321,11 +321,10 @@ package struct OperationExecutor: Sendable {
         return result
     }
 
-    private func pending(_ request: OperationRequest, _ moment: Moment) -> OperationResult {
+    private func pending(_ request: OperationRequest, at time: WallTime) -> OperationResult {
         complete(
             OperationResult(
-                request: request, callID: -1, status: .pending, code: .unknown, lastRun: moment.wallTime,
-                lastChange: moment.wallTime))
+                request: request, callID: -1, status: .pending, code: .unknown, lastRun: time, lastChange: time))
     }
 
     // MARK: - IDs
@@ -352,6 +351,12 @@ extension OperationExecutor {
     /// The recurring operations of a resource, sorted by operation and interval.
     package func recurringOperations(of resource: String) -> [OperationKey] {
         (resources[resource]?.recurringKeys ?? []).sorted { ($0.operation, $0.interval) < ($1.operation, $1.interval) }
+    }
+
+    /// Returns a pending result for each unfinished state change that `record-pending` keeps out of the history.
+    package func unrecordedActions(at time: WallTime) -> [OperationResult] {
+        resources.values.flatMap(\.operations).filter(\.request.isUnrecordedAction).sorted { $0.callID < $1.callID }
+            .map { pending($0.request, at: time) }
     }
 
     /// Returns an agent's metadata, which is available only after one of its operations has run on this node.

@@ -109,6 +109,9 @@ package struct OperationRequest: Sendable, Equatable {
         startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
     }
 
+    /// Whether the operation changes the resource's state, and appears in the history only when it has finished.
+    var isUnrecordedAction: Bool { changesState && interval == .zero && !isServiceReload && !isRecordedAsPending }
+
     /// The result that the controller expects. It is the third field of the transition key, or 0 if the key is invalid.
     package var expectedCode: ResultCode { ResultCode(wantedBy: transitionKey) ?? .ok }
 

@@ -13,13 +13,18 @@ struct PendingCIBChanges: Sendable {
         /// If the membership changes before the change is applied, the change is dropped, because new members may have
         /// newer information about the node. The DC then evaluates the node's state again.
         case verdict
-        /// The change was submitted by this node's executor, and updates the node's operation history. The number
-        /// identifies the change in `LocalHistory`.
+        /// Like `verdict`, but the change records the nodes that have joined.
+        case memberStates
+        /// The change was submitted by this node, and updates its operation history or that of a remote node. The
+        /// number identifies the change in `LocalHistory`.
         case ownHistory(UInt64)
         /// The change is this node's `LeftRunningNote`, and its shutdown waits until the members have it on disk.
         case leftRunningNote
         /// The change was submitted by the daemon itself, and nothing waits for it to complete.
         case unattended
+
+        /// Whether a membership change drops the change if it has not been applied yet.
+        var isForCurrentGroup: Bool { self == .verdict || self == .memberStates }
     }
 
     private var lastID: UInt64 = 0
@@ -28,7 +33,7 @@ struct PendingCIBChanges: Sendable {
     var isEmpty: Bool { changes.isEmpty }
 
     /// Whether the next scheduler run must wait, because CIB changes that the controller submitted are still pending.
-    var blocksController: Bool { changes.contains { $0.requester == .controller || $0.requester == .verdict } }
+    var blocksController: Bool { changes.contains { $0.requester == .controller || $0.requester.isForCurrentGroup } }
 
     /// The newest change that has been submitted.
     var last: CIBRequestID { CIBRequestID(lastID) }

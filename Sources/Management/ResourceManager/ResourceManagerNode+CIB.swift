@@ -63,7 +63,7 @@ extension ResourceManagerNode {
 
     mutating func submit(_ change: CIBChange, for requester: PendingCIBChanges.Requester) {
         let id = pendingChanges.add(for: requester)
-        tellReplica(.changeRequested(id, change, isForCurrentGroup: requester == .verdict))
+        tellReplica(.changeRequested(id, change, isForCurrentGroup: requester.isForCurrentGroup))
     }
 
     private mutating func acknowledged(_ id: CIBRequestID, _ outcome: CIBOutcome) {
@@ -71,9 +71,10 @@ extension ResourceManagerNode {
         switch requester {
         case .client(let client, let request):
             perform(ClientRequests.answer(client, request, outcome, diskFailures: diskFailures))
-        case .controller, .verdict:
+        case .controller, .verdict, .memberStates:
+            if requester == .memberStates, case .done = outcome { membership.nodeStatesWereWritten() }
             if case .refused(let failure) = outcome {
-                if requester == .verdict, failure.code == .superseded { return }
+                if requester.isForCurrentGroup, failure.code == .superseded { return }
                 report(.error, "the DC could not update the cluster state in the CIB: \(failure)")
             } else if !pendingChanges.blocksController {
                 perform(membership.recordLateDepartures(in: cluster))

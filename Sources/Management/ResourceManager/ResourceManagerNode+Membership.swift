@@ -18,7 +18,11 @@ extension ResourceManagerNode {
             attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
             fencing.addState(to: &hello, in: cluster)
             detection.addState(to: &hello)
-            if membership.needsHistories(in: cluster) { operations.addHistory(to: &hello, in: cluster) }
+            if membership.needsHistories(in: cluster) {
+                operations.addHistory(to: &hello, remotes: remotes, in: cluster)
+            } else if membership.hasReturnedMember(in: cluster) {
+                operations.addStateAfterPause(to: &hello, remotes: remotes, in: cluster)
+            }
             send(.hello(hello))
         }
         tellReplica(.viewChanged(view, othersAreDown: isOnlyCIB))

@@ -102,7 +102,7 @@ extension ResourceManagerNode {
             // The DC announces its activity only after it has recorded the nodes that joined.
             membership.controllerBecameActive(isOwn: sender == settings.member)
             configuration.clearStartState()
-            perform(operations.recordLateHistory(nodeName: settings.nodeName))
+            perform(operations.recordLateHistory(nodeName: settings.nodeName, remotes: remotes.connected))
             perform(operations.links.updateAttributes(in: cluster))
             updateMembershipHints()
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }

@@ -278,7 +278,7 @@ package struct ResourceManagerNode: Sendable {
 
     private mutating func tellConnection(to name: String, _ event: RemoteConnection.Event) {
         for effect in remotes.tellConnection(to: name, event) {
-            perform(remotes.handle(effect, of: name, operations: operations, in: cluster))
+            perform(remotes.handle(effect, of: name, operations: &operations, in: cluster))
         }
     }
 

@@ -71,7 +71,7 @@ struct ActionDispatcher: Sendable {
     /// Returns whether an action must not be started now. There are two possible reasons:
     ///
     /// - The action would start, promote, migrate or fence while that is forbidden (`Context.restraint`).
-    /// - The node on which the action would run is being fenced.
+    /// - The node on which the action would run, or to which it would migrate a resource, is being fenced.
     ///
     /// A new transition is computed when the reason no longer applies.
     private mutating func withholds(
@@ -85,7 +85,9 @@ struct ActionDispatcher: Sendable {
         // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.
         // Nor may it shut down meanwhile: without its probes, it would seem to leave nothing running.
         guard action.kind == .resource || action.operation == "do_shutdown", takenOver.status(of: action) == nil,
-            let target = context.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
+            let target = context.fencingTargets.first(where: {
+                $0 == action.node || $0 == action.routerNode || $0 == action["CRM_meta_migrate_target"]
+            })
         else { return false }
         if !awaitsEndOfFencing {
             effects.append(.report(.info, "delaying actions on \(target) until its fencing has completed"))

@@ -29,6 +29,9 @@ struct ClusterMembership: Sendable {
     private var unpublished = MembershipChanges()
     /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
     private var unwritten = MembershipChanges()
+    /// The changes that this node has submitted as DC, until the CIB has them. A membership change drops the submission,
+    /// because the members' reports in it would overwrite what they have done since.
+    private var submitted: MembershipChanges?
 
     init(own: GroupMember) { election = DCElection(own: own, incarnation: 0) }
 
@@ -64,6 +67,8 @@ struct ClusterMembership: Sendable {
 
     mutating func cibWasReplaced() { unwritten.documentWasReplaced = true }
 
+    mutating func nodeStatesWereWritten() { submitted = nil }
+
     // MARK: - Joining
 
     /// Handles a change in the membership of the resource managers' CPG group.
@@ -71,6 +76,7 @@ struct ClusterMembership: Sendable {
     /// - Returns: The `Hello` message that this node must now send to all members, or `nil` if it is not in the group.
     ///   The caller must still add the attributes, fencing state and operation history to the message.
     mutating func viewChanged(_ view: GroupView?, settings: ManagerSettings) -> Hello? {
+        if let dropped = submitted.take() { unwritten.add(earlier: dropped) }
         if let view {
             nodesKnownDown.viewChanged(view)
             leftNodes += view.left.map(\.member.node)
@@ -86,6 +92,12 @@ struct ClusterMembership: Sendable {
     /// membership change. That is necessary when nodes have joined, because the next DC may not have the history.
     func needsHistories(in cluster: ClusterView) -> Bool {
         !unwritten.joined.isEmpty || cluster.groupMembers.contains { !cluster.isMember($0.node) }
+    }
+
+    /// Returns whether a member has left and joined in one step. That is how a node that wakes from a pause sees the
+    /// others.
+    func hasReturnedMember(in cluster: ClusterView) -> Bool {
+        cluster.groupMembers.contains { leftNodes.contains($0.node) }
     }
 
     /// Records the `Hello` message (state report) that a member sends after a membership change.
@@ -230,18 +242,22 @@ struct ClusterMembership: Sendable {
             let isUnknown = isNewDC && document.nodeState(of: node.id)?["crmd"] != "online"
             guard changes.joined.contains(node.id) || changes.documentWasReplaced || isUnknown else { continue }
             operations += NodeStates.deleteFormerStates(of: node, in: document)
+            let reported = election.hello(of: node.id)?.history ?? []
             operations += NodeStates.member(
-                node, reported: election.hello(of: node.id)?.history ?? [],
-                reserved: cluster.lockedResources(of: node.id),
-                origin: "member_joined")
+                node, reported: reported, reserved: cluster.lockedResources(of: node.id), origin: "member_joined")
+            for state in reported where state.name == "node_state" {
+                guard let name = state.id else { continue }
+                operations += RemoteNodeState(name, in: cluster).restoreHistory(from: state, host: node.id)
+            }
             if let isStandby = startStates.removeValue(forKey: node.id) {
                 let change = NodeAttributeChange(
                     node: node.name, name: "standby", value: isStandby ? "on" : "off", lifetime: .forever)
                 operations.append(NodeAttributeEdits(document: document).permanent(change, id: node.id.description))
             }
         }
+        if !operations.isEmpty { submitted = changes }
         return (
-            [.change(operations, for: .controller), recordAbsentNodes(in: cluster)],
+            [.change(operations, for: .memberStates), recordAbsentNodes(in: cluster)],
             changes.documentWasReplaced ? members.map(\.node) : changes.joined
         )
     }

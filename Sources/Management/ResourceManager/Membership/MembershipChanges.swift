@@ -13,6 +13,12 @@ struct MembershipChanges: Sendable {
     /// The names of the members before these changes.
     var formerMembers: [String] = []
 
+    mutating func add(earlier: Self) {
+        add(DCElection.Establishment(members: [], joined: earlier.joined, lost: earlier.lost))
+        documentWasReplaced = documentWasReplaced || earlier.documentWasReplaced
+        previousDC = earlier.previousDC
+    }
+
     mutating func add(_ establishment: DCElection.Establishment) {
         for node in establishment.joined where !joined.contains(node) { joined.append(node) }
         for node in establishment.lost where !lost.contains(node) { lost.append(node) }

@@ -101,7 +101,8 @@ struct Hello: Equatable {
     /// The transient attributes that the sender remembers outside the CIB: the names of deleted attributes, and
     /// attributes set for nodes that have never joined.
     var notes: [AttributeNotes.Note] = []
-    /// The node's operation history. It is sent only when there are new members (see `LocalHistory`).
+    /// The operation history of the node and of its remote nodes; 1.0.0 ignores the latter. It is sent only when there
+    /// are new members (see `LocalHistory`).
     var history: [XMLElement] = []
     /// The fence devices and levels that are registered outside the configuration.
     var registered: [XMLElement] = []

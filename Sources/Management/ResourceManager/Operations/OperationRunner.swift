@@ -154,29 +154,57 @@ struct OperationRunner: Sendable {
         in cluster: ClusterView
     ) -> [ComponentEffect] {
         let edits = HistoryChanges.record(result, node: place, nodeName: cluster.settings.nodeName)
-        return changeHistory(edits + failCount, of: result.request.resource, at: place)
+        return changeHistory(edits, with: failCount, of: result.request.resource, at: place)
     }
 
     private mutating func changeHistory(
-        _ edits: [CIBOperation], of resource: String, at place: OperationTarget
+        _ edits: [CIBOperation], with failCount: [CIBOperation] = [], of resource: String, at place: OperationTarget
     ) -> [ComponentEffect] {
-        guard !edits.isEmpty else { return [] }
-        // A remote node's history is not tracked here, because the remote node is probed when it connects.
-        return [.change(edits, for: place.remote == nil ? .ownHistory(history.note(edits, of: resource)) : .unattended)]
+        if let remote = place.remote { return changeHistory(edits, with: failCount, onRemote: remote) }
+        let all = edits + failCount
+        return all.isEmpty ? [] : [.change(all, for: .ownHistory(history.note(all, of: resource)))]
+    }
+
+    /// Changes a remote node's operation history.
+    ///
+    /// - Parameter others: Further edits in the same CIB change, which are not repeated after a membership change.
+    mutating func changeHistory(
+        _ edits: [CIBOperation], with others: [CIBOperation] = [], onRemote name: String
+    ) -> [ComponentEffect] {
+        let all = edits + others
+        return all.isEmpty ? [] : [.change(all, for: .ownHistory(history.note(edits, onRemote: name)))]
     }
 
     mutating func historyAcknowledged(_ number: UInt64) { history.acknowledged(number) }
 
-    mutating func addHistory(to hello: inout Hello, in cluster: ClusterView) {
-        hello.history = history.tell(from: cluster.document, node: cluster.settings.node)
+    mutating func addHistory(to hello: inout Hello, remotes: RemoteNodes, in cluster: ClusterView) {
+        let (node, names, time) = (cluster.settings.node, remotes.connected, cluster.wallTime)
+        let own = executor.unrecordedActions(at: time)
+        let unrecorded = ([nil] + names).map { (remote: String?) in
+            let place = OperationTarget(member: node, remote: remote)
+            let actions = remote.map { remotes.unrecordedActions(on: $0, at: time) } ?? own
+            let edits = actions.flatMap { HistoryChanges.record($0, node: place, nodeName: cluster.settings.nodeName) }
+            return LocalHistory.Change(edits: edits, remote: remote)
+        }
+        hello.history = history.tell(from: cluster.document, node: node, remotes: names, unrecorded: unrecorded)
+    }
+
+    /// Reports this node's attributes without its history, so that its resources are probed. Operations may have ended
+    /// or timed out during a pause, so their results are not reliable.
+    mutating func addStateAfterPause(to hello: inout Hello, remotes: RemoteNodes, in cluster: ClusterView) {
+        // Remote nodes are not probed, so only the history can show what is starting there.
+        if remotes.connected.contains(where: { !remotes.unrecordedActions(on: $0, at: cluster.wallTime).isEmpty }) {
+            return addHistory(to: &hello, remotes: remotes, in: cluster)
+        }
+        hello.history = history.attributes(in: cluster.document, node: cluster.settings.node, withFailures: false)
     }
 
     /// Writes the most recent operation results to the CIB a second time after a membership change.
     ///
-    /// This concerns operations that finished after this node sent its operation history to the other members. Their
-    /// first CIB update may have been lost when the local CIB was replaced by another partition's.
-    mutating func recordLateHistory(nodeName: String) -> [ComponentEffect] {
-        let edits = history.markRecorded()
+    /// This concerns the changes that were not in the local CIB when this node sent its operation history to the other
+    /// members. Their first CIB update may have been lost when the local CIB was replaced by another partition's.
+    mutating func recordLateHistory(nodeName: String, remotes: [String]) -> [ComponentEffect] {
+        let edits = history.markRecorded(remotes: remotes)
         guard !edits.isEmpty else { return [] }
         return [.change(edits), .send(.reconsider(reason: "\(nodeName) updated its operation history"))]
     }

@@ -30,12 +30,10 @@ struct RemoteAttributeBackup: Sendable {
         return states.compactMap { saved in
             guard let name = saved.id, names.contains(name) else { return nil }
             if let present = document.nodeState(of: NodeStateID(name)) {
-                let isOutdated =
-                    present["node_fenced"] == "1" || present.attributeGeneration > saved.attributeGeneration
                 let isUnchanged =
                     present.attributeGeneration == saved.attributeGeneration
                     && present.children("transient_attributes") == saved.children
-                if isOutdated || isUnchanged { return nil }
+                if present.supersedes(saved) || isUnchanged { return nil }
             }
             return .modify(saved, in: .section(.status), allowsCreation: true)
         }

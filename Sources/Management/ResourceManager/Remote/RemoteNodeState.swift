@@ -1,5 +1,6 @@
 import CIB
 import ClusterTypes
+import Executor
 import TransitionGraph
 import XMLTree
 
@@ -9,6 +10,9 @@ import XMLTree
 /// restarted, and when it is disconnected cleanly with no resources left. Each erasure raises the node's attribute
 /// generation, which also invalidates its private and dampened attributes (see `AttributeOwner`).
 struct RemoteNodeState {
+    /// The attribute with the ID of the member that connected last. Pacemaker does not have it.
+    private static let hostAttribute = "connection_host"
+
     private let node: NodeStateID
     private let cluster: ClusterView
 
@@ -17,18 +21,54 @@ struct RemoteNodeState {
         self.cluster = cluster
     }
 
-    /// Records the node as connected. Its history is erased, so all resources will be probed there.
+    /// Erases the node's history, so that all resources will be probed there.
+    var historyErasure: CIBOperation { .delete(XMLElement("lrm", ["id": node.stateID]), in: .section(.status)) }
+
+    /// Records the node as connected. `historyErasure` must come first.
     func joined(hasRestarted: Bool) -> [CIBOperation] {
         let history = XMLElement("lrm_resources", children: cluster.lockedResources(of: node))
         var state = element(isConnected: true, isFenced: false, erases: hasRestarted, origin: "remote_node_up")
         state.children = [XMLElement("lrm", ["id": node.stateID], children: [history])]
+        state[Self.hostAttribute] = cluster.settings.node.stateID
         if hasRestarted { return [.replace(state, in: .section(.status), allowsCreation: true)] }
         // The attributes are not copied, because a change to them may be on its way.
         return [
-            .delete(XMLElement("lrm", ["id": node.stateID]), in: .section(.status)),
             .modify(state, in: .section(.status), allowsCreation: true),
             NodeStates.removeAttribute("shutdown", of: node),
         ]
+    }
+
+    /// Records that the connection has migrated to this member.
+    func takenOver() -> [CIBOperation] {
+        let state = XMLElement("node_state", ["id": node.stateID, Self.hostAttribute: cluster.settings.node.stateID])
+        return [.modify(state, in: .section(.status))]
+    }
+
+    /// Deletes the entries of the node's recurring monitors, so that the next transition starts them again.
+    func forgetMonitors() -> [CIBOperation] {
+        (cluster.document.histories(of: node)?.children ?? []).flatMap { resource in
+            resource.children.flatMap { entry -> [CIBOperation] in
+                let interval = entry["interval"].flatMap { Int64($0) } ?? 0
+                guard interval > 0, entry.id == entry["operation_key"] else { return [] }
+                let key = OperationKey(
+                    resource: resource.id ?? "", operation: entry["operation"] ?? "",
+                    interval: .milliseconds(min(interval, 4_294_967_295)))
+                return HistoryChanges.forget(key, node: node)
+            }
+        }
+    }
+
+    /// Replaces the node's history with that in `reported`, the `node_state` that `host` sent when it rejoined. That
+    /// member may have stopped or started resources there while it was cut off.
+    ///
+    /// If another member has connected in the meantime, the report lacks what that one started. The CIB's history is
+    /// then kept, and new monitors find what has stopped.
+    func restoreHistory(from reported: XMLElement, host: NodeID) -> [CIBOperation] {
+        guard let present = cluster.document.nodeState(of: node), !present.supersedes(reported),
+            present[Self.hostAttribute] == host.stateID
+        else { return forgetMonitors() }
+        let state = XMLElement("node_state", ["id": node.stateID], children: reported.children("lrm"))
+        return [historyErasure, .modify(state, in: .section(.status))]
     }
 
     /// Records the node as offline after its connection resource was stopped. The operation history is kept.
@@ -100,6 +140,11 @@ extension XMLElement {
     var attributeGeneration: UInt64 {
         get { self["attribute_generation"].flatMap { UInt64($0) } ?? 0 }
         set { self["attribute_generation"] = String(newValue) }
+    }
+
+    /// Whether this `node_state` of a remote node shows that it was fenced or reset, which makes `saved` obsolete.
+    func supersedes(_ saved: XMLElement) -> Bool {
+        self["node_fenced"] == "1" || attributeGeneration > saved.attributeGeneration
     }
 
     /// Whether the last operation in this `lrm_resource` left the resource running.

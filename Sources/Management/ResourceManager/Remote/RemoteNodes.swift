@@ -37,6 +37,10 @@ struct RemoteNodes: Sendable {
 
     mutating func groupChanged(in document: CIBDocument) { backup.save(connected, from: document) }
 
+    func unrecordedActions(on name: String, at time: WallTime) -> [OperationResult] {
+        nodes[name]?.executor.unrecordedActions(at: time) ?? []
+    }
+
     mutating func cibWasReplaced() { backup.cibWasReplaced() }
 
     mutating func membershipSettled(in document: CIBDocument) -> [ComponentEffect] {
@@ -81,8 +85,9 @@ struct RemoteNodes: Sendable {
     /// events.
     ///
     /// - Parameter operations: This node's own operations, which include the monitors of the connection resource.
+    ///   It also tracks the changes to the remote node's history.
     mutating func handle(
-        _ effect: RemoteConnection.Effect, of name: String, operations: OperationRunner, in cluster: ClusterView
+        _ effect: RemoteConnection.Effect, of name: String, operations: inout OperationRunner, in cluster: ClusterView
     ) -> [ComponentEffect] {
         switch effect {
         case .socket(let request): return [.emit(.remoteConnection(request))]
@@ -91,7 +96,7 @@ struct RemoteNodes: Sendable {
         case .operated(let run, let outcome): return [.executor(.delegatedOperationFinished(run, outcome))]
         case .executed(let run, let outcome):
             return [.executor(.delegatedOperationFinished(run, outcome), remote: name)]
-        case .joined(let arrival): return joined(name, arrival, in: cluster)
+        case .joined(let arrival): return joined(name, arrival, operations: &operations, in: cluster)
         case .left(let departure):
             guard departure != .handedOver, cluster.document.knowsRemoteNode(name) else { return disconnect(name) }
             return disconnect(name) + [.change(RemoteNodeState(name, in: cluster).left(wasLost: departure == .lost))]
@@ -116,27 +121,20 @@ struct RemoteNodes: Sendable {
         }
     }
 
-    private mutating func joined(_ name: String, _ arrival: RemoteConnection.Arrival, in cluster: ClusterView)
-        -> [ComponentEffect]
-    {
-        let node = NodeStateID(name)
-        var effects: [ComponentEffect] = []
+    private mutating func joined(
+        _ name: String, _ arrival: RemoteConnection.Arrival, operations: inout OperationRunner, in cluster: ClusterView
+    ) -> [ComponentEffect] {
+        let state = RemoteNodeState(name, in: cluster)
+        let effects: [ComponentEffect]
         var lastCall: Int32 = 0
         if arrival == .takenOver {
-            // The recurring monitors ended with the previous connection. The next transition starts them again.
-            for resource in cluster.document.histories(of: node)?.children ?? [] {
-                for entry in resource.children {
-                    lastCall = max(lastCall, entry["call-id"].flatMap { Int32($0) } ?? 0)
-                    let interval = entry["interval"].flatMap { Int64($0) } ?? 0
-                    guard interval > 0, entry.id == entry["operation_key"] else { continue }
-                    let key = OperationKey(
-                        resource: resource.id ?? "", operation: entry["operation"] ?? "",
-                        interval: .milliseconds(min(interval, 4_294_967_295)))
-                    effects.append(.change(HistoryChanges.forget(key, node: node)))
-                }
-            }
+            let entries = cluster.document.histories(of: NodeStateID(name))?.children.flatMap(\.children) ?? []
+            for entry in entries { lastCall = max(lastCall, entry["call-id"].flatMap { Int32($0) } ?? 0) }
+            // The recurring monitors ended with the previous connection.
+            effects = operations.changeHistory(state.forgetMonitors(), with: state.takenOver(), onRemote: name)
         } else {
-            effects = [.change(RemoteNodeState(name, in: cluster).joined(hasRestarted: arrival == .restarted))]
+            effects = operations.changeHistory(
+                [state.historyErasure], with: state.joined(hasRestarted: arrival == .restarted), onRemote: name)
         }
         nodes[name]?.executor = Self.executor(of: name, lastCall: lastCall)
         return effects + [.log(.info, "remote node \(name) is connected")]

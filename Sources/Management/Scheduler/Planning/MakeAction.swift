@@ -143,12 +143,23 @@ extension Planner {
             plan.actions[index].reason = "no quorum"
         case .freeze:
             let working = placement[resource]
-            if !isActive(resource, all: true) || working.nextRole > working.currentRole {
+            if !isActive(resource, all: true) || working.nextRole > working.currentRole
+                || mayRunInOtherPartition(resource)
+            {
                 plan.actions[index].flags.remove(.runnable)
                 plan.actions[index].reason = "quorum freeze"
             }
         case .ignore, .demote, .fence: plan.actions[index].flags.insert(.runnable)
         }
+    }
+
+    /// Returns whether a resource needs recovery, but may be running in another partition. A resource on a remote node
+    /// may only seem to have failed, because that partition has taken over the connection and is moving it.
+    private func mayRunInOtherPartition(_ resource: ResourceIndex) -> Bool {
+        if state.input.options.matchesPacemaker { return false }
+        let nodes = state.resources[resource].activeNodes
+        return nodes.count > 1 && nodes.contains { !placement[$0].flags.contains(.online) }
+            || placement[resource].flags.contains(.failed) && nodes.contains(where: state.isPlainRemote)
     }
 
     /// Sets an action's reason. An existing reason is kept unless `overwriting` is true.

@@ -66,6 +66,15 @@ extension ClusterReader {
 
     private func isOnline(_ node: NodeIndex?) -> Bool { node.map { placement[$0].flags.contains(.online) } ?? false }
 
+    /// Returns whether the other end of an unfinished migration counts as running the resource. A lost node normally
+    /// does not, because starts wait until it has been fenced. A frozen partition fences nothing, and would not wait.
+    private func mayBeRunning(on node: NodeIndex?) -> Bool {
+        guard let node else { return false }
+        let isFrozen = !state.options.isQuorate && state.options.quorumPolicy == .freeze
+        return isOnline(node)
+            || isFrozen && placement[node].flags.contains(.unclean) && !state.input.options.matchesPacemaker
+    }
+
     private mutating func failWithoutMigration(_ index: ResourceIndex) {
         placement[index].flags.formUnion([.failed, .stopIfFailed])
         state.resources[index].flags.remove(.migratable)
@@ -94,7 +103,7 @@ extension ClusterReader {
         }
         placement[index].currentRole = .started
         let targetNode = state.node(named: target)
-        let isActiveOnTarget = !targetIsNewer && isOnline(targetNode)
+        let isActiveOnTarget = !targetIsNewer && mayBeRunning(on: targetNode)
         if status != ExecutionStatus.pending.rawValue {
             if isActiveOnTarget, let targetNode {
                 addRunning(index, on: targetNode, failed: true)
@@ -123,7 +132,9 @@ extension ClusterReader {
         let migrateFrom = find(id, "migrate_from", on: target, other: source, succeeded: .ok)
         if !isUnknown(id, on: target), !stateIsNewer(id, on: target, migrateTo: entry.element, migrateFrom: migrateFrom)
         {
-            if let node = state.node(named: target), isOnline(node) { addRunning(index, on: node, failed: false) }
+            if let node = state.node(named: target), mayBeRunning(on: node) {
+                addRunning(index, on: node, failed: false)
+            }
         } else if !changedAfter(id, on: source, entry.element) {
             state.resources[index].danglingMigrationSources.insert(reading.node, at: 0)
         }
@@ -138,7 +149,7 @@ extension ClusterReader {
         let migrateTo = find(
             id, "migrate_to", on: source, other: state.nodes[reading.node].name, succeeded: .ok)
         if !isUnknown(id, on: source), !stateIsNewer(id, on: source, migrateTo: migrateTo, migrateFrom: entry.element),
-            let node = state.node(named: source), isOnline(node)
+            let node = state.node(named: source), mayBeRunning(on: node)
         {
             addRunning(index, on: node, failed: true)
         }

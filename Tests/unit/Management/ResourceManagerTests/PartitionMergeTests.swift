@@ -97,6 +97,101 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
+    @Test(arguments: [true, false]) func runningStartIsNotRepeatedWhenItsNodeRejoins(recordsPending: Bool) throws {
+        let cluster = try ledByTheSecond()
+        cluster.behavior = { _, resource, operation in
+            resource == "db" && operation == "start" ? (0, .seconds(15)) : nil
+        }
+        try cluster.configure(
+            2,
+            """
+            <primitive id="db" class="ocf" provider="lockstep" type="Dummy"><operations>\
+            <op id="db-start" name="start" interval="0" record-pending="\(recordsPending)"/></operations></primitive>
+            """, in: .resources)
+        try cluster.configure(2, #"<rsc_location id="db-home" rsc="db" node="n1" score="100"/>"#, in: .constraints)
+        cluster.run(.seconds(1))
+        try #require(cluster.nodes[0].active.contains("db"))
+        try cluster.configure(2, #"<rsc_location id="db-move" rsc="db" node="n3" score="INFINITY"/>"#, in: .constraints)
+        cluster.run(.seconds(1))
+        // Fencing is disabled, so the DC must not finish a scheduler run while the node is away.
+        cluster.scheduleDuration = .seconds(1)
+        cluster.cut(1)
+        cluster.run(.milliseconds(200))
+        cluster.healPartition()
+        cluster.run(.seconds(60))
+        #expect(cluster.violations.isEmpty)
+        #expect(cluster.nodes.map { $0.active.contains("db") } == [false, false, true])
+    }
+
+    @Test func pausedDCDoesNotRecordOutdatedReportsWhenItWakes() throws {
+        let cluster = try ledByTheSecond()
+        cluster.run(.seconds(1))
+        // No scheduler run ends while the first node is away, so it reports that `web` is running.
+        cluster.scheduleDuration = .milliseconds(300)
+        cluster.cut(1)
+        cluster.run(.milliseconds(100))
+        cluster.nodes[1].events = []
+        cluster.healPartition()
+        cluster.run { cluster.nodes[1].events.contains { $0.kind == .nodeJoined(node: "n1") } }
+        try cluster.configure(3, "<rsc_location id='move' rsc='web' node='n3' score='500'/>", in: .constraints)
+        cluster.pause(2, for: .seconds(2))
+        try #require(cluster.nodes.map(\.active) == [[], [], ["web"]])
+        cluster.operations = []
+        cluster.run(.seconds(5))
+        #expect(!cluster.operations.contains { $0.hasSuffix("web stop") })
+    }
+
+    @Test func pausedNodeKeepsItsTransientAttributes() throws {
+        let cluster = try ledByTheSecond()
+        cluster.setAttribute("5", of: "n3", on: 3)
+        cluster.run(.seconds(1))
+        cluster.pause(3, for: .seconds(1))
+        cluster.run(.seconds(3))
+        #expect(cluster.recordedAttribute(of: "n3", on: 2) == "5")
+    }
+
+    /// Three nodes that freeze without quorum. `vm` can migrate, which takes 10 s, and runs on the third.
+    private func withVirtualMachine() throws -> TestCluster {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true, members: 3)
+        cluster.behavior = { _, _, operation in operation == "migrate_from" ? (0, .seconds(10)) : nil }
+        let option = "<nvpair id='q-q' name='no-quorum-policy' value='freeze'/>"
+        try cluster.configure(1, "<cluster_property_set id='q'>\(option)</cluster_property_set>", in: .clusterOptions)
+        try cluster.configure(
+            1,
+            """
+            <primitive id="vm" class="ocf" provider="test" type="Service"><meta_attributes id="vm-m">\
+            <nvpair id="vm-a" name="allow-migrate" value="true"/></meta_attributes></primitive>
+            """, in: .resources)
+        try cluster.configure(1, "<rsc_location id='vm-home' rsc='vm' node='n3' score='50'/>", in: .constraints)
+        cluster.run(.seconds(30))
+        try #require(cluster.nodes[2].active.contains("vm"))
+        cluster.operations = []
+        return cluster
+    }
+
+    @Test func frozenSourceOfMigrationDoesNotRestartTheResource() throws {
+        let cluster = try withVirtualMachine()
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
+        try cluster.configure(1, "<rsc_location id='vm-move' rsc='vm' node='n1' score='500'/>", in: .constraints)
+        cluster.run(.seconds(1))
+        try #require(cluster.operations.contains("n1 vm migrate_from"))
+        cluster.cut(3)
+        cluster.run(.seconds(30))
+        #expect(!cluster.operations.contains("n3 vm start"))
+    }
+
+    @Test func nothingMigratesToNodeThatRejoinsWhileItIsBeingFenced() throws {
+        let cluster = try withVirtualMachine()
+        cluster.fenceBehavior = { _ in (0, .seconds(10)) }
+        cluster.cut(2)
+        cluster.run(.seconds(2))
+        cluster.healPartition()
+        cluster.run(.seconds(1))
+        try cluster.configure(1, "<rsc_location id='vm-move' rsc='vm' node='n2' score='500'/>", in: .constraints)
+        cluster.run(.seconds(5))
+        #expect(!cluster.operations.contains("n3 vm migrate_to"))
+    }
+
     @Test func operationResultAcknowledgedDuringTheMergeIsRewrittenToTheCIB() {
         var history = LocalHistory()
         history.acknowledged(history.note([.bump], of: "a"))

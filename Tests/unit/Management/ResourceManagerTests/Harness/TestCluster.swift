@@ -203,6 +203,20 @@ final class TestCluster {
         changeGroup(others, joined: [], left: alone.map { GroupMembershipChange($0, .nodeDown) })
     }
 
+    /// The other nodes see this one leave and join again. It notices nothing until they leave and join in one step.
+    func pause(_ number: Int, for duration: Duration) {
+        lonely = nodes[number - 1].id
+        ring += 4
+        let (alone, others) = (members.filter { $0.node == lonely }, members.filter { $0.node != lonely })
+        changeGroup(others, joined: [], left: alone.map { GroupMembershipChange($0, .nodeDown) })
+        let unsent = bus.filter { $0.sender.node == lonely }
+        bus.removeAll { $0.sender.node == lonely }
+        run(duration)
+        bus += unsent
+        changeGroup(alone, joined: [], left: others.map { GroupMembershipChange($0, .nodeDown) })
+        healPartition()
+    }
+
     func healPartition() {
         let returned = members.filter { $0.node == lonely }
         lonely = nil
