@@ -182,7 +182,8 @@ import XMLTree
 
     @Test func nothingMigratesToNodeThatRejoinsWhileItIsBeingFenced() throws {
         let cluster = try withVirtualMachine()
-        cluster.fenceBehavior = { _ in (0, .seconds(10)) }
+        // A successful agent would cut the power at once.
+        cluster.fenceBehavior = { _ in (1, .seconds(10)) }
         cluster.cut(2)
         cluster.run(.seconds(2))
         cluster.healPartition()

@@ -211,8 +211,10 @@ final class TestCluster {
         changeGroup(others, joined: [], left: alone.map { GroupMembershipChange($0, .nodeDown) })
         let unsent = bus.filter { $0.sender.node == lonely }
         bus.removeAll { $0.sender.node == lonely }
+        hang(number)
         run(duration)
         bus += unsent
+        resume(number)
         changeGroup(alone, joined: [], left: others.map { GroupMembershipChange($0, .nodeDown) })
         healPartition()
     }
