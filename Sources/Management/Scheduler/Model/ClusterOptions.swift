@@ -54,4 +54,7 @@ struct ClusterOptions: Sendable {
     var seriesLimits: [SchedulerInputSeries: Int] = [:]
     /// The `cluster-name` option, if it is set.
     var clusterName: String?
+
+    /// Whether this partition has no quorum, and `no-quorum-policy` is `freeze`.
+    var isFrozen: Bool { !isQuorate && quorumPolicy == .freeze }
 }

@@ -28,9 +28,7 @@ extension Placer {
         let working = placement[index]
         if working.nextRole == .stopped {
             addScore(index, on: nil, .minusInfinity, because: .targetRole)
-        } else if working.nextRole > working.currentRole, !state.options.isQuorate,
-            state.options.quorumPolicy == .freeze
-        {
+        } else if working.nextRole > working.currentRole, state.options.isFrozen {
             placement[index].nextRole = working.currentRole
         }
         showScores(index, "pcmk__primitive_assign")

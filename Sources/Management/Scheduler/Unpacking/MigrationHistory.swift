@@ -70,9 +70,9 @@ extension ClusterReader {
     /// does not, because starts wait until it has been fenced. A frozen partition fences nothing, and would not wait.
     private func mayBeRunning(on node: NodeIndex?) -> Bool {
         guard let node else { return false }
-        let isFrozen = !state.options.isQuorate && state.options.quorumPolicy == .freeze
         return isOnline(node)
-            || isFrozen && placement[node].flags.contains(.unclean) && !state.input.options.matchesPacemaker
+            || state.options.isFrozen && placement[node].flags.contains(.unclean)
+                && !state.input.options.matchesPacemaker
     }
 
     private mutating func failWithoutMigration(_ index: ResourceIndex) {

@@ -234,9 +234,7 @@ extension Placer {
             setNextUnpromoted(instance)
             return
         }
-        if placement[instance].currentRole < .promoted, !state.options.isQuorate,
-            state.options.quorumPolicy == .freeze
-        {
+        if placement[instance].currentRole < .promoted, state.options.isFrozen {
             setNextUnpromoted(instance)
             return
         }
