@@ -120,5 +120,8 @@ struct SchedulerTrigger: Sendable {
 
 extension ActionReport {
     /// Whether the operation had the result that its transition expects.
-    var isAsExpected: Bool { !judgement.isUnexpected && status != .cancelled }
+    ///
+    /// Any result of a notification will do. The history records it as successful, so the scheduler would only plan the
+    /// same notification again, and never get to the action that it announces.
+    var isAsExpected: Bool { status != .cancelled && (key.operation == "notify" || !judgement.isUnexpected) }
 }

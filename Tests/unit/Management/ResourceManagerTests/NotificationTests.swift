@@ -42,6 +42,22 @@ import XMLTree
         #expect(cluster[1].status.activity == .idle)
     }
 
+    @Test(arguments: [1, 5, 7] as [Int32])
+    func failedNotificationDoesNotBlockASwitchover(code: Int32) throws {
+        let cluster = try pair(clone("master", notify))
+        func prefer(_ node: String, score: String) {
+            cluster.request(
+                1, .setAttribute(NodeAttributeChange(node: node, name: "master-db", value: score, lifetime: .reboot)))
+            cluster.run(.seconds(2))
+        }
+        prefer("n1", score: "5")
+        cluster.behavior = { _, _, operation in operation == "notify" ? (code, .milliseconds(10)) : nil }
+        cluster.operations = []
+        prefer("n2", score: "100")
+        #expect(cluster.operations.filter { !$0.hasSuffix("notify") } == ["n1 db demote", "n2 db promote"])
+        #expect(cluster[1].status.activity == .idle)
+    }
+
     /// What a configuration of 2013 says is done as if it had been said today.
     @Test func legacyMasterResourceIsPromoted() throws {
         let cluster = try pair(clone("master", notify))
