@@ -147,10 +147,10 @@ package struct ConfigurationReader: Sendable {
 
     /// Returns a primitive's health check. It is not inherited, because the other members of a group would wait for it.
     package func healthCheck(of primitive: ConfiguredPrimitive) -> HealthCheck? {
-        guard values(of: primitive.element, in: "meta_attributes")["health-check"] != nil,
+        guard let target = values(of: primitive.element, in: "meta_attributes")["health-check"],
             primitive.element["class"] != "stonith", primitive.ancestors.last?.name != "bundle"
         else { return nil }
-        return HealthCheck(meta: primitive.meta)
+        return HealthCheck(meta: primitive.meta.merging(["health-check": target]) { _, own in own })
     }
 
     /// Whether a primitive's parameters can differ between nodes or times.

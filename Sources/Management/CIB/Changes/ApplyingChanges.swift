@@ -13,7 +13,8 @@ extension CIBDocument {
     /// A client's change is subject to `CIBLimits` and to a work budget, which limits its CPU time. The budget is four
     /// times that of the dry run (`rehearse`), because the CIB may have changed since then.
     ///
-    /// - Parameter protectsRecords: Whether a client's change is subject to `ProtectedRecords`, which 1.0.0 does not know.
+    /// - Parameter protectsRecords: Whether a client's change is subject to `ProtectedRecords` and `PrivilegedSetting`,
+    ///   which 1.0.0 does not know.
     /// - Throws: `CIBFailure`, in which case the CIB is unchanged.
     @discardableResult
     package mutating func apply(_ change: CIBChange, protectsRecords: Bool = true) throws(CIBFailure)
@@ -87,6 +88,9 @@ extension CIBDocument {
         }
         if change.isFromClient { try StatusSectionCheck.check(draft.status, madeFrom: status) }
         if trace.isLimited { try ExpandedCIBSize.check(draft.root, madeFrom: root) }
+        if let rules, protectsRecords, trace.changedConfiguration {
+            try PrivilegedSetting.refuseAdditions(from: configuration, to: draft.configuration, by: rules.subject.user)
+        }
         if trace.changedConfiguration || change.isFromClient && draft.outline != outline {
             draft.root.completeSections()
             try draft.validate(changing: self) { (part) throws(CIBFailure) in

@@ -77,7 +77,7 @@ package struct CIBReplica: Sendable {
 
     /// The current CIB. Between a membership change and `synchronized`, it may be replaced by a better copy.
     package private(set) var document: CIBDocument
-    /// Whether changes are subject to `ProtectedRecords`. All members of a view must have the same value.
+    /// Whether changes are subject to `ProtectedRecords` and `PrivilegedSetting`. All members of a view must agree on it.
     package var protectsRecords = true
 
     private let member: GroupMember

@@ -115,23 +115,6 @@ struct ClientAccess {
             .forbidden, "the access rules do not permit user \"\(client.user)\" to read this log on \(node)")
     }
 
-    /// Throws if a restricted user sets a meta-attribute that makes root run a command or read a file. The right to
-    /// change meta-attributes is commonly granted only so that operators can start and stop resources.
-    func permitPrivilegedSettings(in changed: CIBDocument) throws(ClientFailure) {
-        guard rules != nil else { return }
-        func settings(_ document: CIBDocument) -> Set<[String?]> {
-            var found: Set<[String?]> = []
-            document.root.child("configuration")?.forEachDescendant {
-                if ["health-check", "required-files"].contains($0["name"]) {
-                    found.insert([$0["name"], $0["value"], $0["id-ref"]])
-                }
-            }
-            return found
-        }
-        guard !settings(changed).isSubset(of: settings(cluster.document)) else { return }
-        try requirePrivilege(to: "set health-check or required-files while ACLs are enabled")
-    }
-
     // MARK: - Reading
 
     /// Returns the client's access to each node's state, or `nil` if it is unrestricted.

@@ -60,7 +60,6 @@ struct ClientRequests: Sendable {
             var change = access.change(operations, expecting: version, isFromClient: true)
             if let changed = try access.dryRunBeforeSending(change) {
                 try WatchdogFencingTimeout.check(changed, in: cluster)
-                try access.permitPrivilegedSettings(in: changed)
                 change.operations += try HoldingRules(cluster).check(changed)
             }
             return [.changeForClient(change, id, request)]
