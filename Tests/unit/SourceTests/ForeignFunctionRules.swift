@@ -7,7 +7,7 @@ import Testing
         let forbidden = ["dlsym", "dlvsym", "lockstep_late_symbol", "unsafeBitCast", "@_silgen_name", "@_extern"]
         for file in SourceRules.sources {
             for (number, line) in file.lines.enumerated() {
-                for word in forbidden where line.contains(word) {
+                for word in forbidden where line.includes(word) {
                     Issue.record("\(file.testDescription):\(number + 1) uses \(word), which bypasses the C header")
                 }
             }
