@@ -81,6 +81,7 @@ nav:
   - Troubleshooting:
       - By symptom: troubleshooting/index.md
       - By message: troubleshooting/messages.md
+      - known-issues.md
   - Reference:
       - Commands:
           - All commands: reference/commands.md
