@@ -27,8 +27,12 @@ package struct FailoverTimeline {
 
     package mutating func note(_ event: TimelineEvent) {
         guard let words = words(for: event), event.seconds >= death else { return }
+        if event.name == "fencing-started" {
+            // When the device reports that the power is already off, the same fencing continues with a new step.
+            guard fencingBegan == nil else { return }
+            fencingBegan = event.seconds
+        }
         entries.append((event.seconds - death, words))
-        if event.name == "fencing-started" { fencingBegan = event.seconds }
         if event.name == "fencing-succeeded" { fencingTime = fencingBegan.map { .seconds(event.seconds - $0) } }
     }
 

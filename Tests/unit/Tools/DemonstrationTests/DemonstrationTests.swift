@@ -20,6 +20,15 @@ import Testing
         TimelineEvent(seconds: seconds, name: name, fields: .object(fields))
     }
 
+    @Test func fencingWithTwoStepsIsShownOnceAndTimedFromTheFirst() {
+        var timeline = FailoverTimeline("power loss", at: 100)
+        for (time, name) in [(101.0, "fencing-started"), (102, "fencing-started"), (104, "fencing-succeeded")] {
+            timeline.note(event(time, name, ["target": .string("n1"), "device": .string("d")]))
+        }
+        #expect(timeline.lines.filter { $0.hasSuffix("with d") } == ["+1.000 s  fencing n1 with d"])
+        #expect(timeline.fencingTime == .seconds(3))
+    }
+
     @Test func failoverTimelineListsEventsInChronologicalOrder() {
         var timeline = FailoverTimeline("power loss", at: 100)
         timeline.note(.milliseconds(900), "first response from n2")
