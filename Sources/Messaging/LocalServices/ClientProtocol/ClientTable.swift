@@ -55,7 +55,8 @@ struct ClientTable<Value: Sendable>: Sendable {
     }
 
     private func index(atPlace place: Int) -> Int { Int(places[place]) }
-    private func home(_ id: ClientID) -> Int { Int(truncatingIfNeeded: id.rawValue) & (places.count - 1) }
+    /// The odd factor keeps sequential IDs apart. In one unbroken run of slots, each removal would scan all later ones.
+    private func home(_ id: ClientID) -> Int { Int(truncatingIfNeeded: id.rawValue &* 40_503) & (places.count - 1) }
     private func next(_ place: Int) -> Int { (place + 1) & (places.count - 1) }
 
     /// Returns the index of the hash table slot that holds this client ID, or of the free slot where it would be
