@@ -32,7 +32,8 @@ packages=${LOCKSTEP_PACKAGES:-$scratch/packages}
 build_packages() {
     [ -z "${LOCKSTEP_PACKAGES:-}" ] || return 0
     need dh
-    PACKAGES=$packages DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$top/packaging/build" deb >"$scratch/build.log" 2>&1 ||
+    LOCKSTEP_BIN=$bin PACKAGES=$packages DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 \
+        "$top/Tests/harness/shared-output" PACKAGES "$top/packaging/build" deb >"$scratch/build.log" 2>&1 ||
         fail "cannot build the packages: $(cat "$scratch/build.log")"
 }
 

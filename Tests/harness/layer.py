@@ -4,7 +4,7 @@ import os
 import shutil
 import stat
 
-from harness import BINARIES, REPOSITORY, run, write_file
+from harness import BINARIES, HARNESS, REPOSITORY, run, write_file
 
 
 class Layer:
@@ -18,7 +18,8 @@ class Layer:
 
     def install_lockstep(self, *parts, binaries=BINARIES):
         """Installs the given parts of packaging/install under /usr."""
-        run(f"{REPOSITORY}/packaging/install", *parts, env=os.environ | {"DESTDIR": self.path, "PREFIX": "/usr", "LOCKSTEP_BIN": binaries})
+        run(f"{HARNESS}/shared-output", "DESTDIR", f"{REPOSITORY}/packaging/install", *parts,
+            env=os.environ | {"DESTDIR": self.path, "PREFIX": "/usr", "LOCKSTEP_BIN": binaries})
 
     def prepare_for_systemd(self, keeps_pacemaker=False):
         """Makes the host look like a new installation without Corosync and Pacemaker, on which only the journal and D-Bus start at boot.

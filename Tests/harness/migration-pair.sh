@@ -10,7 +10,7 @@ mkdir "$scratch/shared"
 
 # The files that are added to Debian.
 added=$scratch/added
-LOCKSTEP_BIN=$bin DESTDIR=$added PREFIX=/usr "$top/packaging/install" node >/dev/null
+LOCKSTEP_BIN=$bin DESTDIR=$added PREFIX=/usr "$top/Tests/harness/shared-output" DESTDIR "$top/packaging/install" node >/dev/null
 mkdir -p "$added"/{shared,usr/lib/ocf/resource.d/logged,etc/systemd/system}
 allow_ssh "$added"
 (umask 077 && head -c 256 /dev/urandom >"$added/etc/corosync/authkey")

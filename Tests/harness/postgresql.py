@@ -477,6 +477,21 @@ class PostgreSQLCluster(Databases):
     def wait_until_replicating(self):
         self.expect("all nodes to replicate", self.is_replicating, 0.2)
 
+    def wait_until_switchover_is_allowed(self, max_lag=16 << 20):
+        """Waits until `DatabaseOverview.objection` accepts every standby. `max_lag` is the resource's parameter, in bytes.
+
+        `wait_until_replicating` is not enough, because the commands go by the lag that the primary has last published.
+        """
+        def is_ready(node):
+            return (node.get("state") == "standby" and node["detail"] is None and node["promotable"]
+                    and node["lag_bytes"] is not None and node["lag_bytes"] <= max_lag)
+
+        def is_allowed():
+            status = self.status()
+            return status["primary"] and all(is_ready(status["nodes"].get(name, {})) for name in self.others(status["primary"]))
+
+        self.expect("the standbys to be ready for a switchover", is_allowed, 0.2)
+
     def save_logs(self, directory):
         super().save_logs(directory)
         for name in self.running():

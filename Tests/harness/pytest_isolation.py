@@ -28,7 +28,11 @@ LOGS = Path(os.environ.get("LOCKSTEP_TEST_LOGS") or (
 GRACE_PERIOD = 60
 
 
-def pytest_configure():
+def pytest_configure(config):
+    if "LOCKSTEP_SHARED_OUTPUT" not in os.environ:  # The workers inherit it. See the script shared-output.
+        LOGS.mkdir(parents=True, exist_ok=True)
+        shared = os.environ["LOCKSTEP_SHARED_OUTPUT"] = tempfile.mkdtemp(prefix=".shared.", dir=LOGS)
+        config.add_cleanup(lambda: shutil.rmtree(shared, ignore_errors=True))
     # End as on Ctrl-C, so that the sandboxes' cgroups are removed. An xdist worker sometimes runs in a thread that cannot set handlers.
     with contextlib.suppress(ValueError):
         signal.signal(signal.SIGTERM, signal.default_int_handler)

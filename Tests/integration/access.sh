@@ -122,9 +122,9 @@ attempt runner 'lockstep resource start d' || fail "runner: $(cat "$scratch/said
 ! attempt runner 'crm_attribute -n enable-acl -v false' || fail "runner switched access rules off"
 
 # Who loses the right to read loses the event stream.
-as watcher curl -sN --unix-socket "$scratch/n1/run/lockstep.sock" http://localhost/v1/events >"$scratch/events" &
+as watcher curl -sN -D - --unix-socket "$scratch/n1/run/lockstep.sock" http://localhost/v1/events >"$scratch/events" &
 reader=$!
-sleep 0.5
+wait_for 20 "the start of watcher's event stream" grep -q '^HTTP/1.1 200' "$scratch/events"
 on n1 configure delete watcher
 wait_for 5 "the end of watcher's event stream" bash -c "! kill -0 $reader"
 echo "${#reading[@]} ways to read, ${#writing[@]} to write, ${#targets[@]} requests of the socket"

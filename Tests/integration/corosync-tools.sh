@@ -60,13 +60,7 @@ interview() {
         echo "== cmapctl -p" && in_node n1 corosync-cmapctl -p "$scratch/batch" 2>&1
         in_node n1 corosync-cmapctl b. 2>&1
         echo "== tracking"
-        { sleep 1; echo q; } | in_node n1 corosync-cmapctl -T c. 2>&1 &
-        local tracker=$!
-        sleep 0.4
-        in_node n1 corosync-cmapctl -s c.a u32 1
-        in_node n1 corosync-cmapctl -s c.a u32 2
-        in_node n1 corosync-cmapctl -d c.a
-        wait "$tracker"
+        track_keys c. '^delete> ' in_node n1 sh -c 'corosync-cmapctl -s c.a u32 1; corosync-cmapctl -s c.a u32 2; corosync-cmapctl -d c.a'
         echo "== users: one of uidgid.d, one whom nobody named, and one whose group comes and goes"
         local line
         while read -r line; do

@@ -22,7 +22,7 @@ trap 'kill "$network" 2>/dev/null; power_off n2; umount -l "$scratch/n2/var"; cl
 rings() { cat "$scratch"/n?/daemon.log | grep -c 'Ring .* installed' || true; }
 start_node n1
 start_node n2
-wait_for 20 "one ring" sh -c "grep -q 'installed, members: 1 2' '$scratch/n1/daemon.log' '$scratch/n2/daemon.log'"
+for node in n1 n2; do wait_for 20 "one ring on $node" grep -q 'installed, members: 1 2' "$scratch/$node/daemon.log"; done
 sleep 2
 summary=
 

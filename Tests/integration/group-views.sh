@@ -34,6 +34,8 @@ for daemon in corosync lockstep; do
     wait_for 10 "the second member" shows first 'members\[1 2\] left\[\] joined\[2:JOIN\]'
     watch n3 third
     wait_for 10 "the third member" shows first 'members\[1 2 3\] left\[\] joined\[3:JOIN\]'
+    # Its output is compared too, so it must have printed this view before it dies.
+    wait_for 10 "the second member to see the third" shows second 'joined\[3:JOIN\]'
     signal_to KILL second
     wait_for 10 "the death of a process" shows third 'left\[2:PROCDOWN\]'
     watch n2 fourth

@@ -31,14 +31,16 @@ location home ticker 100: n1
 LINES
 wait_for 20 "the ticker on n1" runs_on n2 ticker n1
 
+has_ticks() { [ "$(wc -l <"$scratch/ticks")" -ge "$1" ]; }
+
 # Kills a node the requested number of times, and compares the outage that the survivor reports with the longest measured gap.
 for ((death = 1; death <= ${DEATHS:-1}; death++)); do
     : >"$scratch/ticks"
-    sleep 0.2
+    wait_for 20 "ticks from n1" has_ticks 15
     power_off n1
     rm -f "$scratch/n1/run/resource-agents/ticker.pid"
     wait_for 20 "the ticker on n2" runs_on n2 ticker n2
-    sleep 0.2
+    wait_for 20 "ticks from n2" has_ticks $(($(wc -l <"$scratch/ticks") + 15))
     # The longest silence is the outage. The next one tells how late the ticker itself may be: it waits for a processor, too.
     silences=$(sort -n "$scratch/ticks" | awk 'NR > 1 { printf "%d\n", ($1 - last) / 1000 } { last = $1 }' | sort -rn)
     heard=$(sed -n 1p <<<"$silences") doubt=$(sed -n 2p <<<"$silences")

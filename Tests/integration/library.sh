@@ -72,10 +72,10 @@ trap 'exit 130' INT TERM
 
 # wait_for SECONDS DESCRIPTION COMMAND...: polls until the command succeeds, and fails the test on timeout.
 wait_for() {
-    local limit=$(($(date +%s) + $1)) what=$2
+    local limit=$((EPOCHSECONDS + $1)) what=$2
     shift 2
     until "$@" >/dev/null 2>&1; do
-        [ "$(date +%s)" -lt "$limit" ] || fail "timed out waiting for $what"
+        [ "$EPOCHSECONDS" -lt "$limit" ] || fail "timed out waiting for $what"
         sleep 0.05
     done
 }
@@ -162,6 +162,26 @@ ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
 # has_pair: succeeds if the ring of n1 has two nodes.
 has_pair() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Nodes: *2'; }
 
+# track_keys PREFIX LAST COMMAND...: runs the command while corosync-cmapctl tracks the prefix on n1. Prints what the tracker has reported,
+# once that matches the pattern LAST.
+track_keys() {
+    local output=$scratch/tracked finished=$scratch/tracking-finished tracker status=0
+    forget "$output"
+    rm -f "$finished"
+    { until [ -e "$finished" ]; do sleep 0.05; done; echo q; } | in_node n1 stdbuf -oL corosync-cmapctl -T "$1" >"$output" 2>&1 &
+    tracker=$!
+    # A failure ends only the subshell, so the tracker is always told to quit.
+    (
+        wait_for 20 "the tracking of $1 to begin" grep -q 'to finish' "$output"
+        "${@:3}"
+        wait_for 20 "the last change of $1" grep -q "$2" "$output"
+    ) || status=$?
+    touch "$finished"
+    wait "$tracker" || status=$?
+    cat "$output"
+    return "$status"
+}
+
 # detach_pair: takes n1 and n2 off their bridge, so that bad-network.py can carry their packets.
 detach_pair() {
     local node index
@@ -236,7 +256,7 @@ make_layer() {
     [ $# -gt 0 ] || set -- node names
     layer=${layer:-$scratch/layer}
     mkdir -p "$layer"/{usr/local/bin,etc/corosync,var/lib}
-    LOCKSTEP_BIN=$bin DESTDIR=$layer "$top/packaging/install" "$@" >/dev/null
+    LOCKSTEP_BIN=$bin DESTDIR=$layer "$top/Tests/harness/shared-output" DESTDIR "$top/packaging/install" "$@" >/dev/null
     for path in etc/corosync/corosync.conf etc/corosync/authkey var/lib/lockstep; do
         [ ! -e "/$path" ] || mknod "$layer/$path" c 0 0
     done

@@ -39,7 +39,8 @@ says "the health check failed: exit status 3 (I am ill)"
 supervised 143 --recovery quit --check 'sleep 60' --interval 100ms -- sleep 60
 says "timed out after 100ms"
 supervised 0 --check 'kill -0 $LOCKSTEP_PID && [ -d nowhere-else ] || [ -e /etc/passwd ]' --interval 50ms -- sleep 0.5
-supervised 137 --recovery quit --grace 200ms --check false --interval 50ms -- sh -c 'trap "" TERM; while :; do sleep 0.05; done'
+supervised 137 --recovery quit --grace 200ms --check "test ! -e $scratch/ignores-term" --interval 300ms -- \
+    sh -c 'trap "" TERM; : >"$0"; while :; do sleep 0.05; done' "$scratch/ignores-term"
 says "did not exit in time: sending SIGKILL"
 
 # Heartbeats: beats for half a second, then falls silent.
@@ -47,7 +48,7 @@ supervised 143 --recovery quit --heartbeat --interval 300ms -- sh -c 'for i in 1
 says "no heartbeat for 300ms"
 
 # What the command leaves behind is ended, also what has left its session.
-supervised 0 -- sh -c "setsid sleep 300 & echo \$! >$scratch/left; sleep 0.1"
+supervised 0 -- sh -c "setsid sh -c 'echo \$\$ >$scratch/left; exec sleep 300' & until [ -s $scratch/left ]; do sleep 0.05; done"
 wait_for 5 "the end of what was left behind" ended "$(cat "$scratch/left")"
 
 # A killed supervisor takes its command along.

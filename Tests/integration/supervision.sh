@@ -11,6 +11,7 @@ cc -O2 -o "$scratch/supervised" "$top/Tests/integration/programs/supervised.c" -
 
 is_blocked() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Quorate: *No'; }
 keys() { in_node n1 corosync-cmapctl resources.process 2>/dev/null | sed 's/process\.[0-9]*/process.PID/; s/last_updated (u64) = .*/last_updated (u64) = TIME/' | sort; }
+waits_for_quorum() { keys | grep -q "state (str) = waiting for quorum"; }
 says() { grep -q "$1" "$scratch/said"; }
 
 # session FILE: every policy, one at a time.
@@ -31,6 +32,7 @@ session() {
     power_off n2
     wait_for 10 "the loss of quorum" is_blocked
     wait_for 5 "the second instance" says "instance 2 remembr"
+    wait_for 5 "the second instance to wait for quorum" waits_for_quorum
     sleep 0.3
     keys
     if says "instance 2 starts"; then fail "it starts without quorum"; fi

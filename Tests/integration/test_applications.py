@@ -276,7 +276,8 @@ def test_stateless_services_run_on_all_nodes_and_only_their_addresses_move(pair)
     for name, address, port, process in (("web", "10.77.1.51", 80, "cat /run/nginx.pid"), ("proxy", "10.77.1.52", 81, "cat /run/haproxy.pid"),
                                          ("myapp", SERVICE_ADDRESS, 8080, "systemctl show --value -p MainPID myapp")):
         place, before = f"{address}:{port}", [host.sh(process) for host in pair.hosts]
-        assert [answer(pair, f"10.77.1.{number}:{port}") for number in (1, 2)] == ["n1", "n2"]
+        # Without a health check, a unit counts as started before it listens.
+        eventually(lambda: [answer(pair, f"10.77.1.{number}:{port}") for number in (1, 2)] == ["n1", "n2"], f"{name} to answer on both nodes")
         first, second = (n1, n2) if answer(pair, place) == "n1" else (n2, n1)
         n1.sh(f"crm --wait resource move g-{name} {second.name}; crm --wait resource clear g-{name}")
         assert [host.sh(process) for host in pair.hosts] == before

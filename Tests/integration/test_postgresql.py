@@ -61,8 +61,9 @@ def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluste
     cluster.set_up(f"reader-ip:ip={READERS}")
     cluster.start_writer()
     assert "n2: standby, timeline 2, synchronous" in words(cluster, "status")
-    assert READERS in cluster.sh("n2", "ip -o address").stdout
+    cluster.expect("the readers' address on n2", lambda: READERS in cluster.sh("n2", "ip -o address").stdout)
 
+    cluster.wait_until_switchover_is_allowed()
     assert "n2 is now the primary" in words(cluster, "postgresql switchover db")
     assert "cli-prefer" not in words(cluster, "configure show")
     cluster.wait_until_replicating()
@@ -187,6 +188,7 @@ def test_strict_mode_waits_and_asynchronous_mode_does_not(new_cluster):
     cluster.kill("n2", "walreceiver", signal.SIGCONT)
     cluster.wait_until_replicating()
     cluster.start_writer()
+    cluster.wait_until_switchover_is_allowed(max_lag=1 << 20)
     cluster.crm("postgresql switchover db")
     # The cluster reloads no instance whose last operation was a demotion.
     cluster.crm("--wait resource param db-server set mode synchronous")
@@ -194,7 +196,8 @@ def test_strict_mode_waits_and_asynchronous_mode_does_not(new_cluster):
     cluster.expect("the new password", lambda: all("=other\0" in read_file(f"{path}/environ")
                                                    for name in cluster.nodes for path in cluster.processes(name, KEEPER)), 0.5)
     cluster.wait_until_replicating()
-    assert "asynchronous" not in record(cluster) and not cluster.status()["problems"]
+    cluster.expect("the synchronous mode", lambda: "asynchronous" not in record(cluster), 0.3)
+    cluster.expect("a status without problems", lambda: (status := cluster.status())["primary"] and not status["problems"], 0.3)
     assert not cluster.lost()
 
 
@@ -243,6 +246,7 @@ def test_rolling_restart_applies_settings(new_cluster):
     set_connections(120)
     cluster.sql("n1", "select pg_reload_conf()")
     expect_status(cluster, "db needs a restart to apply max_connections")
+    cluster.wait_until_switchover_is_allowed()
     cluster.crm("postgresql restart db")
     assert connections() == ["120"] * 3
     set_connections(50)
@@ -393,7 +397,7 @@ def test_setup_refuses_a_stale_node_and_sync_a_link_of_the_database_user(new_clu
     cluster.sh("n2", f"rm {CONFIGURATION}; mv {CONFIGURATION}.real {CONFIGURATION}")
 
     cluster.crm("--wait node standby n2")
-    assert cluster.write()
+    assert cluster.write(limit=60)
     cluster.sh("n1", "crm --wait resource stop db; crm configure delete db-vip db-server; crm --wait node online n2")
     assert "n1 has commits that n2 may lack" in words(cluster, cluster.setup_command(), "n2", status=1)
 
@@ -401,6 +405,7 @@ def test_setup_refuses_a_stale_node_and_sync_a_link_of_the_database_user(new_clu
 def test_servers_that_cannot_admit_readers_without_more_wal(new_cluster):
     cluster = new_cluster()
     cluster.set_up()
+    cluster.wait_until_switchover_is_allowed()
     cluster.crm("postgresql switchover db n2")
     # This is what a standby has if it stops just after it has begun to stream a new timeline.
     cluster.crm("--wait node standby n2")

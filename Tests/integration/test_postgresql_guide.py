@@ -61,7 +61,7 @@ def test_existing_database_is_protected_restored_and_handed_back(lab):
     first, second = lab.hosts
     follow(lab, "Setting it up")
     assert client(lab, "insert into rows values (2) returning pg_is_in_recovery()") == "f"
-    assert client(lab, "select pg_is_in_recovery()", "10.77.1.51") == "t"
+    eventually(lambda: client(lab, "select pg_is_in_recovery()", "10.77.1.51") == "t", "the readers' address on the standby")
     assert not first.is_active(UNIT) and not second.is_active(UNIT)
     follow(lab, "Daily work")
     follow(lab, "What happens in a failure")

@@ -54,7 +54,9 @@ def test_upgrade_reload_and_unmanaged_command_leave_the_service_on_its_node(pair
     assert result.returncode == 3 and "(unmanaged)" in result.stdout
     eventually(lambda: n1.is_active("app"), "the cluster to start the service")
     n1.sh("crm resource run-unmanaged app systemctl restart app")
-    n1.sh("crm resource run-unmanaged app sleep 2 & sleep 1; crm resource run-unmanaged app sleep 2; wait")
+    # The second command must find the maintenance mode that the first has begun, and outlast it.
+    n1.sh("""crm resource run-unmanaged app sh -c 'touch /run/begun; sleep 2' &
+        until [ -e /run/begun ]; do sleep 0.1; done; crm resource run-unmanaged app sleep 3; wait""")
     assert "maintenance" not in n1.sh("crm configure show app")
     # The same hook may run on both nodes.
     process = n1.sh("systemctl show --property MainPID app")

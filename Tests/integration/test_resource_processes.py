@@ -49,6 +49,13 @@ def processes(host, pattern):
     return host.run("pgrep", "--full", f"^{pattern}").stdout.split()
 
 
+def wait_for_process(host, pattern):
+    """Returns the only matching process. One that was started in the background may not have executed its program yet."""
+    eventually(lambda: processes(host, pattern), f"`{pattern}` to run")
+    (process,) = processes(host, pattern)
+    return process
+
+
 def control_group(host, process):
     return host.sh(f"grep ^0: /proc/{process}/cgroup").strip()
 
@@ -69,7 +76,7 @@ def wait_until_watched(host, process):
 def test_workers_of_a_crashed_master_are_gone_before_the_restart(start_node, mode):
     lab, host = start_node(mode)
     lab.configure(f"primitive app ocf:test:daemon {MASTER_AND_WORKER} op monitor interval=600s")
-    (master,), (worker,) = processes(host, "sleep 900"), processes(host, "sleep 901")
+    master, worker = wait_for_process(host, "sleep 900"), wait_for_process(host, "sleep 901")
     expected = {"scope": r"lockstep-app-.*\.scope", "plain-group": r"lockstepd\.service/lockstep-app-\w+", "no-group": r"lockstepd\.service"}
     assert re.search(rf"/system\.slice/{expected[mode]}$", control_group(host, worker))
     wait_until_watched(host, worker)
@@ -107,6 +114,7 @@ def test_resource_starts_and_stops_while_systemd_does_not_answer(start_node):
 def test_leftovers_are_kept_on_request_even_when_the_resource_is_deleted(start_node):
     lab, host = start_node()
     lab.configure(f"primitive app ocf:test:daemon {MASTER_AND_WORKER}\ngroup site app meta leftover-processes=keep")
+    wait_for_process(host, "sleep 901")
     host.sh("cibadmin --delete --xml-text '<group id=\"site\"/>'; crm_resource --wait")
     assert (len(processes(host, "sleep 900")), len(processes(host, "sleep 901"))) == (0, 1)
 
@@ -115,13 +123,13 @@ def test_replaced_process_is_watched_again_and_a_helper_triggers_no_monitor(star
     lab, host = start_node()
     host.sh("mkfifo /run/helper")
     lab.configure('primitive app ocf:test:daemon params pid=/run/app.pid command="exec sleep 900" helper="cat /run/helper" op monitor interval=600s')
-    (helper,), (first,) = processes(host, "cat /run/helper"), processes(host, "sleep 900")
+    helper, first = wait_for_process(host, "cat /run/helper"), wait_for_process(host, "sleep 900")
     wait_until_watched(host, helper)
     # Before Linux 6.15, the helper's exit status can be read only until init has reaped it.
     with frozen_systemd(host):
         host.sh(": >/run/helper; sleep 1")
     host.sh(f": >/run/restarting; kill {first}; sleep 2; setsid sleep 902 >/dev/null 2>&1 & echo $! >/run/app.pid; rm /run/restarting")
-    wait_until_watched(host, processes(host, "sleep 902")[0])
+    wait_until_watched(host, wait_for_process(host, "sleep 902"))
     journal = host.sh("journalctl --unit lockstepd")
     assert f"process {first} exited" in journal and f"process {helper} exited" not in journal
 

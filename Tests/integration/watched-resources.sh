@@ -44,6 +44,8 @@ wait_for 20 "n1 to be online" status_says n1 "Online: \[ n1 \]"
 # These two are running before the cluster knows them.
 inside env -i /usr/sbin/apache2 -f "$scratch/apache.conf"
 inside runuser -u postgres -- env -i "$programs/pg_ctl" -D "$scratch/pg/data" -o "-k $scratch/pg" -w -l "$scratch/pg/log" start >/dev/null
+# Apache writes this file after it has detached, and the probe needs it.
+wait_for 20 "Apache's PID file" test -s "$scratch/apache.pid"
 monitor="op monitor interval=1h"
 cat >"$scratch/lines" <<LINES
 property stonith-enabled=false

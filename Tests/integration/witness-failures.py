@@ -107,6 +107,7 @@ class Trial:
         with self.without_witness():
             self.expect("the warning", lambda: "cannot reach the witness" in self.lockstep("n1", "status"))
             self.cluster.stop_daemons("n2")
+            self.expect("the resource on n1", lambda: self.runs_on("n1"))
             time.sleep(3)
             self.check("a node was reset", self.runs_on("n1") and not self.witness.resets)
         self.begin("the active node is cut off from everything")
