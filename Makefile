@@ -1,4 +1,4 @@
-# `make demo` shows a failover and `make test` runs all checks; both install missing packages. `make help` lists the other targets.
+# `make demo` shows a failover and `make test` runs the quick suite; both install missing packages. `make help` lists the other targets.
 SWIFT ?= swift
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -17,20 +17,29 @@ MINUTES ?= 5
 FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
 # The number of integration tests that run at a time. Four per core overload the host, which puts their timeouts at risk.
-TEST_JOBS ?= $(shell echo $$((2 * $(JOBS))))
+TEST_JOBS ?= $(shell echo $$((3 * $(JOBS))))
 # COMPAT=no installs Lockstep without the Pacemaker and Corosync command names (crm, crm_mon, corosync-cfgtool, and so on).
 COMPAT ?= yes
 
-# Release binaries are linked statically, so that nodes need no Swift installation. The demo and the unit tests use a debug build.
+# For what takes minutes to build, and is the same in every checkout.
+export LOCKSTEP_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/lockstep
+
+# Release binaries are linked statically, so that nodes need no Swift installation.
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only -Xlinker -zrelro -Xlinker -znow
 BIN = .build/release
-# CI builds from scratch, so its debug build need not be incremental. Whole modules compile much faster than single files.
-export DEBUG_OPTIONS ?= $(if $(CI),$(addprefix -Xswiftc , \
-	-whole-module-optimization -no-emit-module-separately-wmo -disable-batch-mode -num-threads 1 -gline-tables-only))
+# The demo and the quick suite share one debug build. Whole modules compile much faster than single files, and SwiftPM needs an index
+# only of the tests. The build has its own directory, so that it does not undo a plain `swift build`.
+DEBUG_BUILD = $(SWIFT) build --scratch-path .build/quick -debug-info-format none $(addprefix -Xswiftc , \
+	-whole-module-optimization -no-emit-module-separately-wmo -disable-batch-mode -num-threads $(JOBS) -gline-tables-only \
+	-index-ignore-system-modules -index-ignore-clang-modules -use-ld=lld)
+DEBUG_BIN = .build/quick/debug
+UNIT_TESTS = $(DEBUG_BIN)/lockstepPackageTests.xctest --testing-library swift-testing
+# The unit tests with these names need more than the quick suite may assume.
+HOST_TESTS = (WithTestPackages|WithRoot)\(
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
 PYTEST = /usr/bin/python3 -m pytest --verbose --numprocesses $(TEST_JOBS)
-RESULTS = .build/test-results/integration.xml
+RESULTS = .build/test-results
 # The files of the integration tests in ONLY: NAME.sh or test_NAME.py.
 named_tests = $(foreach name,$(ONLY),$(or $(wildcard Tests/integration/$(name).sh Tests/integration/test_$(subst -,_,$(name)).py), \
 	$(error There is no test "$(name)" in Tests/integration)))
@@ -38,77 +47,94 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 # Most Python scripts have no file name extension.
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
-.PHONY: help demo check-compiler programs libraries build test test-long long-simulator long-checkers long-integration long-chaos \
-	long-operator long-week long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority previous-release lint unit \
-	simulate fuzz integration try chaos operate week compare-scenarios bench reference install uninstall package docs clean
+MAKEFLAGS += --no-print-directory
+.PHONY: help demo check-compiler check-root debug-build programs libraries build test test-all test-rest test-long long-simulator long-checkers \
+	long-integration long-chaos long-operator long-week long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority \
+	previous-release lint unit loopback unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
+	install uninstall package docs clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# The demo uses a debug build: it compiles in a third of the time, is fast enough for one resource, and the unit tests reuse it.
 demo: check-compiler ## start two nodes on loopback, kill the active one, and watch the failover
-	@$(SWIFT) build $(DEBUG_OPTIONS) --product lockstepd
-	@$(SWIFT) build $(DEBUG_OPTIONS) --product lockstep
-	@.build/debug/lockstep demo
+	@tools/quietly debug-build "Building the programs" $(DEBUG_BUILD) --target Programs
+	@$(DEBUG_BIN)/lockstep demo
 
 check-compiler:
-	@tools/packages build
 	@command -v $(SWIFT) >/dev/null || { echo "swift is not on the PATH: install Swift 6.3 or newer"; exit 69; }
-	@echo "Building (the first time takes a few minutes) ..."
+	@tools/packages build
+
+check-root:
+	@[ "$$(id -u)" = 0 ] || { echo "The full suite creates namespaces and containers, so it requires root. Without root, run: make test"; exit 77; }
+
+debug-build: check-compiler
+	@tools/quietly debug-build "Building the programs and tests" $(DEBUG_BUILD) --build-tests
 
 programs: check-compiler ## build the release binaries: lockstepd, lockstep and lockstep-witness
-	@$(BUILD) --product lockstepd
-	@$(BUILD) --product lockstep
-	@$(BUILD) --product lockstep-witness
+	@tools/quietly release-build "Building the optimized programs" $(BUILD) --target Programs
 
 libraries: ## build the C client libraries in .build/libraries; this needs no Swift
 	@tools/packages build
-	@$(MAKE) --no-print-directory --jobs $(JOBS) -C Libraries
+	@$(MAKE) --jobs $(JOBS) -C Libraries
 
 # One build for all products, so that large modules compile in parallel.
 build: check-compiler libraries ## build the programs, the libraries, the simulator and the CIB generator
-	@$(BUILD)
+	@tools/quietly release-build "Building the optimized programs and tests" $(BUILD)
 
-test: ## run lint, unit tests, the simulator, fuzzers and integration tests
+test: debug-build ## run the quick suite: unit tests, a few simulator seeds, and a pair on loopback
+	@$(MAKE) --old-file debug-build unit loopback
+	@tools/quietly seeds "Simulating 4 clusters with random faults" $(DEBUG_BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1001..1004 --hard
+	@tools/test-summary $(RESULTS) unit loopback
+	@echo "simulator seeds: 4 passed"
+	@echo "The quick suite passed. To run the full suite, as root: make test-all"
+
+test-all: check-root ## run the full suite, as root: adds lint, model checks, the simulator, fuzzers and integration tests
 	@tools/packages test
-	@$(MAKE) --no-print-directory libraries
-	@$(MAKE) --no-print-directory --jobs 2 --old-file libraries build lint previous-release
-	@rm -f $(RESULTS)
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync=target integration test-low-priority || { tools/failed-tests $(RESULTS); exit 1; }
-	@echo "make test: nothing failed"
+	@$(MAKE) test
+	@$(MAKE) --old-file debug-build test-rest
+
+test-rest: export LOCKSTEP_NO_SKIPS = 1
+test-rest: check-root debug-build ## run what `make test-all` adds to `make test`
+	@tools/packages test
+	@$(MAKE) libraries
+	@$(MAKE) --jobs 2 --old-file libraries build previous-release
+	@rm -f $(patsubst %,$(RESULTS)/%.xml,unit-host unit-slow integration)
+	@$(MAKE) --jobs 2 --keep-going integration test-low-priority; status=$$?; \
+		tools/test-summary $(RESULTS) unit-host unit-slow integration && exit $$status
+	@echo "Nothing failed, and nothing was skipped."
 
 PARTS ?= simulator checkers integration chaos operator week postgresql
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
-	@$(MAKE) --no-print-directory build
-	@$(MAKE) --no-print-directory $(PARTS:%=long-%)
+	@$(MAKE) build
+	@$(MAKE) $(PARTS:%=long-%)
 	@echo "make test-long: nothing failed"
 
 long-simulator:
-	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 OPERATOR_SEEDS=10000 NETWORK_SEEDS=5000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@$(MAKE) simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 OPERATOR_SEEDS=10000 NETWORK_SEEDS=5000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,500) --scope messaging --kronosnet
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,4) --broken-network --nodes 64
 
 long-checkers:
-	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
+	@$(MAKE) fuzz FUZZ_SECONDS=600
 	@Tests/simulator/reintroduced-bugs/run
 	@$(BIN)/lockstep-witness-model large huge rules
 	@$(BIN)/lockstep-witness-model walks 1000000
 	@Tests/simulator/witness-guards
-	@LOCKSTEP_LARGE_MODEL=1 $(SWIFT) test $(DEBUG_OPTIONS) --filter PromotionModelTests
+	@LOCKSTEP_LARGE_MODEL=1 $(BIN)/lockstep-slow-tests --filter PromotionModelTests
 
 long-integration:
-	@$(PYTEST) --numprocesses $(JOBS) --junitxml .build/test-results/long.xml -m long Tests/integration
+	@$(PYTEST) --numprocesses $(JOBS) --junitxml $(RESULTS)/long.xml -m long Tests/integration
 	@KILLS=30 CIBS=5000 ROUNDS=50 $(PYTEST) --timeout 7200 $(patsubst %,Tests/integration/%.sh,kills scheduler-fuzz lock-failures)
 	@ROUNDS=100 SUITES=trixie $(PYTEST) --timeout 7200 Tests/integration/witness-failures.sh Tests/integration/migration.sh
 
 long-chaos:
-	@$(MAKE) --no-print-directory chaos MINUTES=15
+	@$(MAKE) chaos MINUTES=15
 	@for nodes in 2 3 5; do Tests/chaos/run --scenario overload --nodes $$nodes --times 10 || exit; done
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
 
 long-operator:
-	@$(MAKE) --no-print-directory operate MINUTES=15
+	@$(MAKE) operate MINUTES=15
 
 long-week:
 	@Tests/week/run --seed $(FIRST_SEED)
@@ -123,23 +149,24 @@ postgresql_asynchronous = --faults 15 --mode asynchronous
 postgresql_large = --faults 10 --size 2GB
 long-postgresql:
 	@Tests/chaos/postgresql --self-test
-	@$(MAKE) --no-print-directory --jobs 4 --keep-going --output-sync=target $(addprefix postgresql-,pair trio witness strict asynchronous large)
+	@$(MAKE) --jobs 4 --keep-going --output-sync=target $(addprefix postgresql-,pair trio witness strict asynchronous large)
 
 postgresql-%:
 	@Tests/chaos/postgresql --seed $(FIRST_SEED) $(postgresql_$*)
 
-test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make
-	@tools/packages machines
-	@SWIFT=$(SWIFT) Tests/machines/clean-system make demo test
+test-clean: ## run `make demo` and `make test` on a minimal Debian that has only Swift and make; AS=user uses sudo
+	@tools/packages clean
+	@SWIFT=$(SWIFT) Tests/machines/clean-system $(if $(filter user,$(AS)),--user) make demo test
 
 test-machines: package ## follow the guides on machines with their own kernel, and inject faults; ONLY=SCENARIO
 	@tools/packages machines
 	@Tests/machines/run $(ONLY)
 
-test-recorded: build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
+test-recorded: build debug-build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
-	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test $(DEBUG_OPTIONS) --filter InCases
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(UNIT_TESTS) --filter InCases
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(BIN)/lockstep-slow-tests --filter InCases
 
 test-ansible: programs ## follow the Ansible guide with the ha_cluster role, which no Debian or PyPI package has; ROLE=DIRECTORY
 	@test -f "$(ROLE)/tasks/main.yml" || { echo "Set ROLE to the role's directory. To get it, run: ansible-galaxy role install linux-system-roles.ha_cluster,1.32.1"; exit 64; }
@@ -150,15 +177,15 @@ test-ansible: programs ## follow the Ansible guide with the ha_cluster role, whi
 previous-release:
 	@SWIFT=$(SWIFT) tools/previous-release >/dev/null || [ $$? = 75 ]
 
-# Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
+# Real clusters mostly wait, so `make test-all` runs this in parallel with them on the CPU time that they leave.
 test-low-priority:
-	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build $(DEBUG_OPTIONS) --build-tests # some containers forbid chrt
-	@nice $(MAKE) --no-print-directory unit simulate fuzz
+	@tools/quietly checks "Running lint, slow tests, the simulator and fuzzers" \
+		nice $(MAKE) --jobs 1 --keep-going --old-file debug-build lint unit-host unit-slow simulate fuzz
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/check-programs tools/packages tools/previous-release packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
-	@$(MAKE) --no-print-directory -C Libraries lint
+	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@$(MAKE) -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
 	@flake8 $(PYTHON_FILES)
@@ -171,8 +198,21 @@ reference: programs ## regenerate the pages in docs/reference that come from the
 	@tools/packages reference
 	@tools/reference/generate
 
-unit: ## run the unit tests
-	@$(SWIFT) test $(DEBUG_OPTIONS) --skip InCases
+$(RESULTS):
+	@mkdir -p $@
+
+unit: debug-build | $(RESULTS) ## run the unit tests of the quick suite; ONLY=PATTERN selects some
+	@tools/quietly $@ "Running the unit tests" $(UNIT_TESTS) --skip 'InCases|$(HOST_TESTS)' $(ONLY:%=--filter '%') --xunit-output $(RESULTS)/$@.xml
+
+loopback: debug-build | $(RESULTS) ## test a pair of real daemons on loopback
+	@LOCKSTEP_BIN=$(DEBUG_BIN) tools/quietly $@ "Testing a pair of daemons on loopback" Tests/loopback/run $(RESULTS)/$@.xml
+
+unit-host: debug-build | $(RESULTS) ## run the unit tests that need root, Pacemaker or Debian's agents
+	@$(UNIT_TESTS) --filter '$(HOST_TESTS)' --xunit-output $(RESULTS)/$@.xml
+
+unit-slow: | $(RESULTS) ## run the model checks and other slow tests, after `make build`
+	@$(BIN)/lockstep-slow-tests --skip InCases --xunit-output $(RESULTS)/$@.xml
+	@$(BIN)/lockstep-witness-model small quick-rules
 
 simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --self-tests
@@ -192,16 +232,16 @@ simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport $(call seeds,$(DECODER_SEEDS))
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools $(call seeds,$(DECODER_SEEDS))
 
-fuzz: ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
+fuzz: debug-build ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
 	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
 integration: ## run the integration tests; ONLY="NAME ..." selects some
-	@$(PYTEST) --junitxml $(RESULTS) $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
+	@$(PYTEST) --junitxml $(RESULTS)/$@.xml $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
 
 try: check-compiler ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
 	@test -n "$(ONLY)" || { echo 'Name the tests to run, for example: make try ONLY=systemd-units'; exit 64; }
-	@$(SWIFT) build $(DEBUG_OPTIONS)
-	@LOCKSTEP_BIN=$(CURDIR)/.build/debug $(MAKE) --no-print-directory integration
+	@tools/quietly debug-build "Building the programs" $(DEBUG_BUILD)
+	@LOCKSTEP_BIN=$(CURDIR)/$(DEBUG_BIN) $(MAKE) integration
 
 chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=, SEED=, ONLY=KIND,...
 	@tools/packages test
@@ -210,7 +250,7 @@ chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=
 FENCING ?= device witness watchdog
 operate: programs ## let a random operator work on real clusters for MINUTES (5); also FENCING=, SEED=
 	@tools/packages test
-	@$(MAKE) --no-print-directory --jobs 3 --keep-going --output-sync=target $(FENCING:%=operate-%)
+	@$(MAKE) --jobs 3 --keep-going --output-sync=target $(FENCING:%=operate-%)
 
 operate-%:
 	@Tests/chaos/operate --fencing $* --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))

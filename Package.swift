@@ -29,16 +29,10 @@ let lateLibraries: [LinkerSetting] = [
         ["-Xclang-linker", "--config=\(Context.packageDirectory)/tools/link/daemon"], .when(platforms: [.linux]))
 ]
 
-/// The files of the web UI. `PageFiles` serves them.
-let webFiles = [
-    "page.html", "page.css", "alarms.js", "api.js", "cluster.js", "constraints.js", "create.js", "details.js",
-    "dialog.js", "dom.js", "fencing.js", "form.js", "graph.js", "health.js", "history.js", "log.js", "main.js",
-    "network.js", "overview.js", "preview.js", "resources.js", "transition.js",
-]
-
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
+let atomics = Target.Dependency.product(name: "Atomics", package: "swift-atomics")
 let nioHTTP = ["NIOCore", "NIOEmbedded", "NIOHTTP1"].map { Target.Dependency.product(name: $0, package: "swift-nio") }
 
 func library(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
@@ -73,9 +67,11 @@ let package = Package(
         .executable(name: "lockstep-cib-generator", targets: ["lockstep-cib-generator"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
+        // SwiftNIO depends on this. Its other dependency, swift-system, is fetched but not compiled.
+        .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
     ],
     targets: [
         // General-purpose code: value types, wrappers for C libraries, and the event loop.
@@ -99,7 +95,7 @@ let package = Package(
                 library("RegularExpressions"),
                 tests("RegularExpressions"),
                 library("URLText"),
-                library("HTTPMessages", ["ClusterTypes"] + nioHTTP),
+                library("HTTPMessages", ["ClusterTypes", atomics] + nioHTTP),
                 tests("HTTPMessages", ["ClusterTypes"]),
                 library("LineEditing", ["CReadline"]),
                 library("PasswordChecking", ["CPAM"]),
@@ -429,11 +425,13 @@ let package = Package(
                 .target(
                     name: "WebServer",
                     dependencies: [
-                        "CLinux", "ClusterTypes", "CMicroHTTPD", "JSONText", "NetworkAddresses", "TLSSessions",
+                        "CLinux", "ClusterTypes", "CMicroHTTPD", "CWebPage", "JSONText", "NetworkAddresses",
+                        "TLSSessions",
                     ],
-                    resources: webFiles.map { .embedInCode("Page/\($0)") }, swiftSettings: strict),
+                    exclude: ["Page"], swiftSettings: strict),
                 tests("WebServer", ["JSONText"]),
                 cLibrary("CMicroHTTPD", ["CLateLibraries"]),
+                cLibrary("CWebPage"),
                 library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
                 library(
                     "ConfigurationLanguage",
@@ -597,7 +595,6 @@ let package = Package(
                 tests(
                     "Simulation", ["ClusterSession", "ClusterShell", "ClusterTypes", "SystemAccess", argumentParser]),
                 library("WitnessModel", ["ClusterTypes", "WitnessProtocol"]),
-                tests("WitnessModel", []),
                 .executableTarget(
                     name: "lockstep-witness-model", dependencies: ["WitnessModel", argumentParser],
                     swiftSettings: strict),
@@ -615,8 +612,22 @@ let package = Package(
                 .executableTarget(name: "lockstep-simulator", dependencies: ["Simulation"], swiftSettings: strict),
                 .executableTarget(
                     name: "lockstep-cib-generator", dependencies: ["SchedulerComparison"], swiftSettings: strict),
+                library("Programs", ["lockstep", "lockstep-witness", "lockstepd"]),
             ]),
         // Tests that check the source files against the project's coding rules.
         [.testTarget(name: "SourceTests", path: "Tests/unit/SourceTests", swiftSettings: strict)],
+        // Tests that need an optimized build. Swift Testing exists only as a shared library.
+        [
+            .executableTarget(
+                name: "lockstep-slow-tests",
+                dependencies: [
+                    "Agents", "CIBReading", "ClusterTypes", "Explanation", "PostgreSQLRules", "Scheduler", "Simulation",
+                    "TransitionGraph", "XMLTree",
+                ],
+                path: "Tests/slow", swiftSettings: strict + [.unsafeFlags(["-no-static-stdlib"])],
+                linkerSettings: [
+                    .unsafeFlags(["-no-static-stdlib", "-L\(Context.packageDirectory)/tools/link/dynamic"])
+                ])
+        ],
     ].flatMap { $0 }
 )

@@ -49,6 +49,7 @@ jobs:
         with:
           name: test-results-${{ matrix.part }}
           path: |
+            .build/logs
             .build/test-results
             .build/test-logs/**/*.log
             .build/test-logs/**/*.journal

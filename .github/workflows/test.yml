@@ -33,12 +33,13 @@ jobs:
           fetch-depth: 0 # The package version includes the number of commits.
           persist-credentials: false
       - run: make docs
-      - run: make test
+      - run: make test-all
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
         with:
           name: test-results
           path: |
+            .build/logs
             .build/test-results
             .build/test-logs/**/*.log
             .build/test-logs/**/*.journal

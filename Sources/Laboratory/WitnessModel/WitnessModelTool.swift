@@ -1,6 +1,6 @@
 /// The `lockstep-witness-model` program. See docs/development/testing.md, "The witness model".
 package enum WitnessModelTool {
-    /// The models that are small enough for a unit test.
+    /// The models that are small enough for `make simulate`.
     static var small: [(name: String, model: PairModel)] {
         [
             ("small-split", PairModel(origin: .split, rings: 1, writes: 1)),
@@ -33,10 +33,17 @@ package enum WitnessModelTool {
         [("timed-left-running", PairModel(faults: .leftRunning, hasTime: true, rings: 1, writes: 1, starts: 1))]
     }
 
-    /// The models by name. `small`, `large`, `huge` and `rules` stand for all of their kind.
+    /// The counterexamples for these rules take more than 10,000 states.
+    private static let slowRules: Set<PairRule?> = [
+        .leaseCoversPings, .armedWatchdogMeansResources, .settingsAreCompared, .requestsEndWithRecord,
+        .disagreementIsOnDisk,
+    ]
+
+    /// The models by name. `small`, `large`, `huge`, `rules` and `quick-rules` stand for all of their kind.
     private static var selections: [(name: String, models: [(name: String, model: PairModel)])] {
         let rules = PairRule.allCases.map { (name: $0.rawValue, model: $0.modelWithoutRule) }
-        return [("small", small), ("large", large), ("huge", huge), ("rules", rules)]
+        let quickRules = rules.filter { !slowRules.contains($0.model.removedRule) }
+        return [("small", small), ("large", large), ("huge", huge), ("rules", rules), ("quick-rules", quickRules)]
             + (small + large + huge + rules).map { ($0.name, [$0]) }
     }
 
@@ -45,13 +52,15 @@ package enum WitnessModelTool {
 
     /// Explores the models and rules with the given names, and prints the results. Unknown names are ignored.
     ///
-    /// - Returns: `false` as soon as a model has a counterexample, or a removed rule turns out to be unnecessary.
+    /// - Returns: `false` as soon as a model has a counterexample or too few states to prove anything, or a removed rule
+    ///   turns out to be unnecessary.
     package static func check(_ names: [String]) -> Bool {
         for (name, model) in names.flatMap({ name in selections.filter { $0.name == name }.flatMap(\.models) }) {
             let exploration = PairExploration(of: model)
             let title = model.removedRule == nil ? name : "without \(name)"
             report(title, exploration.counterexample, in: "\(exploration.stateCount) states")
             if (exploration.counterexample == nil) != (model.removedRule == nil) { return false }
+            if model.removedRule == nil, exploration.stateCount <= 100 { return false }
         }
         return true
     }

@@ -141,6 +141,7 @@ extension CivilClock {
     /// The UTC offset, such as `+0100`.
     private var zone: String {
         let minutes = abs(time.offset) / 60
-        return (time.offset < 0 ? "-" : "+") + String(10_000 + minutes / 60 * 100 + minutes % 60).dropFirst()
+        let digits = 10_000 + minutes / 60 * 100 + minutes % 60
+        return "\(time.offset < 0 ? "-" : "+")\(String(digits).dropFirst())"
     }
 }

@@ -77,8 +77,8 @@ package struct XPathDocument: Sendable {
         }
         try budget.spend(numbers.count * 8)
         return numbers.map { number in
-            sequence(first: entries[number]) { $0.parent < 0 ? nil : entries[Int($0.parent)] }
-                .map { Int($0.index) }.dropLast().reversed()
+            let lineage = sequence(first: entries[number]) { $0.parent < 0 ? nil : entries[Int($0.parent)] }
+            return lineage.map { Int($0.index) }.dropLast().reversed()
         }
     }
 

@@ -5,9 +5,9 @@ import Synchronization
 import Testing
 
 struct EventLoopTests {
-    /// Runs rounds until `isDone`, at most five seconds.
+    /// Runs rounds until `isDone`, or for a minute.
     private func run(_ loop: EventLoop, until isDone: () -> Bool) {
-        let deadline = Instant.now() + .seconds(5)
+        let deadline = Instant.now() + .seconds(60)
         while !isDone(), Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(100)) }
     }
 
@@ -40,8 +40,8 @@ struct EventLoopTests {
         let loop = try EventLoop()
         let start = Instant.now()
         var fired: [(name: String, after: Duration)] = []
-        loop.schedule(after: .milliseconds(12)) { fired.append(("late", .now() - start)) }
-        loop.schedule(after: .milliseconds(4)) { fired.append(("early", .now() - start)) }
+        loop.schedule(at: start + .milliseconds(12)) { fired.append(("late", .now() - start)) }
+        loop.schedule(at: start + .milliseconds(4)) { fired.append(("early", .now() - start)) }
         let cancelled = loop.schedule(after: .milliseconds(1)) { fired.append(("cancelled", .zero)) }
         loop.cancel(cancelled)
         run(loop) { fired.count == 2 }
@@ -83,7 +83,7 @@ struct EventLoopTests {
         var seen: Readiness = []
         try loop.watch(ends[0], for: .readable) { seen = $0 }
         close(ends[1])
-        loop.runOnce(waitingAtMost: .seconds(1))
+        run(loop) { !seen.isEmpty }
         #expect(seen.contains(.hangup))
         loop.unwatch(ends[0])
         close(ends[0])

@@ -201,18 +201,6 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
     }
 }
 
-@Suite struct WideAreaNetworkSimulationTests {
-    @Test func simulatedWideAreaNetworkCausesNoMembershipChange() {
-        var options = SimulationOptions(seed: 1)
-        options.scope = .wideArea
-        options.nodeCount = 2
-        options.faultTime = .seconds(600)
-        let outcome = simulate(options)
-        #expect(outcome.violations == [])
-        #expect(outcome.deliveredCount > 1000)
-    }
-}
-
 @Suite struct SimulatorArgumentsTests {
     @Test func simulatorParsesItsCommandLineOptions() throws {
         let arguments = try SimulatorArguments.parse([

@@ -36,6 +36,13 @@ private func shell(
         standardInput: Array(input.utf8), timeout: timeout, killGrace: .milliseconds(50), outputLimit: outputLimit)
 }
 
+/// Blocks the event loop, and with it the timeout, until the agent has reached its `exec sleep`.
+private func awaitSleep(_ runner: AgentRunner<Int>, _: EventLoop) {
+    for agent in runner.processIDs {
+        while lives(agent), (try? File.readText("/proc/\(agent)/comm")) != "sleep\n" { usleep(1000) }
+    }
+}
+
 /// Returns whether the process is alive. A zombie does not count as alive.
 private func lives(_ process: Int32) -> Bool {
     guard kill(process, 0) == 0, let file = fopen("/proc/\(process)/stat", "r") else { return false }
@@ -65,7 +72,7 @@ private func ends(_ process: Int32) -> Bool {
         #expect(!result.isTruncated)
     }
 
-    @Test(.enabled(if: geteuid() == 0)) func agentRunsAsTheRequestedUserAndGroup() throws {
+    @Test(.enabled(if: geteuid() == 0)) func agentRunsAsTheRequestedUserAndGroupWithRoot() throws {
         var invocation = shell("id -u; id -g; id -G")
         invocation.account = .init(user: 65534, group: 65533)
         #expect(try outcome(of: invocation).output == "65534\n65533\n65533\n")
@@ -79,12 +86,12 @@ private func ends(_ process: Int32) -> Bool {
         let script = """
             for d in /proc/self/fd/*; do echo "${d##*/}"; done | sort -n | head -n 4 | tr '\\n' ' '
             grep -E '^Sig(Blk|Ign)' /proc/self/status | tr -d '\\t' | tr '\\n' ' '
-            ps -o cls= -p $$ | tr -d ' '
-            [ "$(ps -o sid= -p $$ | tr -d ' ')" = $$ ] && echo leader
+            echo "policy $(cut -d ' ' -f 41 /proc/$$/stat)"
+            [ "$(cut -d ' ' -f 6 /proc/$$/stat)" = $$ ] && echo leader
             """
         let result = try outcome(of: shell(script))
         // The fourth is the directory itself, open in the program that lists it.
-        #expect(result.output == "0 1 2 3 SigBlk:0000000000000000 SigIgn:0000000000000000 TS\nleader\n")
+        #expect(result.output == "0 1 2 3 SigBlk:0000000000000000 SigIgn:0000000000000000 policy 0\nleader\n")
     }
 
     @Test func outputOverTheLimitIsTruncatedWithoutBlockingTheAgent() throws {
@@ -106,14 +113,15 @@ private func ends(_ process: Int32) -> Bool {
     }
 
     @Test func hungAgentTimesOutAndItsPartialOutputIsKept() throws {
-        let result = try outcome(of: shell("echo begun; sleep 600", timeout: .milliseconds(80)))
+        let result = try outcome(
+            of: shell("echo begun; exec sleep 600", timeout: .milliseconds(80)), whileRunning: awaitSleep)
         #expect(result.ending == .timedOut)
         #expect(result.output == "begun\n")
     }
 
     @Test func agentThatIgnoresSIGTERMIsKilledWithItsChildren() throws {
-        let script = "trap '' TERM; sleep 600 & echo $!; while :; do wait; done"
-        let result = try outcome(of: shell(script, timeout: .milliseconds(80)))
+        let script = "trap '' TERM; sleep 600 & echo $!; exec sleep 600"
+        let result = try outcome(of: shell(script, timeout: .milliseconds(80)), whileRunning: awaitSleep)
         #expect(result.ending == .timedOut)
         let child = try #require(Int32(result.output.split(separator: "\n").first ?? ""))
         #expect(ends(child))

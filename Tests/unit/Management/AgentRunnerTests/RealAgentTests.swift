@@ -99,7 +99,7 @@ extension Trait where Self == ConditionTrait {
     @Test(
         .requires("/usr/lib/ocf/resource.d/heartbeat/Dummy"), .requires("/usr/lib/ocf/resource.d/pacemaker/Dummy"),
         arguments: ["lockstep", "heartbeat", "pacemaker"])
-    func dummyAgentStartsMonitorsAndStopsWithTheExpectedExitCodes(provider: String) throws {
+    func dummyAgentStartsMonitorsAndStopsWithTheExpectedExitCodesWithTestPackages(provider: String) throws {
         let agent = AgentReference(.ocf, provider: provider, "Dummy")
         let node = try Node()
         let parameters = [XMLElement.Attribute("state", node.state + "/Dummy-d.state")]
@@ -131,7 +131,7 @@ extension Trait where Self == ConditionTrait {
     }
 
     @Test(.requires("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), .requires("/usr/sbin/ip"))
-    func installedIPaddr2AgentCanBeProbedAndProvidesMetadata() throws {
+    func installedIPaddr2AgentCanBeProbedAndProvidesMetadataWithTestPackages() throws {
         let agent = AgentReference(.ocf, provider: "heartbeat", "IPaddr2")
         let node = try Node()
         let result = try node.operate("monitor", of: "vip", agent, [.init("ip", "127.9.9.9"), .init("nic", "lo")])

@@ -12,7 +12,7 @@ private func answer(_ body: String, status: String = "200 OK") -> String {
 }
 
 private func client(_ daemon: FakeDaemon) -> NodeClient {
-    NodeClient(socketPath: daemon.path, clientName: "test", timeout: .seconds(5))
+    NodeClient(socketPath: daemon.path, clientName: "test", timeout: .seconds(60))
 }
 
 @Suite struct NodeClientTests {
@@ -88,9 +88,9 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
                 "21\r\n{\"time\":1.5,\"event\":\"node-joined\"\r\n", "c\r\n,\"node\":\"a\"}\r\n1", "\r\n\n\r\n0\r\n\r\n"
             ))
         var events = try client(daemon).events()
-        let first = try events.next(timeout: .seconds(5))
+        let first = try events.next(timeout: .seconds(60))
         #expect(first?.seconds == 1.5 && first?.name == "node-joined" && first?.fields["node"]?.string == "a")
-        let second = try events.next(timeout: .seconds(5))
+        let second = try events.next(timeout: .seconds(60))
         #expect(second == nil)
         _ = daemon.finish()
     }

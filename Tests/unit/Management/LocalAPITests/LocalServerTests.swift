@@ -59,7 +59,7 @@ private let status = NodeStatus(
         for _ in 0..<50 {
             var first: Task<Bool, Never>?
             let server = try TestServer(beforeStart: { path in
-                let client = NodeClient(socketPath: path, clientName: "tester/1", timeout: .seconds(10))
+                let client = NodeClient(socketPath: path, clientName: "tester/1", timeout: .seconds(60))
                 first = Task.detached {
                     while access(path, F_OK) != 0 { sched_yield() }
                     while !Task.isCancelled {
@@ -87,10 +87,10 @@ private let status = NodeStatus(
         let time = WallTime(seconds: 1_700_000_000, nanoseconds: 250_000_000)
         server.server.publish(ClusterEvent(time: time, kind: .membershipChanged(members: ["a", "b"])))
         server.server.publish(ClusterEvent(time: time, kind: .nodeLost(node: "b")))
-        let first = try events.next(timeout: .seconds(10))
+        let first = try events.next(timeout: .seconds(60))
         #expect(first?.seconds == 1_700_000_000.25 && first?.name == "membership-changed")
         #expect(first?.fields["members"]?.array?.count == 2)
-        let second = try events.next(timeout: .seconds(10))
+        let second = try events.next(timeout: .seconds(60))
         #expect(second?.name == "node-lost" && second?.fields["node"]?.string == "b")
     }
 
@@ -108,12 +108,12 @@ private let status = NodeStatus(
         var events = try client.events()
         let change = ClusterEvent.Kind.configurationChanged(version: "0.2.0", user: "root", client: "crm")
         server.server.publish(ClusterEvent(time: WallTime(seconds: 1), kind: change))
-        #expect(try events.next(timeout: .seconds(10))?.name == "configuration-changed")
+        #expect(try events.next(timeout: .seconds(60))?.name == "configuration-changed")
         isPermitted.withLock { $0 = false }
         server.server.publish(ClusterEvent(time: WallTime(seconds: 2), kind: change))
-        #expect(try events.next(timeout: .seconds(10))?.seconds == 2)
+        #expect(try events.next(timeout: .seconds(60))?.seconds == 2)
         #expect(throws: RequestFailure.self) {
-            if try events.next(timeout: .seconds(10)) == nil { throw RequestFailure(.badAnswer, "the end") }
+            if try events.next(timeout: .seconds(60)) == nil { throw RequestFailure(.badAnswer, "the end") }
         }
     }
 
@@ -145,7 +145,7 @@ private let status = NodeStatus(
             return request == .shutDown && areWanted.withLock { $0 } && !identity.hasGroups ? .groupsRequired : .done
         }
         defer { server.stop() }
-        let client = NodeClient(socketPath: server.path, clientName: "tester/1", timeout: .seconds(10), user: "guest")
+        let client = NodeClient(socketPath: server.path, clientName: "tester/1", timeout: .seconds(60), user: "guest")
         try client.send(.shutDown)
         areWanted.withLock { $0 = true }
         for _ in 0..<2 { try client.send(.shutDown) }

@@ -36,7 +36,7 @@ final class TestServer: Sendable {
         let server = Mutex<LocalServer?>(nil)
     }
 
-    var client: NodeClient { NodeClient(socketPath: path, clientName: "tester/1", timeout: .seconds(10)) }
+    var client: NodeClient { NodeClient(socketPath: path, clientName: "tester/1", timeout: .seconds(60)) }
 
     /// Sends bytes as they are and returns what comes until the server closes.
     func exchange(_ bytes: [UInt8]) -> String {

@@ -152,7 +152,7 @@ import Testing
 
     /// The installed manual knows no key that is not tried above.
     @Test(.enabled(if: FileManager.default.fileExists(atPath: "/usr/share/man/man5/corosync.conf.5.gz")))
-    func everyKeyInTheInstalledManPageHasATestCase() throws {
+    func everyKeyInTheInstalledManPageHasATestCaseWithTestPackages() throws {
         let manual = "/usr/share/man/man5/corosync.conf.5.gz"
         let reader = Process()
         let output = Pipe()

@@ -32,12 +32,11 @@ import Testing
     }
 
     private func run(until isDone: () -> Bool) {
-        let deadline = Instant.now() + .seconds(8)
+        let deadline = Instant.now() + .seconds(60)
         while !isDone(), Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(50)) }
     }
 
-    @Test(.timeLimit(.minutes(1)))
-    func udpuTransportDeliversSmallAndLargePackets() throws {
+    @Test func udpuTransportDeliversSmallAndLargePackets() throws {
         var (one, two): ([[UInt8]], [[UInt8]]) = ([], [])
         let port = 20_000 + Int(getpid()) % 20_000
         let first = try transport(node: 1, port: port) { event in

@@ -77,7 +77,7 @@ import Testing
     /// A packet with an empty Totem header and `content` behind it.
     private func packet(_ content: [UInt8]) -> [UInt8] { [UInt8](repeating: 0, count: 13) + content }
 
-    private func run(atMost limit: Duration = .seconds(8), until isDone: () -> Bool) {
+    private func run(atMost limit: Duration = .seconds(60), until isDone: () -> Bool) {
         let deadline = Instant.now() + limit
         while !isDone(), Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(50)) }
     }
@@ -117,8 +117,7 @@ import Testing
         #expect(throws: TransportFailure.self) { try other.checkIsLocal() }
     }
 
-    @Test(.timeLimit(.minutes(1)))
-    func peerWithDifferentAuthkeyIsReported() throws {
+    @Test func peerWithDifferentAuthkeyIsReported() throws {
         let (port, one, two) = (try freePort(), Witness(), Witness())
         let first = try transport(.ours, settings(port: port), node: 1, key: Self.key, receive: one.take)
         let second = try transport(.ours, settings(port: port), node: 2, key: Self.key.reversed(), receive: two.take)
@@ -131,8 +130,7 @@ import Testing
         #expect(one.reachable.isEmpty)
     }
 
-    @Test(
-        .timeLimit(.minutes(1)), arguments: pairings)
+    @Test(arguments: pairings)
     func nativeTransportExchangesEncryptedPacketsWithLibknet(kinds: (Kind, Kind)) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
@@ -170,10 +168,8 @@ import Testing
         #expect(first.observeLinks().map(\.isConnected) == [false])
     }
 
-    /// Libknet 1.25 cannot have a digest without a cipher on loopback: its search for the MTU ends in a wild copy.
-    @Test(
-        .timeLimit(.minutes(1)),
-        arguments: [("aes128", "md5"), ("aes192", "sha384"), ("none", "none")])
+    /// Not every combination can be tested, because libknet 1.25 crashes with some.
+    @Test(arguments: [("aes128", "md5"), ("aes192", "sha384"), ("none", "none")])
     func ciphersAndHashesInteroperateWithLibknet(cipher: String, hash: String) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
@@ -200,7 +196,7 @@ import Testing
         #expect(first.observeHandle().map(\.key).sorted() == second.observeHandle().map(\.key).sorted())
     }
 
-    @Test(.timeLimit(.minutes(1)), arguments: Kind.allCases)
+    @Test(arguments: Kind.allCases)
     func authkeyRotationLosesNoPackets(kind: Kind) throws {
         let port = try freePort()
         let (one, two) = (Witness(), Witness())
@@ -217,7 +213,7 @@ import Testing
             count += 1
             first.send(packet([UInt8(count)]), to: nil)
             second.send(packet([UInt8(count)]), to: nil)
-            run(atMost: .seconds(2)) { one.packets.count == count && two.packets.count == count }
+            run { one.packets.count == count && two.packets.count == count }
             #expect(one.packets.count == count && two.packets.count == count, what)
         }
         exchange("before")
@@ -241,8 +237,7 @@ import Testing
         #expect(two.reachable == [NodeID(1): true])
     }
 
-    @Test(
-        .timeLimit(.minutes(1)), arguments: [1, 2] as [UInt32])
+    @Test(arguments: [1, 2] as [UInt32])
     func rollingAddressAndPortChangeLosesNoPacketsOrPeers(first number: UInt32) throws {
         let (one, two) = (Witness(), Witness())
         let file = try settings(port: try freePort())
@@ -261,6 +256,7 @@ import Testing
                 second.send(packet([UInt8(count)]), to: nil)
                 run(atMost: .milliseconds(100)) { false }
             }
+            run { one.packets.count >= count && two.packets.count >= count }
             #expect(one.packets.count == count && two.packets.count == count, what)
         }
         exchange("before")

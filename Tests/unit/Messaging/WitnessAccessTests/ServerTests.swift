@@ -23,31 +23,31 @@ import WitnessProtocol
     @Test func witnessRecordSurvivesAServerCrash() throws {
         try site.start()
         let client = site.client()
-        #expect(try client.exchange(.read) == nil)
+        #expect(try client.answer(to: .read) == nil)
         #expect(client.clockDifference.map { $0 <= .zero && $0 > .seconds(-3600) } == true)
-        #expect(try client.exchange(.replace(nil, with: record(1, owner: 1))) == record(1, owner: 1))
+        #expect(try client.answer(to: .replace(nil, with: record(1, owner: 1))) == record(1, owner: 1))
         #expect(try site.run("--port", "0").text.contains("already serving"))
         site.kill()
         #expect(failure(of: client).contains("is refused"))
         try site.start()
-        #expect(try client.exchange(.replace(nil, with: record(1, owner: 2))) == record(1, owner: 1))
+        #expect(try client.answer(to: .replace(nil, with: record(1, owner: 2))) == record(1, owner: 1))
         #expect(try site.run("list").text.contains("pair  node 1"))
     }
 
     @Test func witnessServerDetectsThatItsRecordWasRestoredFromABackup() throws {
         try site.start()
         let client = site.client()
-        _ = try client.exchange(.replace(nil, with: record(1)))
+        _ = try client.answer(to: .replace(nil, with: record(1)))
         let backup = try File.read(recordFile)
-        _ = try client.exchange(.replace(record(1), with: record(2, owner: 1)))
+        _ = try client.answer(to: .replace(record(1), with: record(2, owner: 1)))
         try File.write(backup, to: recordFile)
         var restored = record(1)
         restored.isRestored = true
-        #expect(try client.exchange(.replace(record(1), with: record(2, owner: 2))) == restored)
-        #expect(try client.exchange(.replace(restored, with: record(3))) == record(3))
-        #expect(try client.exchange(.read) == record(3))
+        #expect(try client.answer(to: .replace(record(1), with: record(2, owner: 2))) == restored)
+        #expect(try client.answer(to: .replace(restored, with: record(3))) == record(3))
+        #expect(try client.answer(to: .read) == record(3))
         try File.write(backup.dropLast(), to: recordFile)
-        #expect(try client.exchange(.read) == nil)
+        #expect(try client.answer(to: .read) == nil)
     }
 
     @Test(arguments: [false, true]) func replayedWriteRequestCannotRecreateADeletedWitnessRecord(restarts: Bool) throws
@@ -56,12 +56,12 @@ import WitnessProtocol
         let challenge = try send(.read, challenge: 0).challenge
         let request = WitnessRequest.replace(nil, with: record(1))
         _ = try send(request, challenge: challenge)
-        #expect(try site.client().exchange(.read) == record(1))
+        #expect(try site.client().answer(to: .read) == record(1))
         if restarts { site.kill() }
         unlink(recordFile)
         if restarts { try site.start() }
         for _ in 0..<2 { _ = try send(request, challenge: challenge) }
-        #expect(try site.client().exchange(.read) == nil)
+        #expect(try site.client().answer(to: .read) == nil)
     }
 
     /// Sends one packet to the server, and returns its reply.
@@ -84,7 +84,7 @@ import WitnessProtocol
         #expect(try site.run("add", "other", input: otherKeyText).status == 0)
         #expect(failure(of: client, .replace(nil, with: record(1))).contains("different key"))
         try File.write(Array(otherKeyText.utf8), to: site.keyFile)
-        #expect(try client.exchange(.read) == nil)
+        #expect(try client.answer(to: .read) == nil)
         try Directory.create(site.state + "/other/record.new", mode: 0o700)
         #expect(failure(of: client, .replace(nil, with: record(1))).contains("cannot write to its disk"))
         unlink(site.keyFile)
@@ -97,7 +97,7 @@ import WitnessProtocol
         #expect(try site.run("add", "pair", input: otherKeyText).status == 1)
         #expect(try site.run("add", "../pair").status == 64)
         #expect(try site.run("add", "new", input: "0f").status == 64)
-        #expect(try site.client().exchange(.replace(nil, with: record(1))) == record(1))
+        #expect(try site.client().answer(to: .replace(nil, with: record(1))) == record(1))
         #expect(try site.run("remove", "pair").status == 0)
         #expect(Directory.names(in: site.state) == [])
         #expect(failure(of: site.client()).contains("is not registered"))
@@ -105,7 +105,7 @@ import WitnessProtocol
 
     @Test func serverRepliesFromTheAddressThatReceivedTheRequest() throws {
         try site.start(on: "0.0.0.0")
-        #expect(try site.client(host: "127.0.0.2").exchange(.read) == nil)
+        #expect(try site.client(host: "127.0.0.2").answer(to: .read) == nil)
     }
 
     @Test(arguments: [false, true]) func witnessClientAcceptsOnlyAnAuthenticatedReplyToItsCurrentRequest(

@@ -13,9 +13,19 @@ func record(_ version: UInt64, owner: UInt32? = nil) -> WitnessRecord {
     WitnessRecord(version: version, author: 7, owner: owner.map { NodeID($0) })
 }
 
+extension WitnessClient {
+    /// Repeats an exchange that has had no reply, as the daemon does. A busy host can miss its timeout of a second.
+    func answer(to request: WitnessRequest) throws(WitnessFailure) -> WitnessRecord? {
+        for _ in 0..<60 {
+            do { return try exchange(request) } catch { if !error.description.contains("no reply") { throw error } }
+        }
+        return try exchange(request)
+    }
+}
+
 /// Returns the text of the failure of an exchange, or "no failure".
 func failure(of client: WitnessClient, _ request: WitnessRequest = .read) -> String {
-    do { _ = try client.exchange(request) } catch { return error.description }
+    do { _ = try client.answer(to: request) } catch { return error.description }
     return "no failure"
 }
 

@@ -36,7 +36,7 @@ import Testing
 
     /// What the machine's own file describes is known here.
     @Test(.enabled(if: FileManager.default.fileExists(atPath: "/etc/default/pacemaker")))
-    func everyPCMKVariableInTheInstalledSysconfigFileHasATestCase() throws {
+    func everyPCMKVariableInTheInstalledSysconfigFileHasATestCaseWithTestPackages() throws {
         let text = try String(contentsOfFile: "/etc/default/pacemaker", encoding: .utf8)
         let names = text.split(separator: "\n").compactMap { line in
             line.prefixMatch(of: /#? ?(PCMK_\w+)=/).map { String($0.output.1) }

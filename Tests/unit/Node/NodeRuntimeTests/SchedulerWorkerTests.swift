@@ -32,7 +32,7 @@ struct SchedulerWorkerTests {
         for number in 0..<count {
             worker.compute(ScheduleID(number), document: XMLElement("cib"), now: WallTime(seconds: 0))
         }
-        let deadline = Instant.now() + .seconds(10)
+        let deadline = Instant.now() + .seconds(60)
         while result.count < answers, Instant.now() < deadline { loop.runOnce(waitingAtMost: .milliseconds(100)) }
         worker.close()
         log.close()

@@ -13,7 +13,7 @@ extension Trait where Self == ConditionTrait {
 /// Compares our results with those of the reference programs, if they are installed.
 @Suite(.serialized) struct CrmshCompatibilityTests {
     /// The same lines give the same XML as the crm shell makes of them, ids included.
-    @Test(.requires("/usr/sbin/crm")) func sameCommandsProduceTheSameXMLAsCrmsh() throws {
+    @Test(.requires("/usr/sbin/crm")) func sameCommandsProduceTheSameXMLAsCrmshWithTestPackages() throws {
         try withDirectory { directory in
             let path = directory + "/cib.xml"
             try empty.formatted().write(toFile: path, atomically: true, encoding: .utf8)
@@ -33,7 +33,7 @@ extension Trait where Self == ConditionTrait {
         }
     }
 
-    @Test(.requires("/usr/sbin/crm_verify")) func pacemakerCrmVerifyAcceptsTheGeneratedCIB() throws {
+    @Test(.requires("/usr/sbin/crm_verify")) func pacemakerCrmVerifyAcceptsTheGeneratedCIBWithTestPackages() throws {
         try withDirectory { directory in
             let path = directory + "/cib.xml"
             try TestCluster([wholeConfiguration]).stored.root.formatted().write(

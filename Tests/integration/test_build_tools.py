@@ -1,0 +1,100 @@
+"""The scripts behind `make demo`, `make test` and `make test-all` must not harm the host, or hide a failure."""
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from harness import REPOSITORY, write_file
+
+# The calls that debhelper generates for a service.
+POSTINST = """#!/bin/sh -e
+update-rc.d sample defaults
+if deb-systemd-helper --quiet was-enabled sample.service; then deb-systemd-helper enable sample.service; fi
+systemctl daemon-reload
+deb-systemd-invoke start sample.service
+invoke-rc.d sample start
+"""
+SERVICE = {
+    "DEBIAN/postinst": POSTINST,
+    "etc/init.d/sample": "#!/bin/sh\n### BEGIN INIT INFO\n# Default-Start: 2 3 4 5\n# Default-Stop: 0 1 6\n### END INIT INFO\n",
+    "usr/lib/systemd/system/sample.service": "[Service]\nExecStart=/bin/sleep 900\n[Install]\nWantedBy=multi-user.target\n",
+}
+PACKAGES = [
+    ("libsample", 1, "", {}), ("libsample", 2, "", {}), ("sample-server", 1, "", SERVICE), ("sample-rival", 1, "Conflicts: libsample\n", {}),
+    ("libsample-dev", 1, "Depends: libsample (= 1)\n", {}), ("libsample-dev", 2, "Depends: libsample (= 2)\n", {}),
+]
+INSTALL = "/var/checkout/tools/packages reference"
+
+
+@pytest.fixture
+def scratch():
+    """pytest's tmp_path is outside the sandbox."""
+    with tempfile.TemporaryDirectory() as directory:
+        yield Path(directory)
+
+
+@pytest.fixture
+def host(start_lab):
+    """A host with systemd and libsample 1, whose only repository has PACKAGES. INSTALL asks for the packages in $WANTED."""
+    [host] = start_lab(1).hosts
+    var = f"/proc/{host.pid}/root/var"
+    shutil.copytree(f"{REPOSITORY}/tools", f"{var}/checkout/tools", symlinks=True)
+    for name, version, relations, files in PACKAGES:
+        control = f"Package: {name}\nVersion: {version}\nArchitecture: all\nMaintainer: none\n{relations}Description: sample\n"
+        for path, text in (files | {"DEBIAN/control": control}).items():
+            write_file(f"{var}/repository/{name}_{version}/{path}", text)
+    host.sh("""cd /var/repository; chmod -R 755 .
+        for each in *; do dpkg-deb --build $each; done; dpkg-scanpackages --multiversion . >Packages
+        rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/var/repository ./' >/etc/apt/sources.list
+        dpkg --install libsample_1.deb; sed -i 's/wanted=python3-yaml/wanted=$WANTED/' /var/checkout/tools/packages""")
+    return host
+
+
+def test_installing_packages_starts_enables_upgrades_and_removes_nothing(host):
+    def service():
+        return host.sh("set +e; systemctl is-enabled sample; systemctl is-active sample; cd /etc/rc2.d; ls *sample").split()
+
+    refused = host.run("sh", "-c", f"WANTED=sample-rival {INSTALL} 2>&1")
+    assert refused.returncode == 69 and "remove: libsample" in refused.stdout
+    declined = host.run("sh", "-c", f"echo n | CI= WANTED=sample-server script --return --command '{INSTALL}' /dev/null")
+    assert declined.returncode == 1 and "Continue?" in declined.stdout
+    host.sh("test ! -e /etc/init.d/sample")
+
+    host.sh(f"WANTED='libsample-dev sample-server' {INSTALL} </dev/null")
+    assert host.sh("dpkg-query --show libsample libsample-dev").split() == ["libsample", "1", "libsample-dev", "1"]
+    assert service() == ["disabled", "inactive", "K01sample"]
+    host.sh("dpkg --install /var/repository/sample-server_1.deb")
+    assert service() == ["disabled", "inactive", "K01sample"], "a later upgrade has enabled the service"
+
+    # A plain installation shows that this test can fail.
+    host.sh("rm /etc/rc?.d/*sample /var/lib/systemd/deb-systemd-helper-enabled/sample.*; dpkg --install /var/repository/sample-server_1.deb")
+    assert service() == ["enabled", "active", "S01sample"]
+
+
+def test_full_suite_refuses_to_start_without_root():
+    with open(f"{REPOSITORY}/Makefile") as makefile:
+        result = subprocess.run(["make", "-f", "-", "test-all"], stdin=makefile, cwd="/", user=65534, env={}, capture_output=True, text=True)
+    assert result.returncode != 0 and "requires root" in result.stdout
+
+
+@pytest.mark.offline
+def test_summary_passes_only_if_every_test_ran_and_passed(scratch):
+    def summary(tests):
+        (scratch / "unit.xml").write_text(f"<testsuite>{tests}</testsuite>")
+        return subprocess.getstatusoutput(f"'{REPOSITORY}/tools/test-summary' {scratch} unit")
+
+    assert summary("<testcase/>") == (0, "unit tests: 1 passed, 0 failed, 0 skipped")
+    for tests in ["", "<testcase", *(f"<testcase/><testcase><{outcome}/></testcase>" for outcome in ("skipped", "failure", "error"))]:
+        assert summary(tests)[0] == 1, tests
+
+
+@pytest.mark.offline
+def test_quiet_command_shows_its_output_only_if_it_fails(scratch):
+    (scratch / "tools").mkdir()
+    quietly = shutil.copy(f"{REPOSITORY}/tools/quietly", scratch / "tools")
+    for wanted in (0, 3):
+        status, output = subprocess.getstatusoutput(f"{quietly} build Building sh -c 'echo [1/2] Compiling; echo details >&2; exit {wanted}'")
+        assert (status, "details" in output, "Compiling" in output) == (wanted, wanted != 0, False)
+        assert "details" in (scratch / ".build/logs/build.log").read_text()
