@@ -169,15 +169,15 @@ extension ProcessSnapshot {
 
     /// Returns the process that a PID file names. This can block.
     ///
-    /// The result is `nil` if the file is stale, which means older than the process that has the ID now, or if it belongs
-    /// to an unprivileged user other than the process's.
+    /// The result is `nil` if the file is stale, which means older than the process that has the ID now, or if it, or
+    /// the link at `path`, belongs to an unprivileged user other than the process's.
     package func process(namedBy path: String) -> ProcessStatus? {
-        var (file, owner, now) = (stat(), stat(), timespec())
-        guard stat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG,
+        var (link, file, owner, now) = (stat(), stat(), stat(), timespec())
+        guard lstat(path, &link) == 0, stat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG,
             let bytes = try? File(path, flags: O_RDONLY | O_NONBLOCK).read(upTo: 32),
             let word = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace).first,
             let process = Int32(word).flatMap({ processes[$0] })?.status,
-            stat("/proc/\(process.id)", &owner) == 0, [0, owner.st_uid].contains(file.st_uid)
+            stat("/proc/\(process.id)", &owner) == 0, Set([link.st_uid, file.st_uid]).isSubset(of: [0, owner.st_uid])
         else { return nil }
         clock_gettime(CLOCK_REALTIME, &now)
         let fileAge =

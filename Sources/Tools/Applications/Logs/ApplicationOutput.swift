@@ -1,3 +1,4 @@
+internal import Accounts
 internal import ClusterSession
 internal import Glibc
 internal import JSONText
@@ -9,7 +10,8 @@ enum ApplicationOutput {
     /// The journal, under a syslog identifier.
     case identifier(String)
     case container(String)
-    case file(String)
+    /// A file that `user` writes, or else root.
+    case file(String, user: String? = nil)
 
     struct Line {
         /// In microseconds since the epoch, if it is known.
@@ -32,7 +34,14 @@ enum ApplicationOutput {
             let logged = Self.journal(["CONTAINER_NAME=" + name])
             let own = logged.isEmpty ? systemCommand("podman", ["logs", "--tail=40", "--", name]) : nil
             lines = own?.status == 0 ? own?.lines.map { Line(text: $0) } ?? [] : logged
-        case .file(let path):
+        case .file(let path, let user?):
+            // The user may have replaced any part of the path with a link.
+            guard File.isRegular(path), let account = Account(name: user) ?? UInt32(user).flatMap(Account.init(number:))
+            else { return [] }
+            let rights = ["--reuid=\(account.number)", "--regid=\(account.primaryGroup)", "--init-groups"]
+            let tail = systemCommand("setpriv", rights + ["tail", "--bytes=64K", "--", path])
+            lines = tail?.lines.map { Line(text: $0) } ?? []
+        case .file(let path, nil):
             guard File.isRegular(path), let file = try? File(path, flags: O_RDONLY | O_NOFOLLOW | O_NONBLOCK) else {
                 return []
             }

@@ -45,7 +45,7 @@ struct NodeLog {
         let parameters = node.parameters(of: primitive)
         if agent == .podman { return .container(parameters["name"] ?? instance) }
         guard agent == .process else { return .unit(agent.unitName) }
-        if let file = parameters["logfile"] { return .file(file) }
+        if let file = parameters["logfile"] { return .file(file, user: parameters["user"]) }
         // These are the defaults of the Process agent.
         if session.root == nil, fileExists("/run/systemd/journal/stdout") { return .identifier("lockstep-" + instance) }
         return .file(NodeDirectory(root: session.root).agentState + "/Process-\(instance).log")

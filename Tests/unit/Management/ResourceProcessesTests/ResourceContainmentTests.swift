@@ -147,6 +147,15 @@ import Testing
         #expect(bench.isRunning(stranger))
     }
 
+    @Test(.enabled(if: geteuid() == 0), arguments: [0, 65534])
+    func linkToAPIDFileCountsOnlyIfNoOtherUserOwnsItWithRoot(owner: Int) throws {
+        let bench = try Bench()
+        try bench.run(nil, "ln -s pid link; chown -h \(owner) link; \(Self.daemon)")
+        let daemon = try bench.process("pid")
+        let named = ProcessSnapshot(labels: bench.ledger.labels).process(namedBy: bench.directory + "/link")
+        #expect(named?.id == (owner == 0 ? daemon.id : nil))
+    }
+
     @Test func labelIsAValidUnitNameAndIsRecognizedOnlyByItsNode() {
         let (labels, other) = (ProcessLabels(node: "n1", root: nil), ProcessLabels(node: "n1", root: "/other"))
         for resource in ["web-1:0", "a.service", "größe", String(repeating: "ä", count: 300)] {
