@@ -28,12 +28,11 @@ export LOCKSTEP_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/lockstep
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only -Xlinker -zrelro -Xlinker -znow
 BIN = .build/release
-# The demo and the quick suite share one debug build. Whole modules compile much faster than single files, and SwiftPM needs an index
-# only of the tests. The build has its own directory, so that it does not undo a plain `swift build`.
-DEBUG_BUILD = $(SWIFT) build --scratch-path .build/quick -debug-info-format none $(addprefix -Xswiftc , \
-	-whole-module-optimization -no-emit-module-separately-wmo -disable-batch-mode -num-threads $(JOBS) -gline-tables-only \
-	-index-ignore-system-modules -index-ignore-clang-modules -use-ld=lld)
-DEBUG_BIN = .build/quick/debug
+# The demo and the quick suite share one debug build. It is SwiftPM's release configuration without optimization, because that compiles whole
+# modules, which is much faster than single files. It has its own directory, so that it does not undo a plain `swift build`.
+DEBUG_BUILD = $(SWIFT) build --scratch-path .build/quick -c release \
+	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -index-ignore-system-modules -use-ld=lld)
+DEBUG_BIN = .build/quick/release
 UNIT_TESTS = $(DEBUG_BIN)/lockstepPackageTests.xctest --testing-library swift-testing
 # The unit tests with these names need more than the quick suite may assume.
 HOST_TESTS = (WithTestPackages|WithRoot)\(
@@ -183,6 +182,7 @@ test-low-priority:
 		nice $(MAKE) --jobs 1 --keep-going --old-file debug-build lint unit-host unit-slow simulate fuzz
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
+	@tools/packages lint
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
 	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) -C Libraries lint

@@ -253,7 +253,7 @@ let package = Package(
                         "Incidents", "NetworkConditions", "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
-                    resources: ["SchemaCoverage/CIBs", "Samples"]),
+                    resources: ["Samples"]),
                 library("SystemdUnits", ["Agents", "ClusterTypes", "EventLoop", "SystemAccess", "SystemdBus"]),
                 tests("SystemdUnits", ["Agents", "ClusterTypes", "SystemdBus"]),
                 library(
@@ -621,10 +621,12 @@ let package = Package(
             .executableTarget(
                 name: "lockstep-slow-tests",
                 dependencies: [
-                    "Agents", "CIBReading", "ClusterTypes", "Explanation", "PostgreSQLRules", "Scheduler", "Simulation",
-                    "TransitionGraph", "XMLTree",
+                    "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Explanation", "Fencing",
+                    "Kronosnet", "PacemakerServices", "PostgreSQLRules", "RemoteExecution", "Replication",
+                    "ResourceManager", "Scheduler", "Simulation", "Totem", "TransitionGraph", "XMLTree", heap,
                 ],
-                path: "Tests/slow", swiftSettings: strict + [.unsafeFlags(["-no-static-stdlib"])],
+                path: "Tests/slow", exclude: ["SchemaCoverage/CIBs"],
+                swiftSettings: strict + [.unsafeFlags(["-no-static-stdlib"])],
                 linkerSettings: [
                     .unsafeFlags(["-no-static-stdlib", "-L\(Context.packageDirectory)/tools/link/dynamic"])
                 ])

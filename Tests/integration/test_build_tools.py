@@ -98,3 +98,11 @@ def test_quiet_command_shows_its_output_only_if_it_fails(scratch):
         status, output = subprocess.getstatusoutput(f"{quietly} build Building sh -c 'echo [1/2] Compiling; echo details >&2; exit {wanted}'")
         assert (status, "details" in output, "Compiling" in output) == (wanted, wanted != 0, False)
         assert "details" in (scratch / ".build/logs/build.log").read_text()
+
+
+def test_log_of_root_leaves_the_build_directory_to_the_owner_of_the_checkout(scratch):
+    (scratch / "tools").mkdir()
+    shutil.chown(scratch, 65534)
+    quietly = shutil.copy(f"{REPOSITORY}/tools/quietly", scratch / "tools")
+    for user in (0, 65534):
+        subprocess.run([quietly, "packages", "Installing", "touch", f".build/{user}"], cwd=scratch, user=user, check=True)

@@ -82,7 +82,7 @@ package struct KronosnetProtocol {
         case complain(String)
     }
 
-    var settings: Settings
+    package internal(set) var settings: Settings
     var peers: [PeerState]
     var places: [UInt16: Int]
     /// The sequence number of the last data packet. It runs from 1 to 65535 and then wraps.

@@ -5,7 +5,7 @@ package struct SchemaVersion: Hashable, Sendable, Comparable, CustomStringConver
     package let major: Int
     package let minor: Int
 
-    init(_ major: Int, _ minor: Int) {
+    package init(_ major: Int, _ minor: Int) {
         self.major = major
         self.minor = minor
     }

@@ -24,10 +24,7 @@ import XMLTree
         #expect { try root.select(xpath: expression) } throws: { ($0 as? XMLFailure)?.code == .expression }
     }
 
-    @Test func excessivelyExpensiveOrLongExpressionIsRejected() {
-        let many = XMLElement("a", children: (0..<300).map { _ in XMLElement("b") })
-        let expression = "//b" + String(repeating: "[count(//b[count(//b) > 0]) > 0]", count: 20)
-        #expect(throws: XMLFailure.self) { try many.select(xpath: expression) }
+    @Test func excessivelyLongExpressionIsRejected() {
         #expect(throws: XMLFailure.self) { try root.select(xpath: String(repeating: "/", count: 5000)) }
     }
 

@@ -7,23 +7,6 @@ import ResourceManager
 import Testing
 import XMLTree
 
-let fenceDevice = """
-    <primitive id="fence" class="stonith" type="fence_test"><instance_attributes id="fence-params">\
-    <nvpair id="fence-hosts" name="pcmk_host_list" value="n1 n2 n3 n4"/></instance_attributes></primitive>
-    """
-
-/// A cluster with a fence device and `web` on the first node.
-func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) throws -> TestCluster {
-    let cluster = TestCluster(count)
-    prepare(cluster)
-    for node in 1...count { cluster.start(node) }
-    cluster.run(.milliseconds(100))
-    try cluster.configure(1, fenceDevice, in: .resources)
-    try cluster.addWeb(withFencing: true)
-    cluster.run(.milliseconds(500))
-    return cluster
-}
-
 @Suite struct FencingTests {
     @Test func lostNodeIsFencedBeforeItsResourceIsRecovered() throws {
         let cluster = try fencedCluster(2)

@@ -1,6 +1,5 @@
 import ClusterTypes
-
-@testable import Kronosnet
+import Kronosnet
 
 /// Nodes on a simulated network. Packets arrive immediately unless the network is cut, has a small MTU or drops them.
 struct SimulatedWire {
@@ -150,13 +149,6 @@ extension SimulatedWire {
 
     /// Cuts all links between these pairs of node IDs, and repairs all others.
     mutating func sever(_ pairs: [Set<Int>]) { drops = { from, to, _, _ in pairs.contains([from + 1, to + 1]) } }
-
-    /// Returns a path as the node `observer` knows it. All three are node IDs.
-    func path(_ from: UInt32, _ to: UInt32, seenBy observer: Int = 1) -> PathReading? {
-        nodes[observer - 1].reports.matrix.path(from: NodeID(from), to: NodeID(to))
-    }
-
-    func avoided(by node: Int) -> [UInt32] { nodes[node - 1].connectivity.avoided.map(\.rawValue) }
 
     func log(of node: Int) -> [String] {
         events[node - 1].compactMap { if case .report(let text, _) = $0 { text } else { nil } }

@@ -1,22 +1,22 @@
-internal import XMLTree
+package import XMLTree
 
 /// The attributes and children that a grammar allows or requires in an element.
-struct GrammarPattern {
-    struct Attribute {
-        var name: String
+package struct GrammarPattern {
+    package struct Attribute {
+        package var name: String
         /// The patterns for the value. There are several if the attribute appears in several alternatives.
-        var values: [XMLElement]
+        package var values: [XMLElement]
         var isRequired: Bool
     }
 
-    struct Child {
-        var names: [String]
+    package struct Child {
+        package var names: [String]
         var element: XMLElement
         var isRequired: Bool
     }
 
-    private(set) var attributes: [Attribute] = []
-    private(set) var children: [Child] = []
+    package private(set) var attributes: [Attribute] = []
+    package private(set) var children: [Child] = []
     /// For each RELAX NG `choice` that an element must satisfy, the list of its alternatives.
     private(set) var choices: [[GrammarPattern]] = []
 
@@ -27,7 +27,7 @@ struct GrammarPattern {
     /// - Parameters:
     ///   - patterns: A sequence of sibling RELAX NG patterns.
     ///   - defines: The grammar's named patterns.
-    init(_ patterns: [XMLElement], defines: [String: XMLElement]) {
+    package init(_ patterns: [XMLElement], defines: [String: XMLElement]) {
         self.defines = defines
         for pattern in patterns { read(pattern, isRequired: true) }
     }
@@ -108,7 +108,7 @@ struct GrammarPattern {
     }
 
     /// Returns the pattern of a child element, or `nil` if no child may have that name.
-    func child(_ name: String) -> GrammarPattern? {
+    package func child(_ name: String) -> GrammarPattern? {
         let matching = children.filter { $0.names.contains(name) }
         guard !matching.isEmpty else { return nil }
         var content: [XMLElement] = []

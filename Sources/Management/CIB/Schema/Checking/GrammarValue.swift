@@ -1,11 +1,11 @@
-internal import XMLTree
+package import XMLTree
 
 /// The values that a grammar allows for an attribute, with descriptions for error messages.
-struct GrammarValue {
+package struct GrammarValue {
     private let pattern: XMLElement
     private let defines: [String: XMLElement]
 
-    init(_ pattern: XMLElement, defines: [String: XMLElement]) {
+    package init(_ pattern: XMLElement, defines: [String: XMLElement]) {
         var pattern = pattern
         while pattern.name == "ref", let define = defines[pattern["name"] ?? ""]?.children.first { pattern = define }
         self.pattern = pattern
@@ -15,7 +15,7 @@ struct GrammarValue {
     private var alternatives: [GrammarValue] { pattern.children.map { GrammarValue($0, defines: defines) } }
 
     /// Whether the text is an allowed value. Regular expression constraints are not checked.
-    func accepts(_ text: String) -> Bool {
+    package func accepts(_ text: String) -> Bool {
         switch pattern.name {
         case "value": return text.trimmed == pattern.text
         case "choice": return alternatives.contains { $0.accepts(text) }
@@ -45,7 +45,7 @@ struct GrammarValue {
     }
 
     /// Descriptions of the allowed values.
-    var expectations: [String] {
+    package var expectations: [String] {
         switch pattern.name {
         case "value": return [pattern.text]
         case "choice": return alternatives.flatMap(\.expectations)

@@ -5,13 +5,13 @@
 /// writes it and it changes constantly.
 ///
 /// - Source: Pacemaker Explained; Pacemaker's schemas for names, values and the versions that have them.
-struct CIBGrammar {
+package struct CIBGrammar {
     let version: SchemaVersion
 
-    init(_ version: SchemaVersion) { self.version = version }
+    package init(_ version: SchemaVersion) { self.version = version }
 
     /// The schema in RELAX NG's XML syntax.
-    var text: String { text(start: document) }
+    package var text: String { text(start: document) }
 
     /// The schema for XML that consists of a single configuration section.
     var textOfSections: String { text(start: "<choice>\(sections.map { "<ref name=\"\($0)\"/>" }.joined())</choice>") }

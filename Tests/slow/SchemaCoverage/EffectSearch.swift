@@ -96,8 +96,8 @@ enum EffectSearch {
 
     static func isShownElsewhere(_ item: SchemaItem) -> Bool {
         guard let path = elsewhere[item.description] else { return false }
-        // Tests/unit/Management/ResourceManagerTests/SchemaCoverage/CIBs
-        let top = (0..<6).reduce(directory) { directory, _ in directory.deletingLastPathComponent() }
+        // Tests/slow/SchemaCoverage/CIBs
+        let top = (0..<4).reduce(directory) { directory, _ in directory.deletingLastPathComponent() }
         return (try? String(contentsOf: top.appending(path: path), encoding: .utf8))?.contains(item.name) ?? false
     }
 }

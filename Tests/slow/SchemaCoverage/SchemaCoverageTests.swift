@@ -1,9 +1,8 @@
+import CIB
 import ClusterTypes
 import Foundation
 import Testing
 import XMLTree
-
-@testable import CIB
 
 /// Every configuration item must either take effect or cause a warning when it is loaded.
 ///

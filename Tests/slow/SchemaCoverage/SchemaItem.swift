@@ -1,7 +1,6 @@
+import CIB
 import ClusterTypes
 import XMLTree
-
-@testable import CIB
 
 /// An item that can appear in a configuration, with its possible values.
 struct SchemaItem: Hashable, CustomStringConvertible, Sendable {

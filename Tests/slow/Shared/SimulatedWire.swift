@@ -1,0 +1,1 @@
+../../unit/Messaging/KronosnetTests/SimulatedWire.swift

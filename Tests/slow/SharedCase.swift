@@ -1,1 +1,0 @@
-../unit/Management/ExplanationTests/SharedCase.swift
