@@ -30,8 +30,10 @@ BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -X
 BIN = .build/release
 # The demo and the quick suite share one debug build. It is SwiftPM's release configuration without optimization, because that compiles whole
 # modules, which is much faster than single files. It has its own directory, so that it does not undo a plain `swift build`.
+# Indexing C modules would fail, because libxml2 and Foundation include different versions of ICU.
 DEBUG_BUILD = $(SWIFT) build --scratch-path .build/quick -c release \
-	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -index-ignore-system-modules -use-ld=lld)
+	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -no-emit-module-separately-wmo \
+		-index-ignore-system-modules -index-ignore-clang-modules -use-ld=lld)
 DEBUG_BIN = .build/quick/release
 UNIT_TESTS = $(DEBUG_BIN)/lockstepPackageTests.xctest --testing-library swift-testing
 # The unit tests with these names need more than the quick suite may assume.
