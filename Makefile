@@ -35,7 +35,7 @@ DEBUG_BUILD = $(SWIFT) build --scratch-path .build/quick -c release \
 	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -no-emit-module-separately-wmo \
 		-index-ignore-system-modules -index-ignore-clang-modules -use-ld=lld)
 DEBUG_BIN = .build/quick/release
-UNIT_TESTS = $(DEBUG_BIN)/lockstepPackageTests.xctest --testing-library swift-testing
+UNIT_TESTS = tools/unit-tests $(DEBUG_BIN)/lockstepPackageTests.xctest $(JOBS) $(RESULTS)/$@
 # The unit tests with these names need more than the quick suite may assume.
 HOST_TESTS = (WithTestPackages|WithRoot)\(
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
@@ -83,7 +83,7 @@ build: check-compiler libraries ## build the programs, the libraries, the simula
 	@tools/quietly release-build "Building the optimized programs and tests" $(BUILD)
 
 test: debug-build ## run the quick suite: unit tests, a few simulator seeds, and a pair on loopback
-	@$(MAKE) --old-file debug-build unit loopback
+	@$(MAKE) --old-file debug-build unit loopback ONLY=
 	@tools/quietly seeds "Simulating 4 clusters with random faults" $(DEBUG_BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1001..1004 --hard
 	@tools/test-summary $(RESULTS) unit loopback
 	@echo "simulator seeds: 4 passed"
@@ -99,8 +99,8 @@ test-rest: check-root debug-build ## run what `make test-all` adds to `make test
 	@tools/packages test
 	@$(MAKE) libraries
 	@$(MAKE) --jobs 2 --old-file libraries build previous-release
-	@rm -f $(patsubst %,$(RESULTS)/%.xml,unit-host unit-slow integration)
-	@$(MAKE) --jobs 2 --keep-going integration test-low-priority; status=$$?; \
+	@rm -f $(patsubst %,$(RESULTS)/%.*xml,unit-host unit-slow integration)
+	@$(MAKE) --jobs 2 --keep-going integration test-low-priority ONLY=; status=$$?; \
 		tools/test-summary $(RESULTS) unit-host unit-slow integration && exit $$status
 	@echo "Nothing failed, and nothing was skipped."
 
@@ -163,10 +163,10 @@ test-machines: package ## follow the guides on machines with their own kernel, a
 	@tools/packages machines
 	@Tests/machines/run $(ONLY)
 
-test-recorded: build debug-build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
+test-recorded: build debug-build | $(RESULTS) ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
 	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
-	@LOCKSTEP_CASES=$(abspath $(CASES)) $(UNIT_TESTS) --filter InCases
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(UNIT_TESTS) InCases '$(HOST_TESTS)'
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(BIN)/lockstep-slow-tests --filter InCases
 
 test-ansible: programs ## follow the Ansible guide with the ha_cluster role, which no Debian or PyPI package has; ROLE=DIRECTORY
@@ -186,7 +186,7 @@ test-low-priority:
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@tools/packages lint
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly tools/unit-tests Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
@@ -204,13 +204,13 @@ $(RESULTS):
 	@mkdir -p $@
 
 unit: debug-build | $(RESULTS) ## run the unit tests of the quick suite; ONLY=PATTERN selects some
-	@tools/quietly $@ "Running the unit tests" $(UNIT_TESTS) --skip 'InCases|$(HOST_TESTS)' $(ONLY:%=--filter '%') --xunit-output $(RESULTS)/$@.xml
+	@tools/quietly $@ "Running the unit tests" $(UNIT_TESTS) '$(or $(ONLY),.)' 'InCases|$(HOST_TESTS)'
 
 loopback: debug-build | $(RESULTS) ## test a pair of real daemons on loopback
 	@LOCKSTEP_BIN=$(DEBUG_BIN) tools/quietly $@ "Testing a pair of daemons on loopback" Tests/loopback/run $(RESULTS)/$@.xml
 
 unit-host: debug-build | $(RESULTS) ## run the unit tests that need root, Pacemaker or Debian's agents
-	@$(UNIT_TESTS) --filter '$(HOST_TESTS)' --xunit-output $(RESULTS)/$@.xml
+	@$(UNIT_TESTS) '$(HOST_TESTS)' InCases
 
 unit-slow: | $(RESULTS) ## run the model checks and other slow tests, after `make build`
 	@$(BIN)/lockstep-slow-tests --skip InCases --xunit-output $(RESULTS)/$@.xml
