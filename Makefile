@@ -94,7 +94,6 @@ test-all: check-root ## run the full suite, as root: adds lint, model checks, th
 	@$(MAKE) test
 	@$(MAKE) --old-file debug-build test-rest
 
-test-rest: export LOCKSTEP_NO_SKIPS = 1
 test-rest: check-root debug-build ## run what `make test-all` adds to `make test`
 	@tools/packages test
 	@$(MAKE) libraries

@@ -44,20 +44,20 @@ def pytest_xdist_make_scheduler(config, log):
     return OneAtATime(config, log)
 
 
-def _fail_if_skipped_in_full_run(report):
-    if report.skipped and (os.environ.get("CI") or os.environ.get("LOCKSTEP_NO_SKIPS")) and not hasattr(report, "wasxfail"):
-        report.outcome, report.longrepr = "failed", f"A full run must not skip a test. {report.longrepr[2]}"
+def _fail_if_skipped_in_ci(report):
+    if report.skipped and os.environ.get("CI") and not hasattr(report, "wasxfail"):
+        report.outcome, report.longrepr = "failed", f"CI must not skip a test. {report.longrepr[2]}"
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport():
-    _fail_if_skipped_in_full_run((yield).get_result())
+    _fail_if_skipped_in_ci((yield).get_result())
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_make_collect_report(collector):
     report = (yield).get_result()
-    _fail_if_skipped_in_full_run(report)
+    _fail_if_skipped_in_ci(report)
     if report.passed and not report.result and isinstance(collector, pytest.Module):
         report.outcome, report.longrepr = "failed", "This file contains no test. The name of a test must begin with test_."
 

@@ -10,9 +10,9 @@ from harness import REPOSITORY, run, write_file
 PLUGINS = [word for name in ("scripts", "isolation", "selection") for word in ("-p", f"harness.pytest_{name}")]
 FAILURES = {
     "failing.sh": ("echo 'failed: no quorum'; exit 1", "failed: no quorum"),
-    "skipped.sh": ("echo 'skipped: no sbd'; exit 75", "A full run must not skip a test. Skipped: no sbd"),
+    "skipped.sh": ("echo 'skipped: no sbd'; exit 75", "CI must not skip a test. Skipped: no sbd"),
     "hanging.sh": ("# pytest: timeout=2\necho last words; sleep 600", "last words"),
-    "test_skipped_module.py": ("import pytest\npytest.importorskip('nothing')", "A full run must not skip a test"),
+    "test_skipped_module.py": ("import pytest\npytest.importorskip('nothing')", "CI must not skip a test"),
     "test_empty.py": ("def check(): pass", "contains no test"),
     "test_crashing.py": ("import os\ndef test():\n    print('last words', flush=True)\n    os._exit(0)", "last words"),
     "violating.sh": ("echo 'error: invariant' 'violated at A.swift:1: two owners' >/tmp/daemon.log", "A.swift:1: two owners"),

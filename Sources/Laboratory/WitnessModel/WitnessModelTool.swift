@@ -1,6 +1,6 @@
 /// The `lockstep-witness-model` program. See docs/development/testing.md, "The witness model".
 package enum WitnessModelTool {
-    /// The models that are small enough for `make simulate`.
+    /// The models that are small enough for `make unit-slow`.
     static var small: [(name: String, model: PairModel)] {
         [
             ("small-split", PairModel(origin: .split, rings: 1, writes: 1)),
