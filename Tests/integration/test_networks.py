@@ -192,7 +192,7 @@ def previous_release():
     return result.stdout.strip()
 
 
-def test_ring_with_the_previous_release_keeps_the_token_timeout_of_corosync_until_the_upgrade(power_on):
+def test_ring_with_the_previous_release_has_the_token_timeout_of_corosync_before_and_after_the_upgrade(power_on):
     previous = previous_release()
     cluster = power_on(3, homes=["n1"])
     n3 = cluster.nodes["n3"]
@@ -209,5 +209,5 @@ def test_ring_with_the_previous_release_keeps_the_token_timeout_of_corosync_unti
     n3.run("rm", "/usr/local/sbin/lockstepd").check_returncode()
     cluster.start_daemons("n3")
     cluster.wait_until_online(*cluster.nodes)
-    cluster.expect("the token timeout to be 3 s", lambda: [cluster.token_timeout(name) for name in cluster.nodes] == [3000] * 3)
+    assert [cluster.token_timeout(name) for name in cluster.nodes] == [3650] * 3
     assert (cluster.fenced(), cluster.stopped()) == (["n3"], [])

@@ -5,51 +5,49 @@ import Totem
 /// Rings whose members all report their links.
 @Suite struct LargeRingTests {
     /// Returns an idle ring with the default timeouts.
-    private func idleRing(
-        _ count: Int, _ isolation: MembershipHints.Isolation = .poweredOff, older: UInt32? = nil
-    ) -> RingNetwork {
-        let token = Duration.milliseconds(3000 + 650 * (count - 2))
+    private func idleRing(_ count: Int) -> RingNetwork {
+        let token = Self.token(count)
         var network = RingNetwork(nodeCount: count, seed: 1, faults: .init(silenceLimit: token...token)) {
-            ($0.timeouts, $0.flatToken) = (.derived(token: token), .seconds(3))
+            $0.timeouts = .derived(token: token)
         }
         network.startAll()
-        for id in network.ids where id.rawValue != older {
-            let reporting = network.ids.filter { $0 != id && $0.rawValue != older }
-            network.apply(.connectivityChanged(Connectivity(reporting: reporting)), to: id)
-            network.apply(.isolationChanged(isolation), to: id)
+        for id in network.ids {
+            network.apply(.connectivityChanged(Connectivity(reporting: network.ids.filter { $0 != id })), to: id)
         }
         network.run(for: .seconds(10))
         network.expectConverged()
         return network
     }
 
-    /// Cuts off node 2, and returns the simulated time until node 1 has removed it and until it has noticed itself.
-    private func removal(_ network: consuming RingNetwork) -> (byOthers: Duration, byItself: Duration) {
-        var (network, copy) = { ($0, $0) }(network)
-        let (one, two) = (NodeID(1), NodeID(2))
-        network.split([[two]])
-        copy.split([[two]])
-        return (
-            network.run(for: .seconds(60)) { $0.ring(one)?.members.contains(two) == false },
-            copy.run(for: .seconds(60)) { $0.ring(two)?.members == [two] }
-        )
+    private static func token(_ count: Int) -> Duration { .milliseconds(3000 + 650 * (count - 2)) }
+
+    @Test(arguments: [4, 8, 16]) func silentMemberIsRemovedAfterTheTokenAndConsensusTimeouts(count: Int) {
+        var network = idleRing(count)
+        network.split([[NodeID(2)]])
+        let time = network.run(for: .seconds(60)) { $0.ring(NodeID(1))?.members.contains(NodeID(2)) == false }
+        #expect((Self.token(count) * 21 / 10...Self.token(count) * 24 / 10).contains(time))
     }
 
-    @Test(arguments: [4, 8, 16]) func silentMemberIsRemovedInTheSameTimeAtAnySize(count: Int) {
-        #expect((.seconds(4)...(.seconds(5))).contains(removal(idleRing(count)).byOthers))
+    @Test(arguments: [3, 4, 8], [2400, 5000, 6000]) func nodesThatPauseInTurnAreKept(count: Int, milliseconds: Int) {
+        var network = idleRing(count)
+        for id in [NodeID(2), NodeID(3)] {
+            network.pause(id, for: .milliseconds(milliseconds))
+            network.run(for: .milliseconds(milliseconds - 10))
+        }
+        network.run(for: .seconds(20))
+        #expect(network.departures(of: NodeID(1)).isEmpty)
     }
 
-    @Test func nodeThatIsNotPoweredOffNoticesAsSoonAsTheOthers() {
-        let times = removal(idleRing(8, .keepsRunning))
-        #expect(times.byOthers < .seconds(5) && times.byItself < times.byOthers + .milliseconds(400))
+    @Test func nodeThatPausesJustBeforeAnotherIsRemovedIsKept() {
+        var network = idleRing(4)
+        network.split([[NodeID(2)]])
+        network.run(for: .seconds(9))
+        network.pause(NodeID(3), for: .seconds(6))
+        network.run(for: .seconds(30))
+        #expect(network.ring(NodeID(1))?.members.count == 3 && network.departures(of: NodeID(1)).count == 1)
     }
 
-    @Test func configuredTimeoutsApplyWithAWatchdogOrAnOlderMember() {
-        #expect(removal(idleRing(8, .resetsItself)).byOthers > .seconds(15))
-        #expect(removal(idleRing(8, older: 8)).byOthers > .seconds(15))
-    }
-
-    @Test func outageOfTheWholeNetworkIsRiddenOutForLonger() {
+    @Test func outageOfTheWholeNetworkIsRiddenOut() {
         var network = idleRing(8)
         network.split(network.ids.map { [$0] })
         network.run(for: .seconds(10))
@@ -61,7 +59,7 @@ import Totem
 
     @Test func pausedMemberIsKeptEvenIfARingFormsMeanwhile() {
         var network = idleRing(8)
-        network.pause(NodeID(5), for: .milliseconds(3900))
+        network.pause(NodeID(5), for: .milliseconds(5500))
         network.apply(.newRingRequested, to: NodeID(1))
         network.run(for: .seconds(10))
         #expect(network.departures(of: NodeID(1)).isEmpty)

@@ -17,7 +17,7 @@ totem:
     keyfile: /etc/corosync/authkey | The file that contains the cluster key
     key: none | The cluster key itself, instead of `keyfile`
     token: 3000 ms | The token timeout. If a node is silent for this long, the others begin to form a new membership.
-    token_coefficient: 650 ms | The time added to the token timeout for each node beyond the second, unless the [defaults for larger clusters](../explanation/failure-detection.md#larger-clusters) apply
+    token_coefficient: 650 ms | The time added to the token timeout for each node beyond the second
     token_warning: 75 % | The share of the token timeout after which a late token is logged; 0 disables the warning
     token_retransmit: derived from `token` | The milliseconds after which the token is sent again
     token_retransmits_before_loss_const: 4 | The number of retransmissions from which `token_retransmit` is derived

@@ -64,26 +64,3 @@ package enum FailureDetectionEvent: Sendable, Equatable {
     /// The link matrix has changed or was refreshed. Only the built-in kronosnet transport reports this.
     case linksMeasured(LinkMatrix)
 }
-
-/// What the resource manager knows about the cost of removing a node, which the messaging layer takes into account.
-package struct MembershipHints: Sendable, Equatable {
-    /// What happens to a node that has been cut off from the others. It decides how soon they may remove it.
-    package enum Isolation: Sendable, Equatable {
-        /// The others power it off before they take over, so it does not matter when the node itself notices.
-        case poweredOff
-        /// It keeps running, and stops its resources when it loses quorum. It must notice as soon as the others do.
-        case keepsRunning
-        /// Its watchdog resets it, after a time that follows from the configured timeouts. Those must therefore apply.
-        case resetsItself
-    }
-
-    package var isolation: Isolation
-    /// The number of resources that would have to move if this node left.
-    package var resourceCount: Int
-
-    /// The default values are safe if nothing is known, as when Pacemaker is the resource manager.
-    package init(isolation: Isolation = .resetsItself, resourceCount: Int = 0) {
-        self.isolation = isolation
-        self.resourceCount = resourceCount
-    }
-}

@@ -34,8 +34,8 @@ package enum MessagingRequest: Sendable, Equatable {
     case reportFailure(Suspicion, FailureEvidence)
     /// Ignored unless the cluster has a witness.
     case witness(WitnessHint)
-    /// Replaces the earlier hints. Corosync ignores them.
-    case membershipHints(MembershipHints)
+    /// The number of resources that would have to move if this node left. Corosync ignores it.
+    case resourceCount(Int)
 }
 
 package enum MessageLimits {

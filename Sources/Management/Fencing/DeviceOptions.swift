@@ -143,9 +143,6 @@ struct DeviceOptions {
         metadata?.actions.contains { $0.name == action && $0.isOnTarget } ?? false
     }
 
-    /// Whether a node no longer runs once the device has fenced it. That is not assumed without the agent's metadata.
-    var stopsNode: Bool { metadata != nil && !leavesNodeRunning && !isInOtherMode }
-
     /// Whether the device only cuts a node off from storage or the network. Such devices need unfencing.
     var leavesNodeRunning: Bool {
         device.unfences || metadata?.actions.contains { $0.name == "on" && $0.isAutomatic } == true

@@ -276,12 +276,6 @@ extension Fencer {
             && holdings.objectionToWatchdog(of: name, hasWitness: resets.hasWitness) == nil
     }
 
-    /// Whether there are fence devices, and all of them are known to stop the node rather than cut it off.
-    package var fencesByPower: Bool {
-        !configuration.devices.isEmpty
-            && configuration.devices.allSatisfy { DeviceOptions(device: $0, metadata: metadata[$0.agent]).stopsNode }
-    }
-
     /// The pending fencing operations of the whole cluster.
     package var operations: [FencingOperation] { coordinator.operations }
 

@@ -109,12 +109,12 @@ extension ResourceManagerNode {
         perform(operations.configurationChanged(in: cluster))
         perform(tasks.configurationChanged(in: cluster))
         perform(configuration.newWarnings(in: document))
-        updateMembershipHints()
+        updateResourceCount()
     }
 
-    mutating func updateMembershipHints() {
+    mutating func updateResourceCount() {
         guard isSettled else { return }
-        perform(detection.updateHints(fencesByPower: fencing.fencer.fencesByPower, in: cluster))
+        perform(detection.updateResourceCount(in: cluster))
     }
 
     /// Reloads the parts of the configuration that can contain rules: cluster options, alerts and fence devices.

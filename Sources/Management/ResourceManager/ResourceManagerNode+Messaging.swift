@@ -104,7 +104,7 @@ extension ResourceManagerNode {
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName, remotes: remotes.connected))
             perform(operations.links.updateAttributes(in: cluster))
-            updateMembershipHints()
+            updateResourceCount()
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):

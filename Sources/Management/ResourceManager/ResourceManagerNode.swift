@@ -125,9 +125,7 @@ package struct ResourceManagerNode: Sendable {
             emit(.arm(.store, after: CIBReplica.storeTimeout))
             tellReplica(.storeFailed(id, reason))
         case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
-        case .agentFinished(.fencer(let run), let outcome):
-            tellFencer(.agentFinished(run, outcome))
-            updateMembershipHints()  // The agent may have returned its metadata.
+        case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): alertFinished(run, outcome)
         case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
         case .linksRead(let dead): perform(operations.links.linksRead(dead: dead, in: cluster))

@@ -136,7 +136,7 @@ package struct MessagingDaemon: Sendable {
             for case .reportFailure(let suspicion, let evidence) in requests {
                 asked.append(.messaging(.failureProved(suspicion, evidence)))
             }
-            for case .membershipHints(let hints) in requests { asked.append(.messaging(.hintsChanged(hints))) }
+            for case .resourceCount(let count) in requests { asked.append(.messaging(.resourceCountChanged(count))) }
             for case .witness(let hint) in requests {
                 witness.received(hint, node)
                 advanceWitness(at: now)
@@ -230,10 +230,6 @@ package struct MessagingDaemon: Sendable {
 
     private mutating func process(_ event: MessagingNode.Event, at now: Instant, into effects: inout [Effect]) {
         drive(at: now, into: &effects) { node, nodeEffects in node.begin(event, at: now, into: &nodeEffects) }
-        switch event {
-        case .connectivityChanged, .hintsChanged, .reconfigured: configurationMap.followTimeouts(of: node, into: &asked)
-        default: break
-        }
     }
 
     /// Runs `work` on the `MessagingNode`. Each resulting effect is passed to the local services, appended to

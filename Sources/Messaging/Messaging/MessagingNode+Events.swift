@@ -12,8 +12,8 @@ extension MessagingNode {
         /// A node's reachability changed. It is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
         case connectivityChanged(Connectivity)
-        /// The resource manager's hints have changed.
-        case hintsChanged(MembershipHints)
+        /// The number of resources that would have to move if this node left has changed.
+        case resourceCountChanged(Int)
         /// A node's daemon is not running, according to an exit notice from its host.
         case daemonMissing(NodeID)
         /// A node has answered a `probe`.

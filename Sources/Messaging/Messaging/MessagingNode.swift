@@ -31,7 +31,7 @@ package struct MessagingNode: Sendable {
     var held: [(processID: UInt32?, effect: Effect)] = []
     var isHolding = false
     private var announcedQuorum: QuorumView?
-    /// See `MembershipHints.resourceCount`.
+    /// The number of resources that would have to move if this node left.
     private var resourceCount = 0
     /// The membership of the most recently synchronized ring.
     package private(set) var membership: NodeMembership?
@@ -94,9 +94,6 @@ package struct MessagingNode: Sendable {
     /// The names of all non-empty process groups, sorted bytewise.
     package var groupNames: [GroupName] { groups.names }
 
-    /// See `PackedRing.adaptedTimeouts`.
-    package var adaptedTimeouts: TotemTimeouts? { ring.adaptedTimeouts }
-
     package var ringStatistics: RingStatistics { ring.statistics }
 
     /// Resets the ring's packet and membership counters.
@@ -124,10 +121,9 @@ package struct MessagingNode: Sendable {
             ring.begin(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &pending)
         case .connectivityChanged(let connectivity):
             ring.begin(.connectivityChanged(connectivity), at: now, into: &pending)
-        case .hintsChanged(let hints):
-            resourceCount = hints.resourceCount
+        case .resourceCountChanged(let count):
+            resourceCount = count
             effects.append(.describeNode(isQuorate: announcedQuorum?.isQuorate == true, resourceCount: resourceCount))
-            ring.begin(.isolationChanged(hints.isolation), at: now, into: &pending)
         case .daemonMissing(let node): ring.begin(.daemonMissing(node), at: now, into: &pending)
         case .probeAnswered(let node): ring.begin(.probeAnswered(node), at: now, into: &pending)
         case .failureProved(let suspicion, let proof):

@@ -46,9 +46,6 @@ extension RingSettings {
             failToReceiveLimit: totem.failReceiveCount, idleRotationsBeforeHold: totem.sequenceUnchangedCount,
             missCountLimit: totem.missCount,
             packetSizeLimit: max(1000, min(packetSizeLimit, limit ?? packetSizeLimit, 65536)))
-        if totem.hasDefaultTimeouts, !settings.resources.fencesByWatchdog {
-            flatToken = totem.effectiveToken(nodeCount: 2)
-        }
         cancelsHoldOnRetransmit = totem.cancelsTokenHoldOnRetransmit
         if totem.consensus == nil { timeouts.linkWait = settings.timerBase * 6 / 10 }
         timeouts.fitWatchdog(hasWitness: settings.witness != nil, fencesByWatchdog: settings.resources.fencesByWatchdog)

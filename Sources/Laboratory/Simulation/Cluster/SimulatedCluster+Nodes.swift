@@ -101,11 +101,9 @@ extension SimulatedCluster {
         settings.timeouts.fitWatchdog(
             hasWitness: witnessConfiguration(node) != nil, fencesByWatchdog: watchdogFencingTimeouts != nil)
         if runsOlderRelease(node) { settings.timeouts.unreachableWait = .zero }
-        if let flatToken {
-            // As in `TotemSettings.timerBase`.
-            let base = token - flatToken + .seconds(1)
+        if let base = defaultTimerBase {
             settings.timeouts = .derived(token: token, tokenRetransmit: base * 10 / 42)
-            (settings.timeouts.linkWait, settings.flatToken) = (base * 6 / 10, flatToken)
+            settings.timeouts.linkWait = base * 6 / 10
         }
         settings.packetSizeLimit = options.hasBrokenNetwork ? 65535 : 1500
         settings.firstSequence = firstSequence

@@ -62,8 +62,8 @@ final class SimulatedCluster {
     let resourceCount: Int
     var selfTestIsDue: Bool
     let token: Duration
-    /// See `RingSettings.flatToken`.
-    let flatToken: Duration?
+    /// See `TotemSettings.timerBase`. It is `nil` if the token timeout counts as configured.
+    let defaultTimerBase: Duration?
     let faultInterval: ClosedRange<Duration>
     let faultTime: Duration
     let waitsForAll: Bool
@@ -106,8 +106,9 @@ final class SimulatedCluster {
         // The `wide-area` scope uses the default token timeout and `token_coefficient`.
         let extended = Duration.milliseconds(650 * (count - 2))
         // Most runs on a broken network have the default timeouts, and the others a fixed token timeout.
-        flatToken = options.hasBrokenNetwork && options.seed % 4 != 0 ? .seconds(3) : nil
-        let brokenToken = options.hasBrokenNetwork ? flatToken.map { $0 + extended } ?? .seconds(3) : nil
+        let hasDefaults = options.hasBrokenNetwork && options.seed % 4 != 0
+        defaultTimerBase = hasDefaults ? .seconds(1) + extended : nil
+        let brokenToken: Duration? = options.hasBrokenNetwork ? .seconds(3) + (hasDefaults ? extended : .zero) : nil
         token = options.scope == .wideArea ? .seconds(1) + extended : brokenToken ?? drawnToken
         let typicalInterval = Duration.milliseconds([200, 600, 1500][generator.below(3)]) * (site?.calm ?? 1)
         faultInterval = typicalInterval / 4...typicalInterval * 2

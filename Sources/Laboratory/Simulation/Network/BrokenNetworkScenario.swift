@@ -6,7 +6,7 @@ internal import Messaging
 ///
 /// 1. While one node can exchange packets with all the others, no member may leave and no resource may stop. The
 ///    same holds for a short outage of the whole network.
-/// 2. A node that is cut off must be replaced, in a time that does not depend on the size of the cluster.
+/// 2. A node that is cut off must be replaced, within three token timeouts.
 /// 3. With any connectivity, nothing may run twice, and a majority that could form a ring must come to keep one.
 struct BrokenNetworkScenario {
     /// Above this size, only the second part runs.
@@ -139,7 +139,7 @@ struct BrokenNetworkScenario {
             cluster.network.block(from: other, to: victim)
         }
         // Times are simulated, so this limit does not depend on the host.
-        let limit = cluster.flatToken == nil ? cluster.token * 3 : .seconds(nodes.count < 4 ? 8 : 6)
+        let limit = cluster.token * 3
         let isReplaced = cluster.advance(by: .milliseconds(50), atMost: limit) { [cluster] in
             others.flatMap { cluster.nodes[$0].machine.active }.count == count
         }

@@ -46,7 +46,7 @@ final class SimulatedTransport {
     func daemonStarted(_ node: Int) {
         let count = cluster.nodes.count
         // The timers of `TransportSettings`.
-        let base = cluster.flatToken.map { cluster.token - $0 + .seconds(1) } ?? cluster.token
+        let base = cluster.defaultTimerBase ?? cluster.token
         var settings = KronosnetProtocol.Settings(node: UInt16(node + 1))
         settings.silenceLimit = cluster.token
         settings.canRelay = !cluster.runsOlderRelease(node) && cluster.options.selfTest != .neverRelay
@@ -56,7 +56,7 @@ final class SimulatedTransport {
                     number: UInt8(link), remote: Self.endpoint(peer, link), pingInterval: base / 4,
                     pingTimeout: base / 2)
                 parameters.lossyPingTimeout = linkCount == 1 ? cluster.token * 3 : nil
-                if cluster.flatToken != nil {
+                if cluster.defaultTimerBase != nil {
                     parameters.idlePingInterval = LinkParameters.idlePingInterval(nodeCount: count)
                 }
                 return parameters

@@ -33,7 +33,7 @@ struct FailureDetection: Sendable {
     private var witnessProblems: [NodeID: String] = [:]
     private(set) var network = NetworkDiagnosis()
     /// What the messaging layer has last been told.
-    private var hints = MembershipHints()
+    private var resourceCount = 0
 
     /// Handles a report from the messaging layer.
     mutating func handle(_ event: FailureDetectionEvent, in cluster: ClusterView) -> [ComponentEffect] {
@@ -68,20 +68,14 @@ struct FailureDetection: Sendable {
     }
 
     /// Tells the messaging layer if the cost of removing a node has changed.
-    ///
-    /// - Parameter fencesByPower: See `Fencer.fencesByPower`.
-    mutating func updateHints(fencesByPower: Bool, in cluster: ClusterView) -> [ComponentEffect] {
-        let isPoweredOff = cluster.options.isFencingEnabled && fencesByPower
-        let hasWatchdog = cluster.options.watchdogWait != nil || cluster.settings.watchdog != nil
+    mutating func updateResourceCount(in cluster: ClusterView) -> [ComponentEffect] {
         let active = RecordedResource.active(in: cluster.document.nodeState(of: cluster.settings.node))
             .filter { !$0.isFenceDevice }
-        let current = MembershipHints(
-            isolation: hasWatchdog ? .resetsItself : isPoweredOff ? .poweredOff : .keepsRunning,
-            // All nodes may run a clone, but the promoted role would have to move.
-            resourceCount: active.count + active.count(where: \.mayBePromoted))
-        guard current != hints else { return [] }
-        hints = current
-        return [.emit(.messaging(.membershipHints(current)))]
+        // All nodes may run a clone, but the promoted role would have to move.
+        let current = active.count + active.count(where: \.mayBePromoted)
+        guard current != resourceCount else { return [] }
+        resourceCount = current
+        return [.emit(.messaging(.resourceCount(current)))]
     }
 
     // MARK: - Why nodes left

@@ -122,12 +122,6 @@ package struct TotemSettings: Sendable, Equatable {
 
 /// The timeouts derived from the settings and the number of nodes.
 extension TotemSettings {
-    /// Whether the settings that decide how soon a silent node is removed are left at their defaults.
-    package var hasDefaultTimeouts: Bool {
-        token == nil && consensus == nil && tokenRetransmit == nil
-            && tokenCoefficient == TotemSettings().tokenCoefficient
-    }
-
     /// Returns the token timeout for `nodeCount` nodes: `token`, plus `tokenCoefficient` for each node beyond the
     /// second.
     package func effectiveToken(nodeCount: Int) -> Duration {

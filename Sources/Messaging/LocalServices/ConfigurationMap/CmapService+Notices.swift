@@ -11,7 +11,6 @@ extension CmapService {
         switch notice {
         case .synchronized(let membership):
             follow(membership, into: &effects)
-            followTimeouts(of: node, into: &effects)
             follow(node.quorumStatus, into: &effects)
         case .quorumChanged: follow(node.quorumStatus, into: &effects)
         case .configurationVersion(let version, let sender):
@@ -30,14 +29,6 @@ extension CmapService {
             .administration,
             .timerFired:
             break
-        }
-    }
-
-    /// Updates the timeouts under `runtime.config.totem` that depend on the members; see `RingSettings.flatToken`.
-    mutating func followTimeouts(of node: borrowing MessagingNode, into effects: inout [ServiceEffect]) {
-        guard let timeouts = node.adaptedTimeouts else { return }
-        for (name, time) in [("token", timeouts.token), ("token_retransmit", timeouts.tokenRetransmit)] {
-            update("runtime.config.totem.\(name)", .uint32(UInt32(clamping: time.milliseconds)), into: &effects)
         }
     }
 

@@ -19,9 +19,6 @@ struct Gathering: Sendable, Equatable {
     var startedAt: Instant?
     /// When the first join message that reports a failed node arrived.
     var firstReportAt: Instant?
-    /// When this node had heard from a majority of the configured nodes, counting itself and only members of its ring. It
-    /// stays `nil` if that took longer than `TotemTimeouts.EarlyRemoval.wait`.
-    var majorityHeardAt: Instant?
     private(set) var processors: NodeSet
     private(set) var failed = NodeSet()
     /// The nodes that are considered failed, each with the reason, in the order in which this node learned of the
@@ -83,9 +80,6 @@ struct Gathering: Sendable, Equatable {
         firstPacketAt[node] = now
         if let silence { silences.append(NodePause(node, .silence, silence)) }
     }
-
-    /// Returns how many of these nodes have sent a packet while this ring was forming.
-    func heardCount(among nodes: NodeSet) -> Int { lastPacketAt.keys.count(where: nodes.contains) }
 
     /// Records that a node's host has sent an exit notice. Any later packet from that node
     /// must come from a restarted daemon, which is no longer a member of the current ring.

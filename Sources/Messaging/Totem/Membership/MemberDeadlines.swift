@@ -8,8 +8,6 @@ internal import ClusterTypes
 /// - It has been silent for the token timeout, the transport does not report any link to it as up, and it has not
 ///   returned within `TotemTimeouts.unreachableWait`. Silence alone is not enough while a link is up, because the join
 ///   message may have been sent on another link that has just failed.
-/// - `TotemTimeouts.earlyRemoval` applies, and it has been silent or avoided for the token timeout and that wait. All
-///   members then try every link and relay within a second.
 ///
 /// A node that is not a member is given up once the link matrix has firmly ruled it out.
 struct MemberDeadlines {
@@ -28,6 +26,11 @@ struct MemberDeadlines {
 
     /// The earliest deadline of any proposed member.
     var next: Instant? { ring.gathering.candidates.nodes.compactMap(deadline).min() }
+
+    /// The earliest deadline of a proposed member whose links are down.
+    var nextOfUnreachable: Instant? {
+        ring.gathering.candidates.nodes.filter { ring.links.lostAt[$0] != nil }.compactMap(deadline).min()
+    }
 
     /// The proposed members whose deadline has passed.
     var expired: [Departure] {
@@ -48,7 +51,7 @@ struct MemberDeadlines {
 
     private func cause(of node: NodeID) -> DepartureCause {
         if ring.failureDetector.exitTime(node) != nil { return .daemonGone }
-        if ring.links.lost.contains(node) { return .unreachable }
+        if ring.links.lostAt[node] != nil { return .unreachable }
         let isHeard = ring.failureDetector.lastPacketTime(node).map { $0 >= ring.silentSince } ?? true
         return isHeard && ring.links.avoids(node) ? .poorlyConnected : .silent
     }
@@ -58,29 +61,22 @@ struct MemberDeadlines {
         guard let lastPacket = ring.failureDetector.lastPacketTime(node) else {
             return avoidedSince(node).map { $0 + Self.settlingTime }
         }
-        return [usualDeadline(of: node, lastPacket), earlyDeadline(of: node, lastPacket)].compactMap { $0 }.min()
+        let (timeouts, rotation) = (ring.settings.timeouts, ring.token.shortestRotation)
+        let answerTime = FailureDetector.answerTime + (rotation ?? .zero) * 2
+        if let exit = ring.failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
+        // Packets can still arrive over a link that is down in the other direction.
+        if let lostAt = ring.links.lostAt[node] { return endOfWait(silentSince: min(lastPacket, lostAt)) }
+        if rotation == nil || ring.settings.reportsReachability && ring.links.reachable.contains(node) { return nil }
+        return max(endOfWait(silentSince: lastPacket), gatheringSince + answerTime, lastPacket + timeouts.token)
     }
 
     private var startedAt: Instant { ring.gathering.startedAt ?? gatheringSince }
 
-    private func usualDeadline(of node: NodeID, _ lastPacket: Instant) -> Instant? {
-        let (timeouts, rotation) = (ring.settings.timeouts, ring.token.shortestRotation)
-        let answerTime = FailureDetector.answerTime + (rotation ?? .zero) * 2
-        if let exit = ring.failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
-        let waited = startedAt + timeouts.unreachableWait
-        if ring.links.lost.contains(node) { return waited }
-        if rotation == nil || ring.settings.reportsReachability && ring.links.reachable.contains(node) { return nil }
-        return max(waited, gatheringSince + answerTime, lastPacket + timeouts.token)
-    }
-
-    private func earlyDeadline(of node: NodeID, _ lastPacket: Instant) -> Instant? {
+    /// A node that was still answering after the token was lost gets as much time as the one that lost it. That is not so
+    /// if a watchdog has shortened the wait, because it would reset the survivors meanwhile.
+    private func endOfWait(silentSince: Instant) -> Instant {
         let timeouts = ring.settings.timeouts
-        guard let early = timeouts.earlyRemoval,
-            let start = early.needsMajority ? ring.gathering.majorityHeardAt : startedAt
-        else { return nil }
-        // On an idle ring, the token is the only sign of life from most members.
-        let lastUseful = min(lastPacket, avoidedSince(node) ?? lastPacket)
-        let aliveAt = max(lastUseful, ring.token.lastSeenAt + timeouts.idleHold)
-        return max(start, gatheringSince, aliveAt + timeouts.token) + early.wait
+        let isLater = silentSince >= startedAt && timeouts.unreachableWait >= timeouts.consensus
+        return (isLater ? silentSince + timeouts.token : startedAt) + timeouts.unreachableWait
     }
 }

@@ -4,8 +4,8 @@ internal import ClusterTypes
 struct PeerLinks: Sendable {
     /// The nodes with at least one working link.
     private(set) var reachable: NodeSet
-    /// The nodes whose links were up and have gone down. This excludes nodes whose links have never come up.
-    private(set) var lost = NodeSet()
+    /// When each node's last link went down. This excludes nodes whose links are up, or have never come up.
+    private(set) var lostAt: [NodeID: Instant] = [:]
     /// Since when each node has been avoided; see `Connectivity.avoided`.
     private(set) var avoidedSince: [NodeID: Instant] = [:]
 
@@ -26,10 +26,10 @@ struct PeerLinks: Sendable {
     }
 
     /// Records a link change, and returns false if the node was already in that state.
-    mutating func change(_ node: NodeID, isReachable: Bool) -> Bool {
+    mutating func change(_ node: NodeID, isReachable: Bool, at now: Instant) -> Bool {
         guard reachable.contains(node) != isReachable else { return false }
         if isReachable { reachable.insert(node) } else { reachable.remove(node) }
-        if isReachable { lost.remove(node) } else { lost.insert(node) }
+        lostAt[node] = isReachable ? nil : now
         return true
     }
 }

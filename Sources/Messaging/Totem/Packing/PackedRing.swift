@@ -23,7 +23,6 @@ package struct PackedRing: Sendable {
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
         case connectivityChanged(Connectivity)
-        case isolationChanged(MembershipHints.Isolation)
         /// The node's host has sent an exit notice: its daemon is not running.
         case daemonMissing(NodeID)
         /// A node has answered a `probe`.
@@ -120,9 +119,6 @@ package struct PackedRing: Sendable {
     /// ring is operational on this node.
     package func lastConfirmed(_ id: RingID, at now: Instant) -> Instant? { ring.lastConfirmed(id, at: now) }
 
-    /// The timeouts in effect, which may be shorter than the configured ones; `nil` if those always apply.
-    package var adaptedTimeouts: TotemTimeouts? { ring.settings.flatToken == nil ? nil : ring.settings.timeouts }
-
     package var pairing: RingPairing { RingPairing(ring) }
 
     package mutating func resetStatistics() { ring.resetStatistics() }
@@ -155,8 +151,6 @@ package struct PackedRing: Sendable {
             pass(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &effects)
         case .connectivityChanged(let connectivity):
             pass(.connectivityChanged(connectivity), at: now, into: &effects)
-        case .isolationChanged(let isolation):
-            pass(.isolationChanged(isolation), at: now, into: &effects)
         case .daemonMissing(let node):
             pass(.daemonMissing(node), at: now, into: &effects)
         case .probeAnswered(let node):

@@ -105,6 +105,9 @@ extension RingProtocol {
         } else if let avoided = MemberDeadlines(self)?.ruledOut, !avoided.isEmpty {
             gathering.fail(avoided, .poorlyConnected)
             enterGather(.consensusTimedOut, into: &effects)
+        } else if let deadline = MemberDeadlines(self)?.nextOfUnreachable {
+            // That member fell silent after this ring had begun to form.
+            timers.set(.consensus, at: deadline, now: now, into: &effects)
         } else {
             gathering.fail(gathering.unreliable(silentSince: silentSince), .disagreed)
             enterGather(.consensusTimedOut, into: &effects)
@@ -158,18 +161,6 @@ extension RingProtocol {
 
     private var expiredMembers: [Departure] { MemberDeadlines(self)?.expired ?? [] }
 
-    /// Records a packet that has arrived during the gather phase.
-    mutating func heardWhileGathering(from node: NodeID, silence: Duration?, into effects: inout [Effect]) {
-        gathering.recordPacket(node, at: now, silence: silence)
-        // A majority that is late has had an outage, from which the other nodes may be just about to return.
-        guard let early = settings.timeouts.earlyRemoval, gathering.majorityHeardAt == nil,
-            now - (gathering.startedAt ?? now) < early.wait,
-            (gathering.heardCount(among: installed.members) + 1) * 2 > settings.peers.count + 1
-        else { return }
-        gathering.majorityHeardAt = now
-        watchSilence(into: &effects)
-    }
-
     /// Handles an exit notice from a member's host. This node enters the gather phase immediately, in which the member
     /// must answer a join message or be marked as failed.
     mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
@@ -189,7 +180,7 @@ extension RingProtocol {
     /// next one is forming. There is no wait for an unreachable node that is not a member.
     mutating func changeReachability(of node: NodeID, to isReachable: Bool, into effects: inout [Effect]) {
         guard settings.reportsReachability, node != settings.node else { return }
-        guard links.change(node, isReachable: isReachable) else { return }
+        guard links.change(node, isReachable: isReachable, at: now) else { return }
         mergeBackoff.linksChanged(to: node)
         switch state {
         case .gathering:
@@ -218,7 +209,7 @@ extension RingProtocol {
     mutating func changeConnectivity(to connectivity: Connectivity, into effects: inout [Effect]) {
         let welcome = links.avoid(connectivity.avoided, now: now).intersection(links.reachable)
         timing.reporting = NodeSet(connectivity.reporting)
-        updateTimeouts(into: &effects)
+        updateTimeouts()
         for node in welcome.nodes {
             mergeBackoff.linksChanged(to: node)
             if state == .operational { invite(node, into: &effects) }

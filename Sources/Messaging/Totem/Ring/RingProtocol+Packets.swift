@@ -12,9 +12,7 @@ extension RingProtocol {
             if !isLoopback, header.node != NodeID(0) {
                 failureDetector.recordPacket(header.node, at: now)
                 heard(from: header.node, into: &effects)
-                if state == .gathering {
-                    heardWhileGathering(from: header.node, silence: overdueSilence, into: &effects)
-                }
+                if state == .gathering { gathering.recordPacket(header.node, at: now, silence: overdueSilence) }
             }
             switch header.kind {
             case .token:

@@ -62,7 +62,7 @@ extension RingProtocol {
         let interruption = now - (interruptedAt ?? now)
         effects.append(.report(.ringInstalled(summary, departures: departures, interruption: interruption)))
         effects += departures.map { .detected(.departed($0.node, cause: $0.cause.description)) }
-        settings.timeouts = timing.timeouts(for: installed.members, node: settings.node)
+        updateTimeouts()
         announceSuccessor(into: &effects)
         watchForOtherRings(into: &effects)
         announceToOutsiders(into: &effects)

@@ -27,7 +27,6 @@ package struct RingProtocol: Sendable {
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
         case connectivityChanged(Connectivity)
-        case isolationChanged(MembershipHints.Isolation)
         /// The node's host has sent an exit notice: its daemon is not running. The protocol still checks whether the
         /// node answers.
         case daemonMissing(NodeID)
@@ -102,7 +101,7 @@ package struct RingProtocol: Sendable {
 
     package init(settings: RingSettings) {
         self.settings = settings
-        timing = RingTiming(configured: settings.timeouts, flatToken: settings.flatToken)
+        timing = RingTiming(configured: settings.timeouts)
         let first = SequenceNumber(settings.firstSequence)
         let none = RingID(representative: NodeID(0), sequence: 0)
         numbers = RingSequenceGenerator(after: settings.storedRingSequence)
@@ -131,9 +130,6 @@ package struct RingProtocol: Sendable {
             changeReachability(of: node, to: isReachable, into: &effects)
         case (_, .connectivityChanged(let connectivity)):
             changeConnectivity(to: connectivity, into: &effects)
-        case (_, .isolationChanged(let isolation)):
-            timing.isolation = isolation
-            updateTimeouts(into: &effects)
         case (_, .daemonMissing(let node)):
             daemonMissing(node, into: &effects)
         case (_, .probeAnswered(let node)):
@@ -232,8 +228,8 @@ package struct RingProtocol: Sendable {
     /// Applies new settings. Running timers keep their deadlines.
     private mutating func change(to changed: RingSettings, into effects: inout [Effect]) {
         settings.adopt(changed)
-        (timing.configured, timing.flatToken) = (changed.timeouts, changed.flatToken)
-        settings.timeouts = timing.timeouts(for: installed.members, node: settings.node)
+        timing.configured = changed.timeouts
+        updateTimeouts()
         budget.resize(windowSize: changed.windowSize, messagesPerToken: changed.messagesPerToken)
         announceSuccessor(into: &effects)
         if !settings.reportsReachability { links.assumeReachable(NodeSet(settings.peers)) }
@@ -243,11 +239,7 @@ package struct RingProtocol: Sendable {
     }
 
     /// Applies a change of `timing`.
-    mutating func updateTimeouts(into effects: inout [Effect]) {
-        let previous = settings.timeouts.token
-        settings.timeouts = timing.timeouts(for: installed.members, node: settings.node)
-        if settings.timeouts.token != previous { announceSuccessor(into: &effects) }
-    }
+    mutating func updateTimeouts() { settings.timeouts = timing.timeouts(for: installed.members, node: settings.node) }
 
     package mutating func resetStatistics() { statistics = RingStatistics() }
 

@@ -6,9 +6,6 @@ package struct RingSettings: Sendable, Equatable {
     /// The configured nodes other than this one. May be empty.
     package var peers: [NodeID]
     package var timeouts: TotemTimeouts
-    /// The token timeout without `token_coefficient`, which applies if all members can relay and report their links;
-    /// `nil` if the administrator has chosen the timeouts.
-    package var flatToken: Duration?
     /// The ring sequence number that this node last stored on disk. If it has never stored one, pass a random number
     /// from `newNodeSequences`.
     package var storedRingSequence: UInt64
@@ -70,7 +67,7 @@ package struct RingSettings: Sendable, Equatable {
     /// Copies the settings that can change at run time: the peers, the timeouts and the flow control limits.
     mutating func adopt(_ changed: RingSettings) {
         peers = changed.peers
-        (timeouts, flatToken) = (changed.timeouts, changed.flatToken)
+        timeouts = changed.timeouts
         windowSize = changed.windowSize
         messagesPerToken = changed.messagesPerToken
         failToReceiveLimit = changed.failToReceiveLimit

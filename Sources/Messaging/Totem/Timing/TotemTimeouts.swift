@@ -36,16 +36,6 @@ package struct TotemTimeouts: Sendable, Equatable {
 
     // `RingTiming` sets the following for a ring in which no member runs Corosync or Lockstep 1.0.0.
 
-    /// A shorter wait for silent members than `unreachableWait`.
-    struct EarlyRemoval: Sendable, Equatable {
-        /// How long a member may stay silent after the token timeout.
-        var wait: Duration
-        /// Whether the wait applies only if a majority of the nodes answers promptly. A node that reaches fewer then
-        /// rides out an outage of the whole network for as long as it would otherwise.
-        var needsMajority: Bool
-    }
-
-    var earlyRemoval: EarlyRemoval?
     /// Whether the token is held for `idleHold` as soon as all members have all messages, and not only after
     /// `seqno_unchanged_const` rotations. Only the representative is then asked to release it.
     var holdsPromptly = false

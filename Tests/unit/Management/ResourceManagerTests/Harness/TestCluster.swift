@@ -408,7 +408,7 @@ final class TestCluster {
         case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
         case .stopLockHolders: schedule(lockHolderDelay[number] ?? .zero, number, .lockHoldersStopped)
         case .unwatchResource(let resource): nodes[index].watched.remove(resource)
-        case .messaging(.reportFailure), .messaging(.witness), .messaging(.membershipHints), .configureUnit,
+        case .messaging(.reportFailure), .messaging(.witness), .messaging(.resourceCount), .configureUnit,
             .watchLinks:
             break
         case .computeSchedule(let id, let snapshot, let time):
