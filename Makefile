@@ -51,7 +51,7 @@ PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks
 MAKEFLAGS += --no-print-directory
 .PHONY: help demo check-compiler check-root debug-build programs libraries build test test-all test-rest test-long long-simulator long-checkers \
 	long-integration long-chaos long-operator long-week long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority \
-	previous-release lint unit loopback unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
+	previous-release lint unit loopback seeds unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
 	install uninstall package docs clean
 
 help: ## list the targets
@@ -83,9 +83,8 @@ build: check-compiler libraries ## build the programs, the libraries, the simula
 	@tools/quietly release-build "Building the optimized programs and tests" $(BUILD)
 
 test: debug-build ## run the quick suite: unit tests, a few simulator seeds, and a pair on loopback
-	@$(MAKE) --old-file debug-build unit loopback ONLY=
-	@tools/quietly seeds "Simulating 4 clusters with random faults" $(DEBUG_BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1001..1004 --hard
-	@tools/test-summary $(RESULTS) unit loopback
+	@rm -f $(patsubst %,$(RESULTS)/%.*xml,unit loopback)
+	@$(MAKE) --keep-going --old-file debug-build unit loopback seeds ONLY=; status=$$?; tools/test-summary $(RESULTS) unit loopback && exit $$status
 	@echo "simulator seeds: 4 passed"
 	@echo "The quick suite passed. To run the full suite, as root: make test-all"
 
@@ -207,6 +206,9 @@ unit: debug-build | $(RESULTS) ## run the unit tests of the quick suite; ONLY=PA
 
 loopback: debug-build | $(RESULTS) ## test a pair of real daemons on loopback
 	@LOCKSTEP_BIN=$(DEBUG_BIN) tools/quietly $@ "Testing a pair of daemons on loopback" Tests/loopback/run $(RESULTS)/$@.xml
+
+seeds: debug-build
+	@tools/quietly $@ "Simulating 4 clusters with random faults" $(DEBUG_BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1001..1004 --hard
 
 unit-host: debug-build | $(RESULTS) ## run the unit tests that need root, Pacemaker or Debian's agents
 	@$(UNIT_TESTS) '$(HOST_TESTS)' InCases

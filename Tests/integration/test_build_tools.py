@@ -100,6 +100,15 @@ def test_quiet_command_shows_its_output_only_if_it_fails(scratch):
         assert "details" in (scratch / ".build/logs/build.log").read_text()
 
 
+@pytest.mark.offline
+def test_quiet_command_leaves_out_the_arguments_of_unit_tests_that_passed(scratch):
+    (scratch / "tools").mkdir()
+    (scratch / "output").write_text('◇ Test case passing "one\ntwo" to first() started.\n✘ Test second() failed\nreason\n')
+    quietly = shutil.copy(f"{REPOSITORY}/tools/quietly", scratch / "tools")
+    output = subprocess.getoutput(f"{quietly} unit Testing sh -c 'cat {scratch}/output; false'")
+    assert output.splitlines()[1:-1] == ["✘ Test second() failed", "reason"]
+
+
 def test_log_of_root_leaves_the_build_directory_to_the_owner_of_the_checkout(scratch):
     (scratch / "tools").mkdir()
     shutil.chown(scratch, 65534)
