@@ -7,6 +7,7 @@ import math
 import os
 import re
 import signal
+import time
 from xml.etree import ElementTree
 
 import pytest
@@ -189,6 +190,23 @@ def test_pair_with_slow_bmcs_keeps_one_node_in_a_partition_and_a_delay_of_two_se
     n1.bmc.off_delay = n2.bmc.off_delay = 5
     pair.network.partition([["n1"], ["n2"]], links=[CLUSTER])
     assert_one_survivor(pair, n1)
+
+
+@pytest.mark.parametrize("seconds", [27, *(pytest.param(seconds, marks=pytest.mark.long) for seconds in range(5, 91, 3))])
+def test_pair_keeps_both_nodes_when_the_switch_of_its_link_and_its_bmcs_reboots(pair, seconds):
+    n1, n2 = pair.hosts
+    start_app(pair, n1)
+    wait_for_trust(n1, "fence-n2")
+    wait_for_trust(n2, "fence-n1")
+    for is_plugged, pause in ((False, seconds), (True, 0)):
+        for host in pair.hosts:
+            for link in (MANAGEMENT, CLUSTER):
+                pair.network.set_cable(host.name, is_plugged, link)
+        time.sleep(pause)
+    pair.wait_until_online()
+    eventually(lambda: not any(processes(host, "fence_ipmilan") for host in pair.hosts), "the fence agents to end", seconds=120)
+    n1.sh("crm_resource --wait")
+    assert pair.fenced() == [] and runs_app(n1) and not runs_app(n2)
 
 
 @pytest.mark.long

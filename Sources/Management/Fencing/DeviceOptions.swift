@@ -116,11 +116,12 @@ struct DeviceOptions {
         return action == "reboot" && metadata != nil && !supports("reboot") ? "off" : action
     }
 
+    /// Whether the agent is built on the Python library of fence-agents, which gives it `power_wait`.
+    var usesFencingLibrary: Bool { metadata?.parameter("power_wait") != nil }
+
     /// Whether a reboot is nothing but `off` followed by `on`, so that recovery need not wait for the second half.
-    ///
-    /// That holds for agents that are built on the Python library of fence-agents, which gives them `power_wait`.
     var canSplitReboot: Bool {
-        guard let metadata, metadata.parameter("power_wait") != nil, !known.hasOwnReboot, !leavesNodeRunning,
+        guard let metadata, usesFencingLibrary, !known.hasOwnReboot, !leavesNodeRunning,
             !isForTargetOnly("on"), !isInOtherMode, device["pcmk_reboot_action"] == nil
         else { return false }
         let method = device["method"] ?? metadata.parameter("method")?.defaultValue

@@ -27,6 +27,11 @@ struct DeviceRunner: Sendable {
     var busyDevices: [String] { tasks.filter { !$0.isDelayed }.map(\.device) }
     /// The devices on which fencing has failed and is tried again.
     var failingDevices: [String] { tasks.filter { $0.isUrgent && $0.attempts > 1 }.map(\.device) }
+    var statusQueries: [AgentRunID: DeviceAnswers.Subject] {
+        tasks.filter { $0.isAsking && $0.isRunning }.reduce(into: [:]) { queries, task in
+            if let run = task.run { queries[run] = .init(device: task.device, target: task.target ?? "") }
+        }
+    }
 
     init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
@@ -132,8 +137,8 @@ struct DeviceRunner: Sendable {
         return tasks[index].isDelayed ? enqueue(index, context, &runIDs) : []
     }
 
-    /// Handles a membership change. Pending fencing of a node that has rejoined is cancelled, unless the fence agent is
-    /// already running.
+    /// Handles a membership change. Pending fencing of a node that has rejoined is cancelled, unless the fence agent may
+    /// already have sent its command.
     mutating func membersChanged(_ context: FencerContext) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
@@ -282,7 +287,14 @@ struct DeviceRunner: Sendable {
     private mutating func attempt(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        if tasks[index].calls.isEmpty { tasks[index].planCalls(options, mayDeferPowerOn: context.isCurrent) }
+        if tasks[index].calls.isEmpty || tasks[index].isAsking {
+            if let subject = tasks[index].openQuestion, context.answers.mustAsk(subject, options, at: context.now) {
+                let outlet = options.outlets(of: subject.target).first ?? nil
+                tasks[index].calls = [.init(command: options.command("status"), outlet: outlet, isQuery: true)]
+            } else {
+                tasks[index].planCalls(options, mayDeferPowerOn: context.isCurrent)
+            }
+        }
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
             context.pacemakerNodes.contains(target)
@@ -330,6 +342,10 @@ struct DeviceRunner: Sendable {
         }
         tasks[index].isPreempted = false
         let options = context.options(tasks[index].device)
+        if tasks[index].isAsking, let target = tasks[index].target {
+            if tasks[index].isSpared { return finish(index, Self.spared(target), outcome) }
+            if outcome.reportsPower { return deviceAnswered(index, isOn: outcome.ending == .exited(0), context) }
+        }
         if outcome.ending == .exited(0) || tasks[index].calls[0].mayFail {
             tasks[index].calls.removeFirst()
             if tasks[index].defersPowerOn, !context.isCurrent, let options { tasks[index].appendPowerOn(options) }
@@ -364,6 +380,34 @@ struct DeviceRunner: Sendable {
             outcome.fencingFailure.contains($0.symptom) ? ". " + $0.advice : nil
         }
         return finish(index, .failed(reason: outcome.fencingFailure + (remedy ?? "")), outcome)
+    }
+
+    /// Queues the real command. If the device has only just become reachable, or the agent would sleep where a rejoin cannot
+    /// stop it, the task waits here instead, and then asks again.
+    private mutating func deviceAnswered(_ index: Int, isOn: Bool, _ context: FencerContext) -> [Effect] {
+        let task = tasks[index]
+        tasks[index].requeue()
+        (tasks[index].calls, tasks[index].hasAnswer) = ([], true)
+        guard isOn, !task.hasWaited, let subject = task.openQuestion, let options = context.options(task.device),
+            case .fence(_, _, _, _, let requested) = task.kind
+        else { return [] }
+        let grace = context.answers.remainingGrace(subject, at: context.now)
+        var (wait, effects) = (grace + options.agentDelay, [Effect]())
+        if grace > .zero {
+            // Both sides of a partition may have regained their devices at once, so the head start applies again.
+            if let requested {
+                wait += requested + generator.duration(in: context.delay(of: options, for: subject.target))
+            }
+            let seconds = wait.components.seconds + 1
+            effects = [
+                .log(
+                    .warning,
+                    "fence device \(task.device) answers again, so \(subject.target) has \(seconds) s to rejoin")
+            ]
+        }
+        guard wait > .zero else { return [] }
+        (tasks[index].hasAnswer, tasks[index].hasWaited, tasks[index].phase) = (false, true, .delayed)
+        return effects + [.arm(.delay(task: task.id.rawValue), after: wait)]
     }
 
     private mutating func finish(_ index: Int, _ result: FencingStep.Result, _ outcome: AgentOutcome) -> [Effect] {

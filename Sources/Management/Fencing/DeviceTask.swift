@@ -54,6 +54,10 @@ struct DeviceTask: Sendable {
     private(set) var isDetached = false
     /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false
+    /// Whether the device has answered the query that precedes the real command.
+    var hasAnswer = false
+    /// Whether the task has waited after an earlier answer. That wait includes the agent's own `delay`.
+    var hasWaited = false
     /// What the request behind a fencing step asks for.
     var manner = Manner()
 
@@ -82,6 +86,16 @@ struct DeviceTask: Sendable {
         return true
     }
 
+    /// What to ask the device before it is told to power off a lost node; `nil` if there is no need.
+    var openQuestion: DeviceAnswers.Subject? {
+        guard case .fence(let target, let incarnation, let action, _, _) = kind, incarnation.isLost, action != .on,
+            !manner.isConfirming, !hasAnswer
+        else { return nil }
+        return .init(device: device, target: target)
+    }
+
+    var isAsking: Bool { calls.first?.isQuery == true }
+
     /// Decides which runs of the agent the task needs.
     ///
     /// - Parameter mayDeferPowerOn: Whether the members can power the node on after a reboot has powered it off.
@@ -92,7 +106,7 @@ struct DeviceTask: Sendable {
         // A node with several outlets is down only while all of them are off.
         let isSplit = defersPowerOn || command == "reboot" && outlets.count > 1
         calls = outlets.map { .init(command: isSplit ? "off" : command, outlet: $0) }
-        for index in calls.indices { calls[index].skipsDelay = manner.isConfirming || index > 0 }
+        for index in calls.indices { calls[index].skipsDelay = manner.isConfirming || hasWaited || index > 0 }
         if isSplit, !defersPowerOn { appendPowerOn(options) }
     }
 
@@ -109,7 +123,7 @@ struct DeviceTask: Sendable {
         (isDetached, isSpared, manner.completesReboot) = (true, true, true)
     }
 
-    /// Queues a preempted task again, as if it had never run.
+    /// Queues the task again, as if it had never run.
     mutating func requeue() { (isPreempted, attempts, began, phase) = (false, 0, nil, .queued) }
 
     /// Returns whether this task powers off or reboots a node, or completes a reboot, for none of these requests.

@@ -92,6 +92,12 @@ struct EvidenceCollector: Sendable {
 
     var timer: Fencer.Timer { subject == .member ? .evidence : .absentNode(node ?? "") }
 
+    var statusQueries: [(AgentRunID, DeviceAnswers.Subject)] {
+        queries.filter { $0.purpose != .crashMessage }.map {
+            ($0.run, .init(device: $0.source.device, target: node ?? ""))
+        }
+    }
+
     /// Returns what has recently shown that the node is down.
     func finding(at now: Instant) -> FailureEvidence? {
         found.flatMap { now - $0.at < Self.findingLifetime ? $0.evidence : nil }

@@ -16,6 +16,10 @@ struct EvidenceCollectors: Sendable {
         member = EvidenceCollector(settings: settings, generator: generator)
     }
 
+    var statusQueries: [AgentRunID: DeviceAnswers.Subject] {
+        Dictionary(member.statusQueries + absent.flatMap(\.statusQueries)) { $1 }
+    }
+
     // MARK: - Events. The caller must call `advance` after each of them.
 
     mutating func watch(_ name: String?, at now: Instant) -> [Effect] {

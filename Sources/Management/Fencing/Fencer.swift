@@ -19,6 +19,7 @@ package struct Fencer: Sendable {
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
     private var evidence: EvidenceCollectors
+    private var answers = DeviceAnswers()
     private var hasCarrier = true
     private var stopwatch = TestStopwatch()
     private var successes = SuccessfulSteps()
@@ -49,7 +50,9 @@ package struct Fencer: Sendable {
         successes.observe(effects, pending: operations)
         if resets.isPeerDown { effects += coordinator.peerWasReset(context(now, wallTime)) }
         // A query that is in the way must be killed before another agent starts.
-        return evidence.advance(coordinator.operations, runner, context(now, wallTime), &runIDs) + effects
+        effects = evidence.advance(coordinator.operations, runner, context(now, wallTime), &runIDs) + effects
+        answers.track(evidence.statusQueries.merging(runner.statusQueries) { $1 }, at: now)
+        return effects
     }
 
     private mutating func handle(_ event: Event, _ now: Instant, _ wallTime: WallTime) -> [Effect] {
@@ -122,9 +125,11 @@ package struct Fencer: Sendable {
         var effects: [Effect] = []
         if new.devices != configuration.devices || new.levels != configuration.levels {
             backoff.reset()
-            effects = evidence.devicesChanged(
-                configuration.devices.filter { old in new.device(old.id).map { !$0.isSameDevice(as: old) } ?? true }
-                    .map(\.id), at: now)
+            let changed = configuration.devices.filter { old in
+                new.device(old.id).map { !$0.isSameDevice(as: old) } ?? true
+            }.map(\.id)
+            answers.devicesChanged(changed)
+            effects = evidence.devicesChanged(changed, at: now)
         }
         configuration = new
         effects += fetchMetadata()
@@ -210,6 +215,7 @@ package struct Fencer: Sendable {
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
+        answers.agentFinished(run, outcome, members: members, at: now)
         let isMetadata = metadata.store(outcome, of: run)
         let context = context(now, wallTime)
         if isMetadata { return runner.prepareWaitingTasks(context, &runIDs) }
@@ -250,7 +256,7 @@ package struct Fencer: Sendable {
             startedDevices: startedDevices,
             hasWatchdogs: self.configuration.watchdogResetWait != nil, members: members, holdings: holdings,
             hasWitness: resets.hasWitness, hasMajority: resets.hasMajority, pacemakerNodes: pacemakerNodes,
-            hasCarrier: hasCarrier, now: now, wallTime: wallTime)
+            hasCarrier: hasCarrier, answers: answers, now: now, wallTime: wallTime)
     }
 }
 

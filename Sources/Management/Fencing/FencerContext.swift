@@ -18,6 +18,7 @@ struct FencerContext {
     let pacemakerNodes: [String]
     /// Whether any of this node's cluster links has a carrier.
     let hasCarrier: Bool
+    let answers: DeviceAnswers
     let now: Instant
     let wallTime: WallTime
 

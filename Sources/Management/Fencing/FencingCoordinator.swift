@@ -248,8 +248,12 @@ struct FencingCoordinator: Sendable {
     }
 
     /// Returns how long the coordinator waits for a step's result. As in Pacemaker, it adds 20% to the step's timeout
-    /// for the round trip. The step may also have to wait for a query.
+    /// for the round trip. The step may also have to wait for a query, or make one first; see `DeviceAnswers`.
     private func limit(of step: FencingStep, on executor: String, _ context: FencerContext) -> Duration {
-        context.longestDelay(of: step, on: executor) + step.timeout + step.timeout / 5 + DeviceRunner.patience
+        let run = context.longestDelay(of: step, on: executor) + step.timeout
+        let mayAskFirst =
+            step.targetIncarnation.isLost && step.action != .on
+            && context.options(step.device, on: executor)?.reportsPower == true
+        return run + step.timeout / 5 + DeviceRunner.patience + (mayAskFirst ? run + DeviceAnswers.grace : .zero)
     }
 }

@@ -297,7 +297,7 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.steps.map(\.executor) == ["b"])
         site.runs.removeAll()
         try site.fireNext()
-        #expect(site.now == .origin + .seconds(74))
+        #expect(site.now == .origin + .seconds(74 + 65), "the executor may have had to wait for the device first")
         #expect(site.outcomes.map(\.result) == [.timedOut])
     }
 

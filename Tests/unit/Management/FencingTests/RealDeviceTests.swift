@@ -37,7 +37,10 @@ extension Site {
         }
     }
 
+    /// Ends a running agent. If the call is still waiting for the query that precedes it, the device answers "on" first.
     mutating func end(_ call: String, _ status: Int32 = 0, _ output: String = "") throws {
+        let query = call.replacing(" off ", with: " status ").replacing(" reboot ", with: " status ")
+        if !calls.contains(call), query != call, calls.contains(query) { try end(query) }
         let run = runs[try #require(calls.firstIndex(of: call), "\(calls)")]
         end(run.id, on: run.node, .exited(status), output)
     }
@@ -48,6 +51,79 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     var made = device(id, ["pcmk_host_map": "b:\(id)"].merging(parameters) { $1 })
     made.agent = agent
     return made
+}
+
+@Suite struct UnreachableDeviceTests {
+    private func fencingB(_ parameters: [String: String] = [:]) throws -> Site {
+        var site = try Site.losingB([bmc("bmc", parameters)])
+        site.timers = []
+        site.fence("b")
+        return site
+    }
+
+    @Test func nodeThatRejoinsBeforeItsDeviceAnswersKeepsItsPower() throws {
+        var site = try fencingB()
+        #expect(site.calls == ["a status bmc"])
+        site.change(to: ["a", "b"])
+        try site.end("a status bmc")
+        #expect(site.runs.isEmpty && site.outcomes.map(\.result) == [.spared])
+    }
+
+    @Test func deviceThatDoesNotAnswerIsNotToldToSwitch() throws {
+        var site = try fencingB()
+        for _ in 0..<2 { try site.end("a status bmc", 1) }
+        #expect(site.runs.isEmpty && site.outcomes.count == 1 && site.outcomes[0].result != .succeeded)
+    }
+
+    @Test(arguments: [false, true]) func nodeGetsTimeToRejoinWhenItsDeviceIsBack(rejoins: Bool) throws {
+        var site = try fencingB()
+        site.now = site.now + .seconds(10)
+        try site.end("a status bmc", 1)
+        try site.end("a status bmc")
+        #expect(site.runs.isEmpty)
+        if rejoins {
+            site.change(to: ["a", "b"])
+            #expect(site.runs.isEmpty && site.outcomes.map(\.result) == [.spared])
+        } else {
+            while !site.calls.contains("a off bmc") {
+                if site.runs.isEmpty { try site.fireNext() } else { try site.end("a status bmc") }
+            }
+            #expect(site.now - .origin >= .seconds(15))
+        }
+    }
+
+    @Test func busyDeviceDoesNotCostTheHeadStart() throws {
+        var site = try fencingB()
+        for status: Int32 in [1, 0] { try site.end("a status bmc", status) }
+        #expect(site.calls == ["a off bmc"])
+    }
+
+    @Test(arguments: [false, true]) func rejoinEndsTheDelayOfTheAgent(rejoins: Bool) throws {
+        var site = try fencingB(["delay": "15"])
+        try site.end("a status bmc")
+        #expect(site.runs.isEmpty)
+        if rejoins {
+            site.change(to: ["a", "b"])
+            return #expect(site.runs.isEmpty && site.outcomes.map(\.result) == [.spared])
+        }
+        while !site.calls.contains("a off bmc") {
+            if site.runs.isEmpty { try site.fireNext() } else { try site.end("a status bmc") }
+        }
+        #expect(site.now - .origin >= .seconds(15) && !site.runs.contains { $0.input.contains("delay=15") })
+    }
+
+    @Test func deviceWhoseStatusHasNeverWorkedStillFences() throws {
+        let configuration = FencingConfiguration(
+            devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
+        var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata, isCurrent: true)
+        site.send("a", .successorChanged("b"))
+        try site.fireNext()
+        try site.end("a status bmc", 1)
+        site.send("a", .successorChanged(nil))
+        site.change(to: ["a"])
+        site.fence("b")
+        #expect(site.calls == ["a off bmc"])
+    }
 }
 
 @Suite struct PowerOnTests {
@@ -167,12 +243,14 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     @Test func rebootIsNotSplitWhileAMemberRunsAnOlderRelease() throws {
         var site = try Site.losingB([bmc()], isCurrent: false)
         site.fence("b")
+        try site.end("a status bmc")
         #expect(site.calls == ["a reboot bmc"])
     }
 
     @Test func nodeIsPoweredOnAtOnceIfAnOlderReleaseJoinsMeanwhile() throws {
         var site = try Site.losingB([bmc()], members: ["a", "c"])
         site.fence("b")
+        try site.end("a status bmc")
         site.isCurrent = false
         site.change(to: ["a", "c"])
         try site.end("a off bmc")
@@ -295,6 +373,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     @Test(arguments: [[], [["ping"], ["bmc"]]]) func pingAloneFencesNobody(levels: [[String]]) throws {
         var site = try Site.losingB([bmc("ping", agent: "fence_heuristics_ping"), bmc()], levels: levels)
         site.fence("b")
+        try site.end("a status bmc")
         #expect(site.calls == ["a off bmc"])
     }
 

@@ -1,0 +1,104 @@
+internal import Agents
+internal import ClusterTypes
+
+/// Follows this node's `status` queries, to tell when a fence device may be told to power off a lost node.
+///
+/// A switch that reboots often takes the cluster's link and the BMCs along. An agent that is already trying to send `off`
+/// would reach the BMC just as the node returns. Therefore the device must answer a query first, and a device that has
+/// been silent must have been back for a moment.
+///
+/// - Source: docs/how-to/fencing.md, "When the network returns".
+struct DeviceAnswers: Sendable {
+    /// What a query asks about.
+    struct Subject: Sendable, Hashable {
+        let device: String
+        let target: String
+    }
+
+    private struct Record {
+        /// The shortest time that the device has needed to say that the member is on.
+        var usualTime: Duration
+        /// From the first to the latest query that has failed since the last answer.
+        var silence: ClosedRange<Instant>?
+        /// When it first answered after its last silence.
+        var returnedAt: Instant?
+        /// When it gave its latest answer, if that was "off".
+        var saidOffAt: Instant?
+
+        func isOverdue(_ time: Duration) -> Bool { time > usualTime * 2 + glitch }
+
+        /// A busy device or an old failure is no sign of an outage, and must not cost a node its head start.
+        func hadOutage(at now: Instant) -> Bool {
+            silence.map { now - $0.lowerBound > glitch && now - $0.upperBound < patience } == true
+        }
+    }
+
+    /// How long a node has to rejoin once its device is reachable again.
+    static let grace = Duration.seconds(5)
+    /// An outage of the network that gets a node fenced lasts longer than this.
+    private static let glitch = Duration.seconds(3)
+    /// After this much silence, an agent's `status` may be broken while its `off` still works.
+    private static let patience = Duration.seconds(120)
+
+    /// Only devices whose status is known to work have a record.
+    private var records: [Subject: Record] = [:]
+    private var open: [AgentRunID: (subject: Subject, began: Instant)] = [:]
+
+    /// Takes the queries that are running. Call it after every event.
+    mutating func track(_ running: [AgentRunID: Subject], at now: Instant) {
+        for (run, query) in open where running[run] == nil {
+            // It has been killed.
+            if isOverdue(query, at: now) { noteSilence(query.subject, query.began...now) }
+            open[run] = nil
+        }
+        for (run, subject) in running where open[run] == nil { open[run] = (subject, now) }
+    }
+
+    mutating func agentFinished(
+        _ run: AgentRunID, _ outcome: AgentOutcome, members: [FencingMember], at now: Instant
+    ) {
+        guard let query = open.removeValue(forKey: run) else { return }
+        let (subject, time) = (query.subject, now - query.began)
+        guard outcome.reportsPower else { return noteSilence(subject, query.began...now) }
+        if outcome.ending == .exited(0), members.contains(where: { $0.name == subject.target }) {
+            let usual = min(time, records[subject]?.usualTime ?? time)
+            records[subject, default: Record(usualTime: usual)].usualTime = usual
+        }
+        guard var record = records[subject] else { return }
+        let overdue = open.filter { $0.value.subject == subject && isOverdue($0.value, at: now) }
+        if record.hadOutage(at: now) || record.isOverdue(time) || !overdue.isEmpty { record.returnedAt = now }
+        // Whatever those queries say later is old news.
+        for run in overdue.keys { open[run]?.began = now }
+        (record.silence, record.saidOffAt) = (nil, outcome.ending == .exited(2) ? now : nil)
+        records[subject] = record
+    }
+
+    mutating func devicesChanged(_ changed: [String]) { records = records.filter { !changed.contains($0.key.device) } }
+
+    /// Returns whether `off` must wait for an answer from the device.
+    func mustAsk(_ subject: Subject, _ options: DeviceOptions, at now: Instant) -> Bool {
+        guard let record = records[subject], options.reportsPower else { return false }
+        if let time = record.saidOffAt, now - time < Self.grace { return false }
+        // The library's `off` begins with the same query, so it cannot work either.
+        return options.usesFencingLibrary || record.silence.map { now - $0.lowerBound < Self.patience } ?? true
+    }
+
+    /// Returns how much of the grace period is left, or zero.
+    func remainingGrace(_ subject: Subject, at now: Instant) -> Duration {
+        records[subject]?.returnedAt.map { max(.zero, $0 + Self.grace - now) } ?? .zero
+    }
+
+    private func isOverdue(_ query: (subject: Subject, began: Instant), at now: Instant) -> Bool {
+        records[query.subject]?.isOverdue(now - query.began) == true
+    }
+
+    private mutating func noteSilence(_ subject: Subject, _ time: ClosedRange<Instant>) {
+        let since = min(time.lowerBound, records[subject]?.silence?.lowerBound ?? time.lowerBound)
+        records[subject]?.silence = since...time.upperBound
+    }
+}
+
+extension AgentOutcome {
+    /// Whether a `status` action has answered "on" (0) or "off" (2), as the Fence Agent API defines them.
+    var reportsPower: Bool { ending == .exited(0) || ending == .exited(2) }
+}
