@@ -456,11 +456,10 @@ let package = Package(
                 library(
                     "Applications",
                     [
-                        "Accounts", "AddressOwnership", "Agents", "APIMessages", "CIB", "CIBReading",
+                        "Accounts", "AddressOwnership", "Agents", "APIMessages", "CIB", "CIBReading", "CLinux",
                         "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "JSONText", "NetworkAddresses", "Notifying", "PostgreSQLAgent",
-                        "Scheduler",
-                        "SystemAccess",
+                        "ResourceProcesses", "Scheduler", "SystemAccess",
                         "SystemdUnits", "ToolReports", "URLTransfers", "XMLTree",
                     ]),
                 library(

@@ -91,6 +91,7 @@ nav:
           - reference/simulate.md
       - Settings and interfaces:
           - reference/cluster-options.md
+          - reference/automatic-actions.md
           - reference/systemd-resources.md
           - reference/fence-agents.md
           - reference/corosync-conf.md

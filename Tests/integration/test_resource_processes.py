@@ -39,7 +39,7 @@ def start_node(start_lab):
         host.sh("install /dev/stdin /usr/lib/ocf/resource.d/test/daemon", text=AGENT)
         host.add_unit("lockstepd.service.d/mode.conf", f"[Service]\n{MODES[mode]}\n")
         lab.form_cluster()
-        lab.configure("property stonith-enabled=false\nop_defaults timeout=120s")
+        lab.configure("property stonith-enabled=false\nop_defaults timeout=120s\nrsc_defaults leftover-processes=terminate")
         return lab, host
 
     return start
@@ -75,6 +75,9 @@ def wait_until_watched(host, process):
 @pytest.mark.parametrize("mode", MODES)
 def test_workers_of_a_crashed_master_are_gone_before_the_restart(start_node, mode):
     lab, host = start_node(mode)
+    if mode == "no-group":
+        # An unknown agent's PID file proves nothing, which leaves only the environment.
+        host.sh("sed -i 's/env -i/env/' /usr/lib/ocf/resource.d/test/daemon")
     lab.configure(f"primitive app ocf:test:daemon {MASTER_AND_WORKER} op monitor interval=600s")
     master, worker = wait_for_process(host, "sleep 900"), wait_for_process(host, "sleep 901")
     expected = {"scope": r"lockstep-app-.*\.scope", "plain-group": r"lockstepd\.service/lockstep-app-\w+", "no-group": r"lockstepd\.service"}

@@ -68,7 +68,7 @@ class ScenarioPlayer:
 
     def configure(self, step):
         """Adds crm shell lines to the configuration."""
-        # Pacemaker does not retry a resource that has failed everywhere.
+        # Pacemaker does not retry a resource that has failed everywhere, but Lockstep would retry one of a known agent.
         has_failures = any("fail count" in result[-1] for each in self.scenario.steps for result in each.results)
         lines = [*step.block, *["rsc_defaults as-in-pacemaker: auto-retry=false"] * has_failures]
         done = self.cluster.nodes[self._viewer()].run("sh", "-c", LOAD_UPDATE, text="\n".join(lines) + "\n")

@@ -2,9 +2,13 @@
 #include "CLinux.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <linux/filter.h>
 #include <linux/rtnetlink.h>
+#include <linux/seccomp.h>
 #include <sched.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -63,4 +67,45 @@ int lockstep_open_network_events(void) {
     if (descriptor < 0 || bind(descriptor, (struct sockaddr *)&groups, sizeof groups) == 0) return descriptor;
     close(descriptor);
     return -1;
+}
+
+/// Landlock covers contents and names. The structures and bits are those of <linux/landlock.h>, which may be older.
+static int forbid_changing_contents(void) {
+    enum { create_ruleset = 444, add_rule = 445, restrict_self = 446, version_query = 1, path_beneath = 1 };
+    enum { write_file = 1 << 1, remove_or_make = 0x1ff0, truncate_file = 1 << 14 };
+    long version = syscall(create_ruleset, NULL, 0, version_query);
+    if (version < 0) return -1;
+    uint64_t writes = write_file | (version >= 3 ? truncate_file : 0), handled = writes | remove_or_make;
+    int ruleset = (int)syscall(create_ruleset, &handled, sizeof handled, 0);
+    if (ruleset < 0) return -1;
+    struct __attribute__((packed)) {
+        uint64_t allowed;
+        int32_t file;
+    } null = {writes, open("/dev/null", O_PATH | O_CLOEXEC)};
+    bool isDone = syscall(add_rule, ruleset, path_beneath, &null, 0) == 0 && syscall(restrict_self, ruleset, 0) == 0;
+    close(null.file);
+    close(ruleset);
+    return isDone ? 0 : -1;
+}
+
+static int forbid_changing_permissions(void) {
+#define REFUSE(call) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
+    enum { fchmodat2 = 452 };
+    struct sock_filter steps[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+#ifdef SYS_chmod
+        REFUSE(SYS_chmod), REFUSE(SYS_chown), REFUSE(SYS_lchown),
+#endif
+        REFUSE(SYS_fchmod), REFUSE(SYS_fchmodat), REFUSE(fchmodat2), REFUSE(SYS_fchown), REFUSE(SYS_fchownat),
+        REFUSE(SYS_setxattr), REFUSE(SYS_lsetxattr), REFUSE(SYS_fsetxattr), REFUSE(SYS_utimensat),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+    };
+#undef REFUSE
+    struct sock_fprog filter = {sizeof steps / sizeof *steps, steps};
+    return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter);
+}
+
+int lockstep_forbid_writes(void) {
+    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || forbid_changing_contents() != 0) return -1;
+    return forbid_changing_permissions();
 }

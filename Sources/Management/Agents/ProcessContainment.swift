@@ -10,23 +10,14 @@ package struct ProcessContainment: Sendable, Equatable {
         case stop
     }
 
-    /// The values of the meta-attribute `leftover-processes`.
-    package enum Leftovers: String, Sendable {
-        /// Processes that remain after a stop are terminated, unless the agent or the program is known to be shared.
-        case auto
-        case terminate
-        case keep
-    }
-
     /// The resource's ID in the operation history.
     package var resource: String
-    /// The agent's name without its class and provider, such as `apache`.
-    package var agentType: String
+    package var agent: AgentReference
     package var step: Step
-    package var leftovers = Leftovers.auto
+    package var leftovers: KnownAgent.Leftovers
 
     /// Returns `nil` for an operation that has no bearing on the resource's processes, such as `notify`.
-    package init?(resource: String, agentType: String, operation: String) {
+    package init?(resource: String, agent: AgentReference, operation: String) {
         switch operation {
         case "start", "promote", "demote", "migrate_to", "migrate_from", "reload", "reload-agent": step = .launch
         case "monitor": step = .monitor
@@ -34,6 +25,7 @@ package struct ProcessContainment: Sendable, Equatable {
         default: return nil
         }
         self.resource = resource
-        self.agentType = agentType
+        self.agent = agent
+        leftovers = KnownAgent(agent).leftovers
     }
 }

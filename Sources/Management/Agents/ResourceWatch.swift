@@ -13,6 +13,8 @@ package struct ResourceWatch: Sendable, Equatable {
     package var parameters: [String: String]
     /// When the last start, promote or demote ran; `nil` if the resource was already running when it was probed.
     package var launch: ClosedRange<Instant>?
+    /// Whether a monitor may change which instance is promoted, even if its result is never reported.
+    package var affectsPromotion = false
 
     package init(
         resource: String, agentType: String, unit: String? = nil, parameters: [String: String] = [:],

@@ -62,8 +62,7 @@ struct OperationInvocation {
     private func contained(_ invocation: AgentInvocation, _ request: OperationRequest) -> AgentInvocation {
         var invocation = invocation
         invocation.containment = ProcessContainment(
-            resource: request.resource, agentType: request.agent.type,
-            operation: request.agentOperation)
+            resource: request.resource, agent: request.agent, operation: request.agentOperation)
         return invocation
     }
 

@@ -130,6 +130,7 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
         case .linksRead(let dead): perform(operations.links.linksRead(dead: dead, in: cluster))
         case .resourceChanged(let event):
+            guard operations.watched.triggersMonitor(event) else { break }
             report(.info, "running the monitor of \(event.resource) because \(event.reason)")
             tellExecutor(of: nil, .monitorTriggered(event))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))

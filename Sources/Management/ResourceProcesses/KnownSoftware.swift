@@ -2,37 +2,15 @@ package import Agents
 internal import Glibc
 package import SystemAccess
 
-/// What is known about the processes of common agents.
-package enum KnownAgents {
+/// Where to look for the processes of common agents. `KnownAgent` decides whether they may be signaled.
+package enum ProcessHints {
     /// Agents that only change the kernel's network settings. What they leave behind merely announces the change.
     private static let withoutService: Set = [
         "IPaddr", "IPaddr2", "IPsrcaddr", "IPv6addr", "Route", "SendArp", "VirtualIP",
     ]
 
-    /// Agents and init scripts whose stop leaves processes running on purpose.
-    private static let sharing: Set = [
-        // Storage: FUSE daemons that serve other mounts or are still writing, and the host's helper daemons.
-        "Filesystem", "LVM", "LVM-activate", "Raid1", "ZFS", "clvm", "crypt", "drbd", "iSCSILogicalUnit", "iSCSITarget",
-        "iscsi", "lvmlockd", "mdraid", "mpathpersist", "open-iscsi", "vdo-vol",
-        // File servers and cluster file systems. The kernel cannot do without some of their daemons.
-        "CTDB", "controld", "exportfs", "nfs-common", "nfs-kernel-server", "nfsnotify", "nfsserver", "o2cb",
-        "smb-share",
-        // Guests and containers, whose managers, network helpers and migrations serve several of them.
-        "ManageVE", "VirtualDomain", "Xen", "containerd", "docker", "docker-compose", "libvirt-guests", "libvirtd",
-        "lxc",
-        "podman", "rkt", "vmware",
-        // Products with daemons for the whole installation.
-        "WAS", "WAS6", "db2", "eDir88", "oraasm", "oracle", "oralsnr", "sybaseASE",
-        // Daemons that the agent only reconfigures, and those whose sessions and jobs outlive them.
-        "MailTo", "Xinetd", "atd", "conntrackd", "cron", "crond", "ipsec", "networking", "ssh", "sshd",
-    ]
-
     /// Returns whether an agent's resource may have processes that are worth a control group and a watch.
     package static func runsService(_ agentType: String) -> Bool { !withoutService.contains(agentType) }
-
-    static func keepsLeftovers(_ agentType: String) -> Bool {
-        sharing.contains(agentType) || agentType.hasPrefix("SAP")
-    }
 
     /// Returns the PID files that a resource's configuration names. This reads files, and can block.
     package static func pidFiles(of watch: ResourceWatch) -> [String] {
@@ -77,27 +55,11 @@ package enum KnownAgents {
 
 /// What is known about common programs, by their command names, which the kernel truncates to 15 bytes.
 package enum KnownPrograms {
-    /// Daemons that start on demand, and then serve the whole host or all processes of a user.
-    private static let shared: Set = [
-        "automount", "blkmapd", "conmon", "containerd", "dbus-daemon", "dirmngr", "dlm_controld", "dmeventd", "dockerd",
-        "epmd", "glusterd", "glusterfs", "gpg-agent", "gssproxy", "iscsid", "iscsiuio", "libvirtd", "lvmlockd",
-        "lvmpolld", "mdmon", "multipathd", "nfsdcld", "rpc.gssd", "rpc.idmapd", "rpc.mountd", "rpc.statd", "rpcbind",
-        "saphostexec", "saposcol", "sapstartsrv", "sm-notify", "tgtd", "virtlockd", "virtlogd", "xinetd",
-        // These deliver the mail that an agent has sent.
-        "exim4", "postdrop", "sendmail",
-    ]
     /// Programs that exist only to restart their one child.
     private static let supervisors: Set = ["mariadbd-safe", "mysqld_safe", "safe_asterisk", "safe_mysqld"]
     /// Programs that exit with their child. On SIGTERM, they would kill it after only two seconds.
     private static let wrappers: Set = ["runuser", "su"]
     private static let announcers: Set = ["arping", "send_arp", "send_ua"]
-
-    static func isShared(_ process: ProcessStatus, readsMemory: Bool) -> Bool {
-        guard process.name == "ssh" else { return shared.contains(process.name) }
-        // A control master carries the connections of other commands.
-        return !readsMemory
-            || procStrings("/proc/\(process.id)/cmdline").contains { $0.suffix(5).elementsEqual("[mux]".utf8) }
-    }
 
     static func isSupervisor(_ process: ProcessStatus) -> Bool { supervisors.contains(process.name) }
 

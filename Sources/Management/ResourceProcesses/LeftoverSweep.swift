@@ -81,8 +81,7 @@ final class LeftoverSweep {
         let began = Instant.now()
         scanner.scan { [ledger, containment, disk] snapshot, isFull in
             let leftovers = ledger.leftovers(
-                of: containment.resource, in: snapshot, sparesShared: containment.leftovers == .auto, readsFiles: isFull
-            )
+                of: containment.resource, in: snapshot, includesAdopted: containment.leftovers == .allEnd && isFull)
             disk.sample(leftovers)
             return leftovers
         } completion: { [self] in
@@ -100,7 +99,7 @@ final class LeftoverSweep {
         case .terminate:
             if terminated.isEmpty {
                 warn(
-                    "the agent has stopped \(containment.resource), but left \(Self.list(leftovers)) running: sending "
+                    "the agent has stopped \(containment.resource), but left \(leftovers.phrase) running: sending "
                         + "SIGTERM. If that is a shared daemon, run: crm resource meta "
                         + "\(baseName(containment.resource)) set leftover-processes keep")
             }
@@ -111,12 +110,12 @@ final class LeftoverSweep {
             send([SIGTERM, SIGCONT], to: new)
         case .kill:
             if !hasKilled {
-                warn("\(Self.list(leftovers)) of \(containment.resource) did not exit after SIGTERM: sending SIGKILL")
+                warn("\(leftovers.phrase) of \(containment.resource) did not exit after SIGTERM: sending SIGKILL")
             }
             hasKilled = true
             send([SIGKILL], to: leftovers)
         case .giveUp:
-            return completion.take()?("\(Self.list(leftovers)) cannot be killed") ?? ()
+            return completion.take()?("\(leftovers.phrase) cannot be killed") ?? ()
         }
         timer = loop.schedule(after: max(interval, min(scanTime, .seconds(1)))) { [self] in scan() }
         if !terminated.isEmpty { interval = min(interval + TerminationSchedule.grace, .milliseconds(500)) }
@@ -161,11 +160,5 @@ final class LeftoverSweep {
                 for signal in signals { _ = lockstep_pidfd_signal(descriptor, signal) }
             }
         }
-    }
-
-    private static func list(_ processes: [ProcessStatus]) -> String {
-        let shown = processes.prefix(5).map { "\($0.id) (\($0.name.filter { !$0.isNewline }))" }
-        return (processes.count == 1 ? "process " : "processes ") + shown.joined(separator: ", ")
-            + (processes.count > shown.count ? " and \(processes.count - shown.count) more" : "")
     }
 }

@@ -120,24 +120,22 @@ package final class ProcessLedger: Sendable {
 
     /// Returns the processes that must end before a resource counts as stopped, parents first.
     ///
-    /// - Parameters:
-    ///   - sparesShared: Whether to leave out the daemons that are known to serve others too.
-    ///   - readsFiles: Whether PID files may be read. Without them, nothing is known about adopted processes.
-    func leftovers(
-        of resource: String, in snapshot: ProcessSnapshot, sparesShared: Bool, readsFiles: Bool
-    ) -> [ProcessStatus] {
-        var census = census(of: resource, in: snapshot)
-        if !census.adopted.isEmpty, !census.adopted.contains(where: KnownPrograms.isSupervisor) {
-            // A parameter may name the PID file of a daemon that the agent only uses. Its stop then leaves both in place.
+    /// None of them belongs to another systemd unit, or is named by the PID file of another resource.
+    ///
+    /// - Parameter includesAdopted: Whether processes count that only a PID file has named. This reads files.
+    func leftovers(of resource: String, in snapshot: ProcessSnapshot, includesAdopted: Bool) -> [ProcessStatus] {
+        let census = census(of: resource, in: snapshot)
+        var adopted = includesAdopted ? census.adopted.filter { snapshot.processes[$0.id]?.otherUnit == nil } : []
+        if !adopted.isEmpty, !adopted.contains(where: KnownPrograms.isSupervisor) {
+            // The agent has seen this process too, and has chosen to leave it.
             let files = entries.withLock { $0[resource]?.pidFiles } ?? []
-            if !readsFiles || files.contains(where: { snapshot.process(namedBy: $0) != nil }) { census.adopted = [] }
+            if files.contains(where: { snapshot.process(namedBy: $0) != nil }) { adopted = [] }
         }
-        let all = census.launched + census.adopted
-        guard sparesShared, !all.isEmpty else { return all }
+        let all = census.launched + adopted
+        guard !all.isEmpty else { return [] }
         let usedByOthers = entries.withLock { $0.filter { $0.key != resource }.flatMap(\.value.named) }
         let shared = all.filter { process in
-            snapshot.processes[process.id]?.isShared == true
-                || usedByOthers.contains { $0.id == process.id && $0.startTime == process.startTime }
+            usedByOthers.contains { $0.id == process.id && $0.startTime == process.startTime }
         }.map(\.id)
         let spared = Set(shared + snapshot.tree.descendants(of: shared))
         return all.filter { !spared.contains($0.id) }
@@ -148,6 +146,15 @@ package final class ProcessLedger: Sendable {
 private func auditSession(of process: Int32) -> UInt32? {
     (try? File.readText("/proc/\(process)/sessionid", limit: 16)).flatMap { UInt32($0) }.flatMap {
         $0 == .max ? nil : $0
+    }
+}
+
+extension [ProcessStatus] {
+    /// A phrase that names the first few, such as "processes 7 (nginx), 8 (nginx)".
+    package var phrase: String {
+        let shown = prefix(5).map { "\($0.id) (\($0.name.filter { !$0.isNewline }))" }
+        return (count == 1 ? "process " : "processes ") + shown.joined(separator: ", ")
+            + (count > shown.count ? " and \(count - shown.count) more" : "")
     }
 }
 

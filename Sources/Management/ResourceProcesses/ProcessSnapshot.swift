@@ -14,8 +14,6 @@ package struct ProcessSnapshot: Sendable {
         fileprivate(set) var otherUnit: String?
         /// Whether the process is in a PAM session of a system user.
         fileprivate(set) var isInSystemSession = false
-        /// Whether the program is known to serve the whole host, whichever agent has started it.
-        fileprivate(set) var isShared = false
     }
 
     /// The length of the clock tick in which process start times are counted.
@@ -70,7 +68,6 @@ package struct ProcessSnapshot: Sendable {
                 if process.label == nil { process.instance = environment["OCF_RESOURCE_INSTANCE"] }
             }
             process.isInSystemSession = Self.sessionUser(in: groups).map { $0 < Self.firstRegularUser } == true
-            process.isShared = KnownPrograms.isShared(status, readsMemory: readsMemory)
             processes[status.id] = process
             if let label = process.label { byLabel[label, default: []].append(status.id) }
             bySession[status.session, default: []].append(status.id)

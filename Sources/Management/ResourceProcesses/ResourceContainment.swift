@@ -4,7 +4,7 @@ package import EventLoop
 package import SystemAccess
 
 /// Keeps the processes of each resource together: it puts the agents that start them into the resource's control group,
-/// and completes a stop only when they are gone.
+/// and, where `KnownAgent` allows it, completes a stop only when they are gone.
 ///
 /// Use it only on the thread of its event loop, which it never blocks.
 ///
@@ -84,7 +84,7 @@ package final class ResourceContainment {
                 if let lease { release(lease, of: resource) }
             }
         }
-        if KnownAgents.runsService(containment.agentType) { groups.acquire(for: resource, enter) } else { enter(nil) }
+        if ProcessHints.runsService(containment.agent.type) { groups.acquire(for: resource, enter) } else { enter(nil) }
     }
 
     /// An agent that uses `su` puts its service into a PAM session, which systemd stops at shutdown without waiting for the
@@ -107,11 +107,8 @@ package final class ResourceContainment {
 
     private func stop(_ containment: ProcessContainment, deadline: Instant) -> Conclusion {
         let resource = containment.resource
-        let keepsLeftovers =
-            containment.leftovers == .auto
-            ? KnownAgents.keepsLeftovers(containment.agentType) : containment.leftovers == .keep
         let sweep =
-            keepsLeftovers
+            [.reported, .kept].contains(containment.leftovers)
             ? nil
             : LeftoverSweep(containment, deadline: deadline, ledger: ledger, scanner: scanner, loop: loop, warn: warn)
         return { [unowned self] outcome, _, finish in

@@ -45,11 +45,11 @@ struct ProcessFinder {
 
     /// Returns at most `limit` processes of a resource.
     mutating func processes(of watch: ResourceWatch, limit: Int) -> [Found] {
-        let (configured, snapshot) = (KnownAgents.pidFiles(of: watch), snapshot)
+        let (configured, snapshot) = (ProcessHints.pidFiles(of: watch), snapshot)
         let census = ledger.census(of: watch.resource, in: snapshot, pidFiles: configured)
         var ids = (census.launched + census.adopted).map(\.id)
         var pidFiles: [Int32: String] = [:]
-        for path in KnownAgents.likelyPIDFiles(of: watch) + configured {
+        for path in ProcessHints.likelyPIDFiles(of: watch) + configured {
             guard let process = snapshot.process(namedBy: path)?.id else { continue }
             pidFiles[process] = path
             // A guest's process is libvirt's child, whatever else the agent has left.

@@ -80,7 +80,7 @@ final class ProcessWatcher {
     }
 
     func watch(_ watch: ResourceWatch) {
-        guard KnownAgents.runsService(watch.agentType) else { return }
+        guard ProcessHints.runsService(watch.agentType) else { return }
         entries[watch.resource] = Entry(watch: watch)
         search(for: watch.resource)
         // A daemon may write its PID file and fork its workers only after its agent has returned.

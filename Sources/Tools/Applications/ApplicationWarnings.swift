@@ -50,7 +50,8 @@ package struct FileDifference: Equatable {
     }
 }
 
-/// Returns the status warnings about dead links, nodes that are not ready, files that differ and ignored health checks.
+/// Returns the status warnings about dead links, nodes that are not ready, files that differ, leftover processes
+/// and ignored health checks.
 package func applicationWarnings(_ activity: NodeStatus, programName: String) -> [String] {
     var lines: [String] = []
     for (node, link, resources) in grouped(activity.findings(.linkDown)) {
@@ -68,6 +69,10 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
                 + "\(programName) check survive")
     }
     lines += FileDifference.all(in: activity.findings).prefix(5).map { $0.warning(programName: programName) }
+    lines += activity.findings(.leftRunning).prefix(5).map { node, id, processes in
+        "The last stop of \(id) on \(node) left \(processes) running. To have future stops end such processes, run: "
+            + "\(programName) resource meta \(id) set leftover-processes terminate. If they should stay, set it to keep."
+    }
     return lines
         + activity.findings(.healthCheckIgnored).prefix(5).map { node, id, reason in
             "The health check of \(id) on \(node) is being ignored, because \(reason). To correct it, run: \(programName) configure edit \(id)"

@@ -28,6 +28,11 @@ int lockstep_pidfd_signal(int descriptor, int signal);
 /// PIDFD_GET_INFO in <linux/pidfd.h>.
 int lockstep_pidfd_wait_status(int descriptor);
 
+/// Makes every change to a file other than /dev/null fail with EACCES, for good, in this thread and the programs that it
+/// starts. Descriptors that are already open still work. Returns 0, or -1 if the kernel lacks Landlock (Linux 5.13) or
+/// seccomp. This prevents accidents, and is no defense against root. See landlock(7) and seccomp(2).
+int lockstep_forbid_writes(void);
+
 /// Returns a descriptor of a new, detached sysfs, which shows the caller's network namespace, or -1 with errno. See
 /// fsopen(2).
 int lockstep_open_sysfs(void);

@@ -34,14 +34,18 @@ extension OptionTable {
                 "Whether a clone's instance is restarted despite migration-threshold while no other instance is healthy"
         ),
         .init(
-            "auto-retry", .flag, "true",
-            for: "Whether the resource is tried again, with growing pauses, after it has failed on every node"),
+            "auto-retry", .flag,
+            for:
+                "Whether the resource is tried again after it has failed on every node; by default if its agent is known"
+        ),
         .init(
-            "monitor-on-event", .flag, "true",
-            for: "Whether an event, such as the exit of the resource's process, triggers a monitor at once"),
+            "monitor-on-event", .flag,
+            for:
+                "Whether an event, such as the exit of a process, triggers a monitor; by default unless it is promotable"
+        ),
         .init(
             "leftover-processes", .choice(["auto", "terminate", "keep"]), "auto",
-            for: "What happens to processes that remain after a stop; auto terminates all but known shared daemons"),
+            for: "What happens to processes that remain after a stop; auto terminates them if the agent is known"),
         .init(
             "health-check", .text,
             for: "An HTTP or HTTPS URL, tcp://HOST:PORT or /path/to/command that must succeed at each start and monitor"
@@ -57,8 +61,9 @@ extension OptionTable {
             "required-files", .text,
             for: "Files and directories, separated by spaces, that should be the same on all nodes"),
         .init(
-            "readiness-check", .flag, "true",
-            for: "Whether nodes check regularly that they could start the resource"),
+            "readiness-check", .flag,
+            for: "Whether nodes check that they could start the resource; true also runs validate-all of unknown agents"
+        ),
         .init(
             "multiple-active", .choice(["block", "stop_only", "stop_start", "stop_unexpected"]), "stop_start",
             for: "What the cluster does if it finds the resource active on several nodes"),

@@ -54,7 +54,8 @@ extension SimulatedCluster {
             <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.reliesOnWatchdogs ? watchdog : "")\
             </cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
             <resources>\(hasFenceDevice ? device : "")\
-            \(primitives.joined())</resources><constraints/></configuration><status/></cib>
+            \(primitives.joined())</resources><constraints/><rsc_defaults><meta_attributes id="defaults">\
+            <nvpair id="retry" name="auto-retry" value="true"/></meta_attributes></rsc_defaults></configuration><status/></cib>
             """
         return try? CIBDocument(parsing: Array(text.utf8))
     }

@@ -9,11 +9,11 @@ struct PlannedRetry: Sendable, Equatable {
     var wait: Duration
 }
 
-/// Decides when to clear the failures of resources that have no node left, so that the cluster never gives up.
+/// Decides when to clear the failures of resources that have no node left.
 ///
 /// The pause between two attempts is half the time that the resource has been down. A resource therefore returns soon
-/// after a short fault, and one that is broken for good causes little work. An attempt that moves healthy resources,
-/// such as the first members of a group, is much rarer, and is made only for a resource that has run before.
+/// after a short fault, and one that is broken for good causes little work. An attempt that moves something,
+/// such as the address before it in a group, is much rarer, and is made only for a resource that has run before.
 ///
 /// - Source: docs/explanation/recovery.md, "Retries".
 struct FailureRetries: Sendable {

@@ -23,7 +23,7 @@ struct LeftoverSettings: Sendable {
         let primitive = baseName(containment.resource)
         let value = deleted[primitive] ?? configured[primitive]
         var invocation = invocation
-        invocation.containment?.leftovers = value.flatMap { .init(rawValue: $0.lowercased()) } ?? .auto
+        invocation.containment?.leftovers = KnownAgent(containment.agent).leftovers(setting: value)
         return invocation
     }
 }

@@ -12,7 +12,7 @@ internal import RemoteExecution
 struct OperationRunner: Sendable {
     private var executor: OperationExecutor
     private var history = LocalHistory()
-    private var watched = WatchedResources()
+    private(set) var watched = WatchedResources()
     private(set) var units = UnitResources()
     var links = ServiceLinks()
     private var leftovers = LeftoverSettings()

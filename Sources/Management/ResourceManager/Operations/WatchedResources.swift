@@ -2,8 +2,8 @@ import Agents
 import ClusterTypes
 import Executor
 
-/// Decides which of this node's resources are watched for events: those that have a recurring monitor and do not set
-/// `monitor-on-event=false`.
+/// Decides which of this node's resources are watched for events: those that have a recurring monitor, unless
+/// it affects promotion. `monitor-on-event` overrides that.
 struct WatchedResources: Sendable {
     private static let option = "monitor-on-event"
 
@@ -11,8 +11,8 @@ struct WatchedResources: Sendable {
     private var monitored: [String: ResourceWatch] = [:]
     /// When each running resource was last started, promoted or demoted.
     private var launches: [String: ClosedRange<Instant>] = [:]
-    /// The IDs of the primitives for which watching is disabled.
-    private var disabled: Set<String> = []
+    /// The values of the option, by the ID of the primitive.
+    private var choices: [String: Bool] = [:]
 
     mutating func operationFinished(_ result: OperationResult, at now: Instant) {
         let resource = result.request.resource
@@ -33,7 +33,7 @@ struct WatchedResources: Sendable {
         var watch = watch
         watch.launch = launches[watch.resource]
         guard monitored.updateValue(watch, forKey: watch.resource) != watch else { return [] }
-        return Self.isListed(watch.resource, in: disabled) ? [] : [.emit(.watchResource(watch))]
+        return Self.isOn(watch, choices) ? [.emit(.watchResource(watch))] : []
     }
 
     mutating func monitorsEnded(of resource: String) -> [ComponentEffect] {
@@ -42,18 +42,23 @@ struct WatchedResources: Sendable {
 
     /// Applies a changed `monitor-on-event` to the resources that are already running.
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
-        let previous = disabled
-        disabled = Set(cluster.values(ofMetaAttribute: Self.option).filter { Bool(flagText: $0.value) == false }.keys)
-        guard disabled != previous else { return [] }
+        let previous = choices
+        choices = cluster.values(ofMetaAttribute: Self.option).compactMapValues { Bool(flagText: $0) }
+        guard choices != previous else { return [] }
         return monitored.sorted { $0.key < $1.key }.compactMap { resource, watch in
-            let isOff = Self.isListed(resource, in: disabled)
-            guard isOff != Self.isListed(resource, in: previous) else { return nil }
-            return .emit(isOff ? .unwatchResource(resource) : .watchResource(watch))
+            let isOn = Self.isOn(watch, choices)
+            guard isOn != Self.isOn(watch, previous) else { return nil }
+            return .emit(isOn ? .watchResource(watch) : .unwatchResource(resource))
         }
     }
 
-    /// Returns whether a resource, which may be a clone instance such as `web:0`, belongs to one of the primitives.
-    private static func isListed(_ resource: String, in primitives: Set<String>) -> Bool {
-        !primitives.isEmpty && primitives.contains(baseName(resource))
+    /// Returns whether an event should run the monitor. While someone else is at work, a failure would be withheld, but
+    /// not the score that the monitor has changed. Such a monitor therefore waits for its interval.
+    func triggersMonitor(_ event: ResourceEvent) -> Bool {
+        event.activity == nil || monitored[event.resource]?.affectsPromotion != true
+    }
+
+    private static func isOn(_ watch: ResourceWatch, _ choices: [String: Bool]) -> Bool {
+        choices[baseName(watch.resource)] ?? !watch.affectsPromotion
     }
 }

@@ -1,3 +1,4 @@
+import Agents
 import ClusterTypes
 import XMLTree
 
@@ -16,6 +17,9 @@ struct Agent: Sendable, Hashable {
     }
     /// Whether only the agent can tell that an instance has the data, so that no constraint may promote one without a score.
     var requiresPromotionScore: Bool { hasProvider && provider == "lockstep" && type == "PostgreSQL" }
+    var known: KnownAgent {
+        KnownAgent(AgentStandard(rawValue: standard.lowercased()).map { AgentReference($0, provider: provider, type) })
+    }
     var hasProvider: Bool { standard.lowercased() == "ocf" }
     var mayBeUnique: Bool { hasProvider || isFencing }
     var mayBePromotable: Bool { hasProvider }

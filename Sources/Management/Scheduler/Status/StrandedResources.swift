@@ -1,3 +1,4 @@
+import Agents
 import ClusterTypes
 import TransitionGraph
 import XMLTree
@@ -33,15 +34,16 @@ extension PlanReader {
             let useful = isDown ? state.nodeOrder : reachableNodes(forUnreachable: bans[0].resource)
             let banned = useful.filter { node in bans.contains { $0.node == node } }
             let quiet = isDown ? quietNodes(among: banned, for: bans[0].resource) : []
+            let isCloned = state.resources[state.resources[bans[0].resource].root].isClone
+            let mayMove = !isDown || !isCloned && onlyAddressesFollow(bans[0].resource)
             // A fail count without a failed operation was set by an administrator, in order to ban the node.
             let retried = banned.compactMap { node -> StrandedResource.Ban? in
                 let name = state.nodes[node].name
                 let entries = (failures[id] ?? []).filter { $0.nodeName == name }.map(\.element)
                 let isQuiet = quiet.contains(node) || bans.contains { $0.node == node && $0.extent == .allNodes }
                 // A move is not worth it if the software was missing there.
-                guard isQuiet || placement.isAvailable(node) && !entries.contains(where: { $0["rc-code"] == "5" }),
-                    let time = entries.map(Self.endTime).max()
-                else { return nil }
+                let isWorthMove = mayMove && placement.isAvailable(node) && !entries.contains { $0["rc-code"] == "5" }
+                guard isQuiet || isWorthMove, let time = entries.map(Self.endTime).max() else { return nil }
                 let isStopped = !instances.contains { state.resources[$0].activeNodes.contains(node) }
                 return .init(node: name, failedAt: WallTime(seconds: time), isStopped: isStopped, movesOthers: !isQuiet)
             }
@@ -78,8 +80,30 @@ extension PlanReader {
         {
             return false
         }
+        let known = resource.agent?.known ?? KnownAgent(nil)
+        // An agent may ban an instance on purpose, because its data is out of date.
+        if state.resources[resource.root].flags.contains(.promotable), !known.guardsPromotion { return false }
         return placement[index].isManaged && state.targetRole(of: index) != .stopped
-            && Bool(flagText: resource.meta["auto-retry"] ?? "") != false
+            && Bool(flagText: resource.meta["auto-retry"] ?? "") ?? known.isRetried
+    }
+
+    /// Returns whether trying a resource on another node would take along nothing that is running, except addresses.
+    private func onlyAddressesFollow(_ index: ResourceIndex) -> Bool {
+        var (seen, pending): (Set, [ResourceIndex]) = ([index], [index])
+        while let next = pending.popLast() {
+            let resource = state.resources[next]
+            if placement[next].assignedNode != nil, resource.agent?.known.isAddress != true { return false }
+            for position in colocationsAsDependent(next) + colocationsAsPrimary(next) {
+                let colocation = placement.colocations[position]
+                let ends = [
+                    (colocation.dependent, colocation.dependentRole), (colocation.primary, colocation.primaryRole),
+                ]
+                // The instances of a clone stay where they are, but the promoted role would move.
+                let moving = ends.filter { $1 == .promoted || !state.resources[state.resources[$0].root].isClone }
+                pending += moving.flatMap { primitives(in: $0.0) }.filter { seen.insert($0).inserted }
+            }
+        }
+        return true
     }
 
     /// A clone that runs somewhere still provides its service. Starting another instance could restart its dependents.

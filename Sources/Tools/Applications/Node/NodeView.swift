@@ -30,10 +30,9 @@ struct NodeView {
     }
 
     /// The directories on which the cluster mounts file systems that are not mounted here now.
-    var absentMounts: [(resource: ConfiguredPrimitive, directory: String)] {
-        reader.primitives { $0["type"] == "Filesystem" }.filter { !active.contains($0.id) }.compactMap { resource in
-            parameters(of: resource)["directory"].map { (resource, $0) }
-        }
+    var absentMounts: [String] {
+        reader.primitives { $0["type"] == "Filesystem" }.filter { !active.contains($0.id) }
+            .compactMap { parameters(of: $0)["directory"] }
     }
 }
 

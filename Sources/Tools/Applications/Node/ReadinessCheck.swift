@@ -3,60 +3,62 @@ internal import Accounts
 internal import AddressOwnership
 internal import Agents
 internal import CIBReading
+internal import CLinux
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import ResourceProcesses
 internal import SystemAccess
 internal import SystemdUnits
 internal import XMLTree
 
 /// Finds out whether this node could start its resources, without starting or changing anything.
 ///
-/// It reports only what is certainly missing. Whatever a file system of the cluster may provide is left out.
+/// It reports only what is certainly missing. Whatever another resource may provide is left out.
 ///
 /// - Source: docs/how-to/applications.md, "Is the standby ready?".
 struct ReadinessCheck {
     /// How many programs one check may run, so that it ends in time however many resources there are.
     private static let programLimit = 200
     private static let interpreters = ["sh", "bash", "python", "perl", "ruby", "node", "php", "java"]
-    /// Agents whose validation needs a device that only the active node has, or changes the system.
-    private static let storageAgents: Set = [
-        "Filesystem", "LVM", "LVM-activate", "Raid1", "ZFS", "crypt", "drbd", "iSCSILogicalUnit", "iSCSITarget",
-        "iscsi",
-        "mdraid", "mpathpersist", "sg_persist", "vdo-vol",
-    ]
+    private static let systemDirectories = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/lib"]
 
     private let session: Session
     private let node: NodeView
     private let mounts: [String]
-    /// The top-level resources that constraints or groups tie to a file system which is not mounted here.
-    private let dependents: Set<String>
+    private let primitives: [ConfiguredPrimitive]
+    private let prerequisites: Prerequisites
+    /// Whether an absent prerequisite may provide an interface, or any file that is not part of the operating system.
+    private var awaitsOthers = false
 
     init(_ session: Session) throws(CommandFailure) { self.init(session, try NodeView(session)) }
 
     init(_ session: Session, _ node: NodeView) {
         self.session = session
         self.node = node
-        let absent = node.absentMounts
-        mounts = absent.map(\.directory)
-        dependents = Self.resources(tiedTo: absent.map(\.resource), node.reader)
+        mounts = node.absentMounts
+        primitives = node.reader.primitives()
+        prerequisites = Prerequisites(node, primitives)
     }
 
-    /// Returns the findings about the primitives that may run here, and that the cluster manages.
+    /// Returns the findings about the primitives that the cluster manages. This thread cannot write to files afterwards.
     func findings() -> [NodeFinding] {
         guard !node.reader.isInMaintenance(node: node.name) else { return [] }
-        let primitives = node.reader.primitives().filter {
-            $0.isManaged && Bool(flagText: $0.meta["readiness-check"] ?? "") != false
-                && $0.ancestors.last?.name != "bundle"
-        }
+        let managed = primitives.filter { $0.isManaged && $0.ancestors.last?.name != "bundle" }
+        let checked = managed.filter { Self.choice(of: $0) != false }
         var budget = Self.programLimit
-        let all = primitives.map { ($0, findings(about: $0, budget: &budget)) }
         // Evaluating the constraints of every resource would cost more than the checks.
-        let relevant = all.filter { !$1.isEmpty && !node.reader.bannedNodes(of: $0).contains(node.name) }.flatMap(\.1)
-        return relevant.filter { $0.kind != .file } + relevant.filter { $0.kind == .file }
+        var all = checked.map { ($0, findings(about: $0, budget: &budget)) }.filter { !$1.isEmpty && mayRunHere($0) }
+            .flatMap(\.1)
+        all += leftovers(of: managed)
+        let blamed = Set(all.filter { $0.kind == .notReady }.map(\.subject))
+        let validated = Array(checked.lazy.filter { !blamed.contains($0.id) && isValidated($0) }.prefix(budget))
+        // Agents create directories and change owners while they validate.
+        if !validated.isEmpty, lockstep_forbid_writes() == 0 { all += validated.compactMap(validate) }
+        return all.filter { $0.kind != .file } + all.filter { $0.kind == .file }
     }
 
+    /// Returns what Lockstep can tell about a primitive without calling its agent.
     func findings(about primitive: ConfiguredPrimitive, budget: inout Int) -> [NodeFinding] {
         let paths = node.reader.requiredFiles(of: primitive).filter(isLocal)
         var problems = paths.filter { !fileExists($0) }.map { "\($0) does not exist" }
@@ -74,19 +76,93 @@ struct ReadinessCheck {
         let isInvalid = primitive.meta["health-check"].map { HealthCheck.Target($0) == nil } == true
         let ignored = NodeFinding(
             subject: primitive.id, kind: .healthCheckIgnored, detail: "it is not \(HealthCheck.Target.forms)")
+        if !problems.isEmpty, !awaitsOthers, prerequisites.absent(for: primitive).contains(where: mayProvideAnything) {
+            var cautious = self
+            cautious.awaitsOthers = true
+            return cautious.findings(about: primitive, budget: &budget)
+        }
         return (isInvalid ? [ignored] : [])
             + problems.map { NodeFinding(subject: primitive.id, kind: .notReady, detail: printable($0)) }
             + RequiredFile.all(under: paths).map { $0.finding(about: primitive.id) }
     }
 
-    private func isLocal(_ path: String) -> Bool { !mounts.contains { isPath(path, within: $0) } }
+    private static func choice(of primitive: ConfiguredPrimitive) -> Bool? {
+        Bool(flagText: primitive.meta["readiness-check"] ?? "")
+    }
+
+    private func mayRunHere(_ primitive: ConfiguredPrimitive) -> Bool {
+        !node.reader.bannedNodes(of: primitive).contains(node.name)
+    }
+
+    /// An address provides no files, and a `Filesystem` only those in `mounts`.
+    private func mayProvideAnything(_ primitive: ConfiguredPrimitive) -> Bool {
+        primitive.element["type"] != "Filesystem" && !KnownAgent(AgentReference(of: primitive.element)).isAddress
+    }
+
+    /// Names the processes that stopped resources have left, where Lockstep does not know whether it may end them.
+    private func leftovers(of primitives: [ConfiguredPrimitive]) -> [NodeFinding] {
+        let stopped = primitives.filter {
+            !node.active.contains($0.id)
+                && KnownAgent(AgentReference(of: $0.element)).leftovers(setting: $0.meta["leftover-processes"])
+                    == .reported
+        }
+        guard !stopped.isEmpty else { return [] }
+        let ledger = ProcessLedger(labels: ProcessLabels(node: node.name, root: session.root))
+        let snapshot = ProcessSnapshot(labels: ledger.labels)
+        return stopped.compactMap {
+            let left = ledger.census(of: $0.id, in: snapshot).launched.filter { !KnownPrograms.isAnnouncer($0) }
+            return left.isEmpty ? nil : NodeFinding(subject: $0.id, kind: .leftRunning, detail: printable(left.phrase))
+        }
+    }
+
+    /// The agent's monitor vouches for a resource that is running.
+    private func isValidated(_ primitive: ConfiguredPrimitive) -> Bool {
+        guard let agent = AgentReference(of: primitive.element), agent.standard == .ocf,
+            case let known = KnownAgent(agent),
+            known.isValidated || !known.hasEntry && Self.choice(of: primitive) == true,
+            !node.active.contains(primitive.id), !node.parameters(of: primitive).values.contains(Secret.placeholder)
+        else { return false }
+        // The known agents do not look for an address.
+        return mayRunHere(primitive)
+            && prerequisites.absent(for: primitive).allSatisfy {
+                known.isValidated && KnownAgent(AgentReference(of: $0.element)).isAddress
+            }
+    }
+
+    private func validate(_ primitive: ConfiguredPrimitive) -> NodeFinding? {
+        let variables =
+            [
+                ("OCF_RESOURCE_INSTANCE", primitive.id), ("OCF_RESKEY_CRM_meta_timeout", "10000"),
+                ("OCF_RESKEY_CRM_meta_on_node", node.name),
+            ]
+            + node.parameters(of: primitive).map { ("OCF_RESKEY_" + $0.key, $0.value) }
+        guard let agent = AgentReference(of: primitive.element),
+            let answer = session.agents.operate(agent, "validate-all", variables: variables),
+            ResultCode(rawValue: answer.status) == .notInstalled
+        else { return nil }
+        let text = String(decoding: answer.text, as: UTF8.self)
+        // A known agent that has tried to write is only missing a directory that its start would create.
+        let wasDenied = text.contains("Permission denied")
+        if wasDenied, KnownAgent(agent).hasEntry { return nil }
+        // The first reason is the cause, and later ones are its consequences.
+        let first = text.split(separator: "\n").first { $0.hasPrefix("ocf-exit-reason:") }
+        let reason = first.map { " (\(AgentOutcome(.exited(answer.status), errorOutput: String($0)).exitReason))" }
+        let detail = "its agent reports that something is not installed" + (reason ?? "")
+        let caveat = wasDenied ? ", perhaps only because it may not change files during this check" : ""
+        return NodeFinding(subject: primitive.id, kind: .notReady, detail: printable(detail + caveat))
+    }
+
+    private func isLocal(_ path: String) -> Bool {
+        if mounts.contains(where: { isPath(path, within: $0) }) { return false }
+        return !awaitsOthers || !path.hasPrefix("/") || Self.systemDirectories.contains { isPath(path, within: $0) }
+    }
 
     private func problem(of agent: AgentReference, _ primitive: ConfiguredPrimitive, budget: inout Int) -> String? {
         let isUnit = agent.standard == .systemd || agent.standard == .service && isUnderSystemd
         guard isUnit || session.agents.isInstalled(agent) else { return "the agent \(agent) is not installed" }
         let parameters = node.parameters(of: primitive)
-        let isIndependent = !dependents.contains(primitive.ancestors.last?.id ?? primitive.id)
         if agent == .virtualIP {
+            if awaitsOthers { return nil }
             let outcome = VirtualAddress.perform("validate-all", parameters: parameters).outcome
             return outcome.ending == .exited(ResultCode.notInstalled.rawValue) ? outcome.exitReason : nil
         }
@@ -96,31 +172,18 @@ struct ReadinessCheck {
             }
             return problem(ofUser: parameters["user"]) ?? directory ?? problem(ofCommand: parameters["command"] ?? "")
         }
-        // The agent's monitor vouches for a resource that is running.
-        guard isUnit || agent.standard == .ocf && isIndependent && !node.active.contains(primitive.id), budget > 0,
-            !Self.storageAgents.contains(agent.type), !parameters.values.contains(Secret.placeholder)
+        let isContainer = agent.provider == "heartbeat" && ["podman", "docker"].contains(agent.type)
+        // A container's storage may be on a file system of the cluster, and the engine would create it if it is missing.
+        guard budget > 0, !parameters.values.contains(Secret.placeholder),
+            isUnit
+                || isContainer && !node.active.contains(primitive.id) && mayRunHere(primitive)
+                    && prerequisites.absent(for: primitive).allSatisfy({
+                        KnownAgent(AgentReference(of: $0.element)).isAddress
+                    })
         else { return nil }
         budget -= 1
         if isUnit { return problem(ofUnit: agent.unitName) }
-        if agent.provider == "heartbeat", ["podman", "docker"].contains(agent.type) {
-            return problem(ofContainer: parameters["name"] ?? primitive.id, parameters, engine: agent.type)
-        }
-        let variables =
-            [
-                ("OCF_RESOURCE_INSTANCE", primitive.id), ("OCF_RESKEY_CRM_meta_timeout", "10000"),
-                ("OCF_RESKEY_CRM_meta_on_node", node.name),
-            ]
-            + parameters.map { ("OCF_RESKEY_" + $0.key, $0.value) }
-        // Other failures may go away once the resources that this one needs have started.
-        guard let answer = session.agents.operate(agent, "validate-all", variables: variables),
-            ResultCode(rawValue: answer.status) == .notInstalled
-        else { return nil }
-        // The first reason is the cause, and later ones are its consequences.
-        let first = String(decoding: answer.text, as: UTF8.self).split(separator: "\n").first {
-            $0.hasPrefix("ocf-exit-reason:")
-        }
-        let reason = first.map { " (\(AgentOutcome(.exited(answer.status), errorOutput: String($0)).exitReason))" }
-        return "its agent reports that something is not installed" + (reason ?? "")
+        return problem(ofContainer: parameters["name"] ?? primitive.id, parameters, engine: agent.type)
     }
 
     private func problem(ofUser user: String?) -> String? {
@@ -180,24 +243,6 @@ struct ReadinessCheck {
             lacks("image", image)
         else { return nil }
         return "the image \(image) is missing"
-    }
-
-    /// Returns the IDs of the top-level resources that are connected to some primitives by any chain of order or
-    /// colocation constraints.
-    private static func resources(tiedTo seeds: [ConfiguredPrimitive], _ reader: ConfigurationReader) -> Set<String> {
-        guard !seeds.isEmpty else { return [] }
-        var tops: [String: String] = [:]
-        for primitive in reader.primitives() {
-            let ids = [primitive.id] + primitive.ancestors.compactMap(\.id)
-            for id in ids { tops[id] = ids.last }
-        }
-        var ties = (reader.configuration.child("constraints")?.children ?? []).filter { $0.name != "rsc_location" }
-            .map { Set($0.constrainedResources.compactMap { tops[$0] }) }
-        var found = Set(seeds.compactMap { tops[$0.id] })
-        while let index = ties.firstIndex(where: { !$0.isDisjoint(with: found) }) {
-            found.formUnion(ties.remove(at: index))
-        }
-        return found
     }
 }
 

@@ -48,6 +48,26 @@ import XMLTree
         #expect(cluster.nodes[0].watched.isEmpty)
     }
 
+    @Test func promotableCloneIsWatchedOnlyOnRequestAndNeverMonitoredInTheMiddleOfARestart() throws {
+        let cluster = try pairWithWeb()
+        let clone = """
+            <clone id='c'><meta_attributes id='cm'><nvpair id='cp' name='promotable' value='true'/></meta_attributes>\
+            <primitive id='db' class='ocf' provider='heartbeat' type='mysql'><operations>\
+            <op id='db-monitor' name='monitor' interval='120s'/></operations></primitive></clone>
+            """
+        try cluster.configure(1, clone, in: .resources)
+        cluster.run(.seconds(1))
+        #expect(cluster.nodes[0].active.contains("db") && cluster.nodes[0].watched == ["web"])
+        try setDefault("monitor-on-event", "true", in: cluster)
+        #expect(cluster.nodes[0].watched == ["db", "web"])
+        for (activity, monitors) in [(OutsideActivity.supervisor, 0), (nil, 1)] {
+            let before = cluster.operations.count
+            cluster.give(1, .resourceChanged(.init("db", reason: "process 7 exited", activity: activity)))
+            cluster.run(.milliseconds(100))
+            #expect(cluster.operations[before...].count { $0 == "n1 db monitor" } == monitors)
+        }
+    }
+
     @Test func failCountIsUpdatedTogetherWithTheFailedResult() throws {
         let cluster = try pairWithWeb()
         crashWeb(cluster)

@@ -9,14 +9,24 @@ import XMLTree
 
 @testable import ResourceManager
 
-private func primitive(_ id: String, meta: [String: String] = [:], onFail: String = "restart") -> String {
+private func primitive(
+    _ id: String, agent: String = "nginx", meta: [String: String] = [:], onFail: String = "restart"
+) -> String {
     let pairs = meta.map { "<nvpair id='\(id)-\($0.key)' name='\($0.key)' value='\($0.value)'/>" }.joined()
     return """
-        <primitive id='\(id)' class='ocf' provider='heartbeat' type='Dummy'>\
+        <primitive id='\(id)' class='ocf' provider='heartbeat' type='\(agent)'>\
         <meta_attributes id='\(id)-meta'>\(pairs)</meta_attributes><operations>\
         <op id='\(id)-start' name='start' interval='0' on-fail='\(onFail)'/>\
         <op id='\(id)-monitor' name='monitor' interval='60s'/></operations></primitive>
         """
+}
+
+private func retriedPair() throws -> TestCluster {
+    let cluster = try pairWithWeb()
+    let pair = "<nvpair id='retry' name='auto-retry' value='true'/>"
+    try cluster.configure(1, "<meta_attributes id='defaults'>\(pair)</meta_attributes>", in: .resourceDefaults)
+    cluster.run(.milliseconds(100))
+    return cluster
 }
 
 extension TestCluster {
@@ -131,7 +141,7 @@ extension TestCluster {
 
     /// Found by the ordinary week: outages that were a minute apart counted as one long outage.
     @Test func pausesAreShortAgainAfterASteadyRun() throws {
-        let cluster = try pairWithWeb()
+        let cluster = try retriedPair()
         for _ in 0..<4 {
             cluster.failStarts(of: "web")
             for node in [1, 2] {
@@ -183,9 +193,29 @@ extension TestCluster {
         #expect(cluster.count("db stop") == stops && cluster.count("app start") > starts && cluster.runs("db"))
     }
 
-    @Test func groupReturnsToTheNodeThatWorksAgainIfItsOtherNodeIsBroken() throws {
+    @Test(arguments: [nil, "true"]) func unknownAgentIsRetriedOnlyOnRequest(retry: String?) throws {
         let cluster = try pairWithWeb()
-        let database = primitive("db", meta: ["resource-stickiness": "1"])
+        cluster.failStarts(of: "app")
+        let meta = retry.map { ["auto-retry": $0] } ?? [:]
+        try cluster.configure(1, primitive("app", agent: "IPsrcaddr", meta: meta), in: .resources)
+        cluster.run(.seconds(60))
+        #expect((cluster.count("app start") > 2) == (retry != nil))
+    }
+
+    @Test func bannedInstanceOfAPromotableCloneIsNeverRetried() throws {
+        let cluster = try retriedPair()
+        cluster.failStarts(of: "db", with: 5)
+        let meta = "<meta_attributes id='m'><nvpair id='p' name='promotable' value='true'/></meta_attributes>"
+        try cluster.configure(1, "<clone id='c'>\(meta)\(primitive("db", agent: "mysql"))</clone>", in: .resources)
+        cluster.run(.seconds(60))
+        #expect(cluster.count("db start") == 2)
+    }
+
+    @Test(arguments: ["IPaddr2", "mysql"]) func retryOnAnotherNodeMovesAnAddressButNoHealthyService(agent: String)
+        throws
+    {
+        let cluster = try pairWithWeb()
+        let database = primitive("db", agent: agent, meta: ["resource-stickiness": "1"])
         try cluster.configure(1, "<group id='g'>\(database)\(primitive("app"))</group>", in: .resources)
         cluster.run(.seconds(20))
         let home = cluster.nodes[0].active.contains("app") ? 1 : 2
@@ -199,7 +229,8 @@ extension TestCluster {
             node == "n\(home)" ? nil : broken(node, resource, operation)
         }
         cluster.run(.seconds(15))
-        #expect(cluster.nodes[home - 1].active.contains("app"))
+        #expect(cluster.nodes[home - 1].active.contains("app") == (agent == "IPaddr2"))
+        #expect(cluster.nodes[2 - home].active.contains("db") == (agent == "mysql"))
     }
 
     @Test func clonedGroupIsRetriedWhenItsLastMemberHasFailedEverywhere() throws {
@@ -214,7 +245,7 @@ extension TestCluster {
     }
 
     @Test func oldBanIsLiftedAtOnceWhenTheLastNodeLeaves() throws {
-        let cluster = try pairWithWeb()
+        let cluster = try retriedPair()
         cluster.failStarts(of: "web")
         cluster.crashWeb()
         cluster.run { cluster.count("n1 web start") == 2 }

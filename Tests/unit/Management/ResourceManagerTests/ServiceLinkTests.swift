@@ -77,6 +77,8 @@ import XMLTree
         let cluster = try pair()
         try cluster.configure(
             1, "<rsc_colocation id='with' rsc='g' with-rsc='web' score='INFINITY'/>", in: .constraints)
+        let retry = "<meta_attributes id='m'><nvpair id='retry' name='auto-retry' value='true'/></meta_attributes>"
+        try cluster.configure(1, retry, in: .resourceDefaults)
         cluster.behavior = { node, resource, operation in
             node == "n2" && resource == service && operation == "start" ? (1, .milliseconds(10)) : nil
         }

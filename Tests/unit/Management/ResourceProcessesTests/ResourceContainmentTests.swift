@@ -41,16 +41,16 @@ import Testing
 
         /// Runs a script in `directory` as an agent's operation, or outside the cluster if `operation` is `nil`.
         func run(
-            _ operation: String?, _ script: String = "", agent: String = "app",
-            leftovers: ProcessContainment.Leftovers = .auto
+            _ operation: String?, _ script: String = "", agent: String = "nginx", setting: String? = nil
         ) throws {
             var invocation = AgentInvocation(
                 executables: ["/bin/sh"], arguments: ["-c", "cd \(directory); \(script)"],
                 environment: [.init("PATH", AgentInvocation.standardPath)], timeout: .seconds(60))
+            let agent = AgentReference(.ocf, provider: "heartbeat", agent)
             invocation.containment = operation.flatMap {
-                ProcessContainment(resource: "db:0", agentType: agent, operation: $0)
+                ProcessContainment(resource: "db:0", agent: agent, operation: $0)
             }
-            invocation.containment?.leftovers = leftovers
+            invocation.containment?.leftovers = KnownAgent(agent).leftovers(setting: setting)
             outcome = nil
             containment.prepare(invocation) { [unowned self] in runner.run(1, $0, conclude: $1) }
             try wait { outcome != nil }
@@ -105,17 +105,27 @@ import Testing
 
     @Test(
         arguments: [
-            ("app", "sleep", .keep, true), ("Filesystem", "sleep", .auto, true), ("app", "rpcbind", .auto, true),
-            ("Filesystem", "rpcbind", .terminate, false),
-        ] as [(String, String, ProcessContainment.Leftovers, Bool)])
-    func sharedDaemonSurvivesUnlessTheResourceSaysOtherwise(
-        agent: String, program: String, leftovers: ProcessContainment.Leftovers, survives: Bool
+            ("app", nil, true), ("app", "terminate", false), ("nginx", "keep", true), ("Filesystem", nil, true),
+        ]
+            as [(String, String?, Bool)])
+    func leftoverOfAnUnknownAgentSurvivesUnlessTheResourceSaysOtherwise(
+        agent: String, setting: String?, survives: Bool
     ) throws {
         let bench = try Bench()
-        try bench.run("start", "ln -s /bin/sleep \(program); ./\(program) 600 & echo $! >pid", agent: agent)
-        let daemon = try bench.process("pid", named: program)
-        try bench.run("stop", agent: agent, leftovers: leftovers)
+        try bench.run("start", Self.daemon, agent: agent)
+        let daemon = try bench.process("pid")
+        try bench.run("stop", agent: agent, setting: setting)
         #expect(bench.isRunning(daemon) == survives)
+    }
+
+    @Test func supervisedDaemonThatAnAgentOnlyObservesSurvives() throws {
+        let bench = try Bench()
+        try bench.run(
+            nil, "ln -s /bin/sh mysqld_safe; ./mysqld_safe -c 'sleep 600 & echo $! >pid; wait' >&- 2>&- &")
+        let daemon = try bench.process("pid")
+        bench.observe(pidFile: "pid")
+        try bench.run("stop", agent: "observer", setting: "terminate")
+        #expect(bench.isRunning(daemon))
     }
 
     @Test func daemonThatAnotherResourceUsesSurvives() throws {

@@ -1,0 +1,125 @@
+"""The entries of `KnownAgent`, each with the unmodified agent and its real software, and the restraint with all other agents.
+
+The versions are Debian 12's: resource-agents 4.12.0, Apache 2.4, nginx 1.22, MariaDB 10.11, PostgreSQL 15 and podman 4.3.
+test_recovery.py covers IPaddr2.
+"""
+import glob
+
+import pytest
+
+from harness.lab import eventually
+from test_applications import APPLICATION, IMPORT_IMAGE, PODMAN_FILES, need
+
+FILES = {
+    "/etc/nginx/nginx.conf": "pid /run/nginx.pid;\nerror_log /run/nginx.log;\nevents {\n}\nhttp {\nserver {\nlisten 81;\nreturn 200;\n}\n}\n",
+    "/etc/apache.conf": """ServerRoot /usr/lib/apache2\nServerName localhost\nListen 80\nPidFile /var/run/site/apache.pid\nErrorLog /run/apache.log
+LoadModule mpm_event_module modules/mod_mpm_event.so\nLoadModule authz_core_module modules/mod_authz_core.so
+LoadModule status_module modules/mod_status.so\nDocumentRoot /var/local\n<Location /server-status>\nSetHandler server-status\n</Location>\n""",
+    "/usr/local/bin/myapp.py": APPLICATION,
+}
+PG_BIN = max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
+# For each server: its definition, its program, its PID file, and a pattern for all its processes.
+SERVERS = {
+    "apache": ("ocf:heartbeat:apache params configfile=/etc/apache.conf httpd=/usr/sbin/apache2", "/usr/sbin/apache2", "/run/site/apache.pid", "apache2"),
+    "nginx": ("ocf:heartbeat:nginx params configfile=/etc/nginx/nginx.conf httpd=/usr/sbin/nginx port=81", "/usr/sbin/nginx", "/run/nginx.pid", "nginx"),
+    "mysql": ("ocf:heartbeat:mysql params binary=/usr/sbin/mariadbd config=/etc/mysql/my.cnf pid=/run/mysqld/mysqld.pid socket=/run/mysqld/mysqld.sock",
+              "/usr/sbin/mariadbd", "/run/mysqld/mysqld.pid", "mariadbd"),
+    "pgsql": (f"ocf:heartbeat:pgsql params pgctl={PG_BIN}/pg_ctl psql={PG_BIN}/psql pgdata=/var/local/pg", f"{PG_BIN}/pg_ctl", "/var/local/pg/postmaster.pid", "postgres"),
+}
+# Its validation changes the host, and it leaves a daemon behind.
+CARELESS_AGENT = """#!/bin/sh
+case $1 in
+start) echo >>/run/starts; [ ! -e /run/broken ] || exit 1; setsid sleep 900 </dev/null >/dev/null 2>&1 & : >/run/careless ;;
+stop) rm -f /run/careless ;;
+monitor) [ -e /run/careless ] || exit 7 ;;
+validate-all) mkdir /var/local/made; chmod 777 /var/local; echo >>/run/starts; echo "ocf-exit-reason:no license" >&2; exit 5 ;;
+meta-data) echo '<resource-agent name="careless"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
+esac
+"""
+
+
+@pytest.fixture
+def lab(start_lab):
+    lab = start_lab(1)
+    for path, text in (FILES | PODMAN_FILES).items():
+        lab.hosts[0].write(path, text)
+    lab.hosts[0].sh("install -D /dev/stdin /usr/lib/ocf/resource.d/test/careless", text=CARELESS_AGENT)
+    lab.form_cluster()
+    lab.configure("property stonith-enabled=false\nop_defaults timeout=120s")
+    return lab
+
+
+def warnings(host):
+    """Returns the status after a new readiness check."""
+    return " ".join(host.run("sh", "-c", "crm check survive >/dev/null; crm status").stdout.split())
+
+
+def runs(lab, *resources):
+    lab.hosts[0].sh("crm_resource --wait")
+    return all(lab.locations(resource) == ["n1"] for resource in resources)
+
+
+def test_servers_are_validated_without_a_trace_retried_and_replaced_completely_after_a_crash(lab):
+    need("apache2", "nginx", "mariadbd", f"{PG_BIN}/pg_ctl")
+    host = lab.hosts[0]
+    host.sh("install -d -o mysql -g mysql /run/mysqld /var/log/mysql")
+    host.sh(f"install -d -o postgres /var/local/pg /run/postgresql; runuser -u postgres -- {PG_BIN}/initdb --no-sync /var/local/pg")
+    lab.configure("".join(f"primitive {name} {server[0]} op monitor interval=600s meta target-role=Stopped\n" for name, server in SERVERS.items()))
+    # The probes may have created these.
+    host.sh("rm -rf /run/site /run/nginx.log")
+    assert "not ready" not in warnings(host)
+    host.sh("test ! -e /run/site -a ! -e /run/nginx.log")
+
+    for _, program, _, _ in SERVERS.values():
+        host.sh(f"mv {program} {program}.away")
+    for name in ("apache", "nginx", "mysql"):
+        eventually(lambda: f"n1 is not ready to run {name}" in warnings(host), f"the warning about {name}")
+    host.sh(f"crm resource start {' '.join(SERVERS)}; crm_resource --wait")
+    for _, program, _, _ in SERVERS.values():
+        host.sh(f"mv {program}.away {program}")
+    eventually(lambda: runs(lab, *SERVERS), "the retries", seconds=180)
+
+    for name, (_, _, pid_file, pattern) in SERVERS.items():
+        daemon, main = host.sh(f"systemctl show --value --property MainPID lockstepd; head -n 1 {pid_file}").split()
+        eventually(lambda: host.run("grep", "-rqsx", f"Pid:\t{main}", f"/proc/{daemon}/fdinfo").returncode == 0, f"{name} to be watched")
+        before = set(host.sh(f"pgrep -x {pattern}").split())
+        host.sh(f"kill -9 {main}")
+        eventually(lambda: host.run("head", "-n", "1", pid_file).stdout.strip() not in ("", main) and runs(lab, name), f"the restart of {name}", seconds=180)
+        assert not before & set(host.sh(f"pgrep -x {pattern}").split())
+
+
+def test_file_system_and_container_are_retried(lab):
+    need("podman", "crun")
+    host = lab.hosts[0]
+    host.sh("mkdir /var/local/data")
+    lab.configure("""
+        primitive data ocf:heartbeat:Filesystem params device=/var/local/source directory=/var/local/data fstype=none options=bind
+        primitive wiki ocf:heartbeat:podman params image=localhost/wiki run_opts='-v /usr:/usr:ro'""")
+    assert lab.locations("data") == lab.locations("wiki") == []
+    host.sh(f"mkdir /var/local/source; echo kept >/var/local/source/file; {IMPORT_IMAGE}")
+    eventually(lambda: runs(lab, "data", "wiki"), "the retries", seconds=180)
+    assert host.sh("cat /var/local/data/file; podman ps --format {{.Names}}").split() == ["kept", "wiki"]
+
+
+def test_unknown_agent_is_validated_swept_and_retried_only_on_request(lab):
+    host = lab.hosts[0]
+    lab.configure("primitive app ocf:test:careless")
+    host.sh("crm --wait resource stop app")
+    eventually(lambda: "The last stop of app on n1 left process" in warnings(host), "the leftover to be named")
+    assert "not ready" not in warnings(host)
+    host.sh("crm resource meta app set leftover-processes terminate; crm --wait resource start app; crm --wait resource stop app; ! pgrep -f '^sleep 900'")
+
+    before = host.sh("stat -c %a /var/local; ls /var/local; wc -l /run/starts")
+    host.sh("crm resource meta app set readiness-check true")
+    eventually(lambda: "(no license), perhaps only because" in warnings(host), "the validation")
+    assert host.sh("stat -c %a /var/local; ls /var/local; wc -l /run/starts") == before
+
+    # A node is not blamed for what a resource before it may provide.
+    lab.configure("primitive link ocf:heartbeat:symlink params link=/var/local/app target=/usr meta target-role=Stopped\ngroup site link app")
+    host.sh("crm resource meta app set required-files /var/local/app/bin")
+    eventually(lambda: "not ready" not in warnings(host), "the warning to go")
+
+    host.sh(": >/run/broken; crm resource start link app; crm_resource --wait; rm /run/broken")
+    assert "resource cleanup app" in warnings(host) and "The next attempt" not in warnings(host)
+    host.sh("crm resource meta app set auto-retry true")
+    eventually(lambda: runs(lab, "app"), "the retry")
