@@ -24,7 +24,8 @@ SERVERS = {
     "nginx": ("ocf:heartbeat:nginx params configfile=/etc/nginx/nginx.conf httpd=/usr/sbin/nginx port=81", "/usr/sbin/nginx", "/run/nginx.pid", "nginx"),
     "mysql": ("ocf:heartbeat:mysql params binary=/usr/sbin/mariadbd config=/etc/mysql/my.cnf pid=/run/mysqld/mysqld.pid socket=/run/mysqld/mysqld.sock",
               "/usr/sbin/mariadbd", "/run/mysqld/mysqld.pid", "mariadbd"),
-    "pgsql": (f"ocf:heartbeat:pgsql params pgctl={PG_BIN}/pg_ctl psql={PG_BIN}/psql pgdata=/var/local/pg", f"{PG_BIN}/pg_ctl", "/var/local/pg/postmaster.pid", "postgres"),
+    "pgsql": (f"ocf:heartbeat:pgsql params pgctl={PG_BIN}/pg_ctl psql={PG_BIN}/psql pgdata=/var/local/pg",
+              f"{PG_BIN}/pg_ctl", "/var/local/pg/postmaster.pid", "postgres"),
 }
 # Its validation changes the host, and it leaves a daemon behind.
 CARELESS_AGENT = """#!/bin/sh
@@ -32,7 +33,8 @@ case $1 in
 start) echo >>/run/starts; [ ! -e /run/broken ] || exit 1; setsid sleep 900 </dev/null >/dev/null 2>&1 & : >/run/careless ;;
 stop) rm -f /run/careless ;;
 monitor) [ -e /run/careless ] || exit 7 ;;
-validate-all) mkdir /var/local/made; chmod 777 /var/local; echo >>/run/starts; echo "ocf-exit-reason:no license" >&2; exit 5 ;;
+validate-all) mkdir /var/local/made; chmod 777 /var/local; echo >>/run/starts
+    echo "ocf-exit-reason:no license" >&2; exit 5 ;;
 meta-data) echo '<resource-agent name="careless"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
 esac
 """
