@@ -38,6 +38,15 @@ import Totem
         #expect(network.departures(of: NodeID(1)).isEmpty)
     }
 
+    @Test(arguments: [3, 4, 5]) func nodeThatPausesJustBeforeTheTokenIsFoundMissingIsKept(count: Int) {
+        var network = idleRing(count)
+        network.pause(NodeID(2), for: Self.token(count) + .milliseconds(300))
+        network.run(for: Self.token(count) - .milliseconds(200))
+        network.pause(NodeID(3), for: .seconds(6))
+        network.run(for: .seconds(30))
+        #expect(network.departures(of: NodeID(1)).isEmpty)
+    }
+
     @Test func nodeThatPausesJustBeforeAnotherIsRemovedIsKept() {
         var network = idleRing(4)
         network.split([[NodeID(2)]])

@@ -65,18 +65,29 @@ struct MemberDeadlines {
         let answerTime = FailureDetector.answerTime + (rotation ?? .zero) * 2
         if let exit = ring.failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
         // Packets can still arrive over a link that is down in the other direction.
-        if let lostAt = ring.links.lostAt[node] { return endOfWait(silentSince: min(lastPacket, lostAt)) }
+        if let lostAt = ring.links.lostAt[node] { return endOfWait(silentSince: silence(lastPacket, lostAt)) }
         if rotation == nil || ring.settings.reportsReachability && ring.links.reachable.contains(node) { return nil }
-        return max(endOfWait(silentSince: lastPacket), gatheringSince + answerTime, lastPacket + timeouts.token)
+        let end = endOfWait(silentSince: lastPacket >= startedAt ? lastPacket : nil)
+        return max(end, gatheringSince + answerTime, lastPacket + timeouts.token)
     }
 
     private var startedAt: Instant { ring.gathering.startedAt ?? gatheringSince }
 
-    /// A node that was still answering after the token was lost gets as much time as the one that lost it. That is not so
-    /// if a watchdog has shortened the wait, because it would reset the survivors meanwhile.
-    private func endOfWait(silentSince: Instant) -> Instant {
+    /// Returns when a node whose links are down fell silent, or `nil` if only the loss of the token tells that.
+    ///
+    /// Totem sends nothing while it waits for the token, but the transport does, and reports a node after a token timeout
+    /// of silence. Only a majority counts from that, so that a minority is never the last to notice a partition.
+    private func silence(_ lastPacket: Instant, _ lostAt: Instant) -> Instant? {
+        if min(lastPacket, lostAt) >= startedAt { return min(lastPacket, lostAt) }
+        guard ring.links.reachable.count * 2 >= ring.settings.peers.count else { return nil }
+        return min(startedAt, lostAt + (.zero - ring.settings.timeouts.token))
+    }
+
+    /// A node that fell silent later gets as much time as the one that lost the token. That is not so if a watchdog has
+    /// shortened the wait, because it would reset the survivors meanwhile.
+    private func endOfWait(silentSince: Instant?) -> Instant {
         let timeouts = ring.settings.timeouts
-        let isLater = silentSince >= startedAt && timeouts.unreachableWait >= timeouts.consensus
-        return (isLater ? silentSince + timeouts.token : startedAt) + timeouts.unreachableWait
+        let own = timeouts.unreachableWait >= timeouts.consensus ? silentSince.map { $0 + timeouts.token } : nil
+        return max(startedAt, own ?? startedAt) + timeouts.unreachableWait
     }
 }
