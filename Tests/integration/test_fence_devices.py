@@ -210,6 +210,27 @@ def test_pair_keeps_both_nodes_when_the_switch_of_its_link_and_its_bmcs_reboots(
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("seconds", [17, 26, 38, 55])
+def test_third_node_keeps_its_power_when_the_switch_of_its_link_and_its_bmc_reboots(start_lab, seconds):
+    lab = start_lab(3)
+    lab.form_cluster()
+    lab.set_up_fencing()
+    n1, n2, n3 = lab.hosts
+    # Only n2 watches n3, so n1 has never queried the device.
+    lab.configure("location runner fence-n3 inf: n1")
+    start_app(lab, n3)
+    wait_for_trust(n2, "fence-n3")
+    with n3.bmc.unreachable():
+        lab.network.set_cable("n3", False, CLUSTER)
+        time.sleep(seconds)
+        lab.network.set_cable("n3", True, CLUSTER)
+    lab.wait_until_online()
+    eventually(lambda: not any(processes(host, "fence_ipmilan") for host in lab.hosts), "the fence agents to end", seconds=120)
+    n1.sh("crm_resource --wait")
+    assert lab.fenced() == [] and sum(map(runs_app, lab.hosts)) == 1
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("number", range(PARTITIONS))
 def test_exactly_one_node_survives_a_partition(pair, number):
     """The BMC of n2 takes from 0 to 10 s, and that of n1 takes the same, no time, or the rest of 10 s."""

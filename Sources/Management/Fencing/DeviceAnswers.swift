@@ -15,9 +15,18 @@ struct DeviceAnswers: Sendable {
         let target: String
     }
 
+    private struct Query {
+        let subject: Subject
+        var began: Instant
+        /// Whether the target has been a member since the query began.
+        var isAboutMember = true
+    }
+
     private struct Record {
-        /// The shortest time that the device has needed to say that the member is on.
-        var usualTime: Duration
+        /// The shortest time that the device has needed to say that the member is on, or `nil` if it has never said so.
+        var usualTime: Duration?
+        /// Whether a query has had another result while the target was a member.
+        var hasFailedForMember = false
         /// From the first to the latest query that has failed since the last answer.
         var silence: ClosedRange<Instant>?
         /// When it first answered after its last silence.
@@ -25,7 +34,7 @@ struct DeviceAnswers: Sendable {
         /// When it gave its latest answer, if that was "off".
         var saidOffAt: Instant?
 
-        func isOverdue(_ time: Duration) -> Bool { time > usualTime * 2 + glitch }
+        func isOverdue(_ time: Duration) -> Bool { time > (usualTime ?? .seconds(1)) * 2 + glitch }
 
         /// A busy device or an old failure is no sign of an outage, and must not cost a node its head start.
         func hadOutage(at now: Instant) -> Bool {
@@ -40,31 +49,31 @@ struct DeviceAnswers: Sendable {
     /// After this much silence, an agent's `status` may be broken while its `off` still works.
     private static let patience = Duration.seconds(120)
 
-    /// Only devices whose status is known to work have a record.
     private var records: [Subject: Record] = [:]
-    private var open: [AgentRunID: (subject: Subject, began: Instant)] = [:]
+    private var open: [AgentRunID: Query] = [:]
 
     /// Takes the queries that are running. Call it after every event.
-    mutating func track(_ running: [AgentRunID: Subject], at now: Instant) {
+    mutating func track(_ running: [AgentRunID: Subject], members: [FencingMember], at now: Instant) {
         for (run, query) in open where running[run] == nil {
             // It has been killed.
             if isOverdue(query, at: now) { noteSilence(query.subject, query.began...now) }
             open[run] = nil
         }
-        for (run, subject) in running where open[run] == nil { open[run] = (subject, now) }
+        for (run, subject) in running {
+            if open[run] == nil { open[run] = Query(subject: subject, began: now) }
+            if records[subject] == nil { records[subject] = Record() }
+            if !members.contains(where: { $0.name == subject.target }) { open[run]?.isAboutMember = false }
+        }
     }
 
-    mutating func agentFinished(
-        _ run: AgentRunID, _ outcome: AgentOutcome, members: [FencingMember], at now: Instant
-    ) {
+    mutating func agentFinished(_ run: AgentRunID, _ outcome: AgentOutcome, at now: Instant) {
         guard let query = open.removeValue(forKey: run) else { return }
         let (subject, time) = (query.subject, now - query.began)
-        guard outcome.reportsPower else { return noteSilence(subject, query.began...now) }
-        if outcome.ending == .exited(0), members.contains(where: { $0.name == subject.target }) {
-            let usual = min(time, records[subject]?.usualTime ?? time)
-            records[subject, default: Record(usualTime: usual)].usualTime = usual
+        if query.isAboutMember, outcome.ending != .exited(0) { records[subject]?.hasFailedForMember = true }
+        guard outcome.reportsPower, var record = records[subject] else {
+            return noteSilence(subject, query.began...now)
         }
-        guard var record = records[subject] else { return }
+        if query.isAboutMember, outcome.ending == .exited(0) { record.usualTime = min(time, record.usualTime ?? time) }
         let overdue = open.filter { $0.value.subject == subject && isOverdue($0.value, at: now) }
         if record.hadOutage(at: now) || record.isOverdue(time) || !overdue.isEmpty { record.returnedAt = now }
         // Whatever those queries say later is old news.
@@ -77,10 +86,13 @@ struct DeviceAnswers: Sendable {
 
     /// Returns whether `off` must wait for an answer from the device.
     func mustAsk(_ subject: Subject, _ options: DeviceOptions, at now: Instant) -> Bool {
-        guard let record = records[subject], options.reportsPower else { return false }
-        if let time = record.saidOffAt, now - time < Self.grace { return false }
-        // The library's `off` begins with the same query, so it cannot work either.
-        return options.usesFencingLibrary || record.silence.map { now - $0.lowerBound < Self.patience } ?? true
+        let record = records[subject] ?? Record()
+        guard options.reportsPower, record.saidOffAt.map({ now - $0 >= Self.grace }) ?? true else { return false }
+        // The library's `off` begins with the same query, so the one works only if the other does.
+        let isPartOfOff = options.usesFencingLibrary && options.command("status") == "status"
+        let isPatient = record.silence.map { now - $0.lowerBound < Self.patience } ?? true
+        if record.usualTime != nil { return isPartOfOff || isPatient }
+        return isPartOfOff && isPatient && !record.hasFailedForMember
     }
 
     /// Returns how much of the grace period is left, or zero.
@@ -88,7 +100,7 @@ struct DeviceAnswers: Sendable {
         records[subject]?.returnedAt.map { max(.zero, $0 + Self.grace - now) } ?? .zero
     }
 
-    private func isOverdue(_ query: (subject: Subject, began: Instant), at now: Instant) -> Bool {
+    private func isOverdue(_ query: Query, at now: Instant) -> Bool {
         records[query.subject]?.isOverdue(now - query.began) == true
     }
 

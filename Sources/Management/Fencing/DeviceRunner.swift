@@ -52,7 +52,13 @@ struct DeviceRunner: Sendable {
         }
         for index in tasks.indices {
             guard tasks[index].merge(step, manner) else { continue }
-            return manner.isConfirming && tasks[index].isDelayed ? enqueue(index, context, &runIDs) : []
+            guard manner.isConfirming else { return [] }
+            // Another node has already had the answer to this query.
+            if tasks[index].isAsking, let run = tasks[index].run {
+                tasks[index].requeue()
+                return [.terminate(run)] + enqueue(index, context, &runIDs)
+            }
+            return tasks[index].isDelayed ? enqueue(index, context, &runIDs) : []
         }
         let kind = DeviceTask.Kind.fence(
             target: step.target, targetIncarnation: step.targetIncarnation, action: step.action, steps: [step.id],
@@ -287,13 +293,15 @@ struct DeviceRunner: Sendable {
     private mutating func attempt(
         _ index: Int, _ options: DeviceOptions, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
-        if tasks[index].calls.isEmpty || tasks[index].isAsking {
-            if let subject = tasks[index].openQuestion, context.answers.mustAsk(subject, options, at: context.now) {
-                let outlet = options.outlets(of: subject.target).first ?? nil
-                tasks[index].calls = [.init(command: options.command("status"), outlet: outlet, isQuery: true)]
-            } else {
-                tasks[index].planCalls(options, mayDeferPowerOn: context.isCurrent)
-            }
+        if tasks[index].isAsking { tasks[index].calls.removeFirst() }
+        if let subject = tasks[index].openQuestion, context.configuration.seeksEvidence,
+            context.answers.mustAsk(subject, options, at: context.now)
+        {
+            let outlet = options.outlets(of: subject.target).first ?? nil
+            tasks[index].calls.insert(.init(command: options.command("status"), outlet: outlet, isQuery: true), at: 0)
+        } else {
+            tasks[index].hasAnswer = true
+            if tasks[index].calls.isEmpty { tasks[index].planCalls(options, mayDeferPowerOn: context.isCurrent) }
         }
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
@@ -343,7 +351,7 @@ struct DeviceRunner: Sendable {
         tasks[index].isPreempted = false
         let options = context.options(tasks[index].device)
         if tasks[index].isAsking, let target = tasks[index].target {
-            if tasks[index].isSpared { return finish(index, Self.spared(target), outcome) }
+            if tasks[index].isSpared, !tasks[index].isDetached { return finish(index, Self.spared(target), outcome) }
             if outcome.reportsPower { return deviceAnswered(index, isOn: outcome.ending == .exited(0), context) }
         }
         if outcome.ending == .exited(0) || tasks[index].calls[0].mayFail {
@@ -372,7 +380,7 @@ struct DeviceRunner: Sendable {
         let attempts = options?.attempts(task.action) ?? 1
         if outcome.ending != .timedOut, task.mayRetry(limit: attempts, spent: spent) {
             let pauses = task.manner.pausesBeforeRetry && spent + Self.pause < task.timeout
-            tasks[index].phase = pauses ? .delayed : .queued
+            (tasks[index].hasAnswer, tasks[index].phase) = (false, pauses ? .delayed : .queued)
             return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []
         }
         if outcome.ending == .timedOut { return finish(index, .timedOut, outcome) }
@@ -386,8 +394,7 @@ struct DeviceRunner: Sendable {
     /// stop it, the task waits here instead, and then asks again.
     private mutating func deviceAnswered(_ index: Int, isOn: Bool, _ context: FencerContext) -> [Effect] {
         let task = tasks[index]
-        tasks[index].requeue()
-        (tasks[index].calls, tasks[index].hasAnswer) = ([], true)
+        tasks[index].takeAnswer()
         guard isOn, !task.hasWaited, let subject = task.openQuestion, let options = context.options(task.device),
             case .fence(_, _, _, _, let requested) = task.kind
         else { return [] }

@@ -54,7 +54,7 @@ struct DeviceTask: Sendable {
     private(set) var isDetached = false
     /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false
-    /// Whether the device has answered the query that precedes the real command.
+    /// Whether the real command may be sent without asking the device first. A failed command ends that.
     var hasAnswer = false
     /// Whether the task has waited after an earlier answer. That wait includes the agent's own `delay`.
     var hasWaited = false
@@ -89,12 +89,19 @@ struct DeviceTask: Sendable {
     /// What to ask the device before it is told to power off a lost node; `nil` if there is no need.
     var openQuestion: DeviceAnswers.Subject? {
         guard case .fence(let target, let incarnation, let action, _, _) = kind, incarnation.isLost, action != .on,
-            !manner.isConfirming, !hasAnswer
+            !manner.isConfirming, !hasAnswer, !isDetached
         else { return nil }
         return .init(device: device, target: target)
     }
 
     var isAsking: Bool { calls.first?.isQuery == true }
+
+    /// Queues the real command. The query counts as none of its attempts.
+    mutating func takeAnswer() {
+        calls.removeFirst()
+        (hasAnswer, attempts, phase) = (true, attempts - 1, .queued)
+        if calls.isEmpty { requeue() }
+    }
 
     /// Decides which runs of the agent the task needs.
     ///

@@ -51,7 +51,7 @@ package struct Fencer: Sendable {
         if resets.isPeerDown { effects += coordinator.peerWasReset(context(now, wallTime)) }
         // A query that is in the way must be killed before another agent starts.
         effects = evidence.advance(coordinator.operations, runner, context(now, wallTime), &runIDs) + effects
-        answers.track(evidence.statusQueries.merging(runner.statusQueries) { $1 }, at: now)
+        answers.track(evidence.statusQueries.merging(runner.statusQueries) { $1 }, members: members, at: now)
         return effects
     }
 
@@ -215,7 +215,7 @@ package struct Fencer: Sendable {
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ now: Instant, _ wallTime: WallTime
     ) -> [Effect] {
-        answers.agentFinished(run, outcome, members: members, at: now)
+        answers.agentFinished(run, outcome, at: now)
         let isMetadata = metadata.store(outcome, of: run)
         let context = context(now, wallTime)
         if isMetadata { return runner.prepareWaitingTasks(context, &runIDs) }

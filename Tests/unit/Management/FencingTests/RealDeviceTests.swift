@@ -112,6 +112,44 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(site.now - .origin >= .seconds(15) && !site.runs.contains { $0.input.contains("delay=15") })
     }
 
+    @Test(arguments: [false, true]) func deviceIsAskedAgainBeforeASecondAttempt(rejoins: Bool) throws {
+        var site = try fencingB()
+        try site.end("a off bmc", 1)
+        #expect(site.calls == ["a status bmc"])
+        if rejoins { site.change(to: ["a", "b"]) }
+        try site.end("a status bmc")
+        if !rejoins { try site.end("a off bmc", 1) }
+        #expect(site.runs.isEmpty && site.outcomes.count == 1 && site.outcomes[0].result != .succeeded)
+    }
+
+    /// With three nodes, the one that runs the device is often not the one that has watched the target.
+    private func fencingUnwatchedB(metadata: String = Site.libraryMetadata) -> Site {
+        let configuration = FencingConfiguration(
+            devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
+        var site = Site(["a", "b"], configuration, metadata: metadata, isCurrent: true)
+        site.change(to: ["a"])
+        site.fence("b")
+        return site
+    }
+
+    @Test func nodeThatHasNeverQueriedTheDeviceAsksFirstToo() throws {
+        var site = fencingUnwatchedB()
+        site.now = site.now + .seconds(10)
+        try site.end("a status bmc")
+        #expect(site.runs.isEmpty)
+        site.change(to: ["a", "b"])
+        #expect(site.runs.isEmpty && site.outcomes.map(\.result) == [.spared])
+    }
+
+    @Test func untriedStatusDoesNotPreventFencing() throws {
+        #expect(fencingUnwatchedB(metadata: Site.metadata).calls == ["a reboot bmc"])
+        var site = fencingUnwatchedB()
+        for _ in 0..<2 { try site.end("a status bmc", 1) }
+        site.now = site.now + .seconds(120)
+        site.fence("b")
+        #expect(site.calls == ["a off bmc"])
+    }
+
     @Test func deviceWhoseStatusHasNeverWorkedStillFences() throws {
         let configuration = FencingConfiguration(
             devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
@@ -144,6 +182,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata, isCurrent: true)
         site.change(to: ["a"])
         site.fence("b")
+        try site.end("a status bmc")
         if targetHasRejoined {
             site.change(to: ["a", "b"])
             site.change(to: ["a"])
