@@ -28,7 +28,15 @@ package struct OperationRecord: Sendable, Equatable {
     /// | As expected | `RSC_last_0` | `RSC_OPERATION_INTERVAL` |
     ///
     /// Migrations and notifications have entries of their own.
-    package var elements: [XMLElement] { ids.map(element) }
+    package var elements: [XMLElement] {
+        guard result.reloadRecordedAs == "promote", result.judgement.isFailure else { return ids.map(element) }
+        // The pending reload has replaced the record of the promotion. Without it, the recovery would skip the demotion.
+        var (failure, promotion) = (self, self)
+        failure.result.reloadRecordedAs = "start"
+        (promotion.result.status, promotion.result.code, promotion.result.exitReason) = (.done, .ok, "")
+        promotion.result.callID -= 1
+        return failure.elements.prefix(1) + promotion.elements
+    }
 
     private var ids: [String] {
         let request = result.request
@@ -49,8 +57,8 @@ package struct OperationRecord: Sendable, Equatable {
     }
 
     /// The operation name to record in the history. A reload is never recorded under its own name. If the agent
-    /// returned a result, the reload is recorded as `start`, or as `promote` for a promoted resource. Otherwise it is
-    /// recorded as `monitor`.
+    /// returned a result, the reload is recorded as `start`, or as `promote` if it succeeded on a promoted resource.
+    /// Otherwise it is recorded as `monitor`.
     private var operation: String {
         guard result.request.isReload else { return result.request.operation }
         return result.status == .done ? result.reloadRecordedAs : "monitor"

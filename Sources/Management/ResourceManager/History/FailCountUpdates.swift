@@ -33,8 +33,8 @@ enum FailCountUpdates {
     ) -> [CIBOperation] {
         guard report.judgement.isFailure, !report.isCancellation else { return [] }
         var key = report.key
-        // A reload is recorded as the start that it replaces.
-        if ["reload", "reload-agent"].contains(key.operation) { key.operation = "start" }
+        // A reload is recorded as the start that it replaces. As in Pacemaker, one that has timed out is not counted.
+        if ["reload", "reload-agent"].contains(key.operation), report.status == .done { key.operation = "start" }
         let increase = increase(for: key, startFailureIsFatal: startFailureIsFatal)
         if increase == .none { return [] }
         func name(_ kind: FailureAttribute) -> String {
