@@ -691,7 +691,7 @@ components:
               properties:
                 subject: { type: string, description: The ID of a primitive or alert }
                 kind:
-                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, file, link_down, output, health_check_ignored, left_running, alert_failed]
+                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, left_running, alert_failed]
                 detail: { type: string }
         pacemaker_nodes:
           type: array

@@ -4,6 +4,7 @@ The versions are Debian 12's: resource-agents 4.12.0, Apache 2.4, nginx 1.22, Ma
 test_recovery.py covers IPaddr2.
 """
 import glob
+import re
 
 import pytest
 
@@ -125,3 +126,30 @@ def test_unknown_agent_is_validated_swept_and_retried_only_on_request(lab):
     assert "resource cleanup app" in warnings(host) and "The next attempt" not in warnings(host)
     host.sh("crm resource meta app set auto-retry true")
     eventually(lambda: runs(lab, "app"), "the retry")
+
+
+def test_verify_warns_about_the_traps_of_stock_agents_until_they_are_avoided(lab):
+    need("iptables")
+    host = lab.hosts[0]
+
+    def trapped():
+        return sorted(re.findall(r"(?im)warning: (\w+): ", host.sh("crm configure verify 2>&1")))
+
+    host.write("/etc/redis/redis.conf", "appendonly yes\ninclude /etc/redis/local.conf\n")
+    host.write("/etc/redis/local.conf", "APPENDONLY no\n# appendonly yes\n")
+    lab.configure("""
+        rsc_defaults target-role=Stopped
+        rsc_template redis ocf:heartbeat:redis
+        primitive cache @redis
+        clone caches cache meta promotable=true
+        primitive single @redis params port=6380
+        primitive block ocf:heartbeat:portblock params protocol=tcp portno=2049 action=block
+        primitive link ocf:heartbeat:symlink params link=/var/local/app target=/opt/app-1.2+deb12
+        primitive plain ocf:heartbeat:symlink params link=/var/local/c++ target=/opt/app-1.2""")
+    # The warning must agree with what the installed agent does.
+    portblock = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_protocol=tcp OCF_RESKEY_portno=7 OCF_RESKEY_action=block /usr/lib/ocf/resource.d/heartbeat/portblock"
+    block = ["block"] * ("DROP" in host.sh(f"{portblock} start; {portblock} stop; iptables -S"))
+    assert trapped() == [*block, "cache", "cache", "link"]
+
+    host.sh("crm resource meta caches set notify true; crm resource param link set target /opt/app; : >/etc/redis/local.conf")
+    assert trapped() == block

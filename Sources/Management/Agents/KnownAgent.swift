@@ -1,7 +1,7 @@
-/// What Lockstep may do with an agent's resources that Pacemaker would not do.
+/// What Lockstep may do with an agent's resources that Pacemaker would not do, and which of its faults to warn about.
 ///
-/// All of it assumes that calling the agent again, or ending what it has left, is harmless. That is false for many stock
-/// agents, so an agent without an entry is treated as Pacemaker treats it. An entry needs a test with the unmodified
+/// Doing more assumes that calling the agent again, or ending what it has left, is harmless. That is false for many stock
+/// agents, so an agent without an entry is treated as Pacemaker treats it. Each permission needs a test with the unmodified
 /// agent and its real software, in Tests/integration/test_known_agents.py unless it is one of our own.
 ///
 /// - Source: resource-agents 4.12.0. docs/reference/automatic-actions.md has the table for users.
@@ -18,17 +18,29 @@ package struct KnownAgent: Sendable {
         case allEnd
     }
 
-    package private(set) var hasEntry = true
+    /// A way in which the agent fails under Pacemaker too. `findings/` has demonstrations.
+    package enum Trap: Sendable {
+        /// Its promotable clone does not work without `notify=true`.
+        case needsNotifications
+        /// Before 4.14.0, it does not recognize its rule in the output of iptables 1.8.9.
+        case missesNumericProtocol
+        /// It takes the path in its parameter `target` for a regular expression.
+        case matchesTargetAsPattern
+        /// It promotes a restarted Redis that has lost its data, which the replicas then copy.
+        case needsAppendOnlyFile
+    }
+
     /// Whether the readiness check calls `validate-all`.
     package private(set) var isValidated = false
     package private(set) var leftovers = Leftovers.reported
     /// Whether a resource that has failed on every node is tried again.
     package private(set) var isRetried = false
     /// Whether the agent decides from a record in the CIB which instance has the data, so that neither a lifted ban nor a
-    /// monitor at the wrong moment can get another promoted.
+    /// monitor at the wrong moment can get another promoted. No constraint may promote an instance that has no score.
     package private(set) var guardsPromotion = false
     /// Whether the resource is only an address. It provides no files, and moving it disturbs no service.
     package private(set) var isAddress = false
+    package private(set) var traps: [Trap] = []
 
     /// - Parameter agent: `nil` for a resource whose agent is invalid.
     package init(_ agent: AgentReference?) {
@@ -41,10 +53,18 @@ package struct KnownAgent: Sendable {
         case (.ocf, "lockstep", "PostgreSQL"):
             (isValidated, leftovers, isRetried, guardsPromotion) = (true, .allEnd, true, true)
         case (.ocf, "lockstep", _): (leftovers, isRetried) = (.launchedEnd, true)
-        case (.ocf, "heartbeat", "pgsql"): (leftovers, isRetried) = (.allEnd, true)
-        case (.ocf, "heartbeat", "apache"), (.ocf, "heartbeat", "nginx"), (.ocf, "heartbeat", "mysql"):
+        case (.ocf, "heartbeat", "pgsql"): (leftovers, isRetried, traps) = (.allEnd, true, [.needsNotifications])
+        case (.ocf, "heartbeat", "mysql"):
+            (isValidated, leftovers, isRetried, traps) = (true, .allEnd, true, [.needsNotifications])
+        case (.ocf, "heartbeat", "apache"), (.ocf, "heartbeat", "nginx"):
             (isValidated, leftovers, isRetried) = (true, .allEnd, true)
-        default: hasEntry = false
+        case (.ocf, "heartbeat", "mariadb"), (.ocf, "heartbeat", "pgsqlms"), (.ocf, "heartbeat", "rabbitmq-server-ha"),
+            (.ocf, "linbit", "drbd"):
+            traps = [.needsNotifications]
+        case (.ocf, "heartbeat", "redis"): traps = [.needsNotifications, .needsAppendOnlyFile]
+        case (.ocf, "heartbeat", "portblock"): traps = [.missesNumericProtocol]
+        case (.ocf, "heartbeat", "symlink"): traps = [.matchesTargetAsPattern]
+        default: break
         }
     }
 

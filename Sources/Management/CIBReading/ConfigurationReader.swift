@@ -145,6 +145,14 @@ package struct ConfigurationReader: Sendable {
         return meta
     }
 
+    /// Returns the promotable clone that contains a primitive, with the meta-attributes in effect for that clone.
+    package func promotableClone(of primitive: ConfiguredPrimitive) -> (id: String, meta: [String: String])? {
+        guard let clone = primitive.ancestors.last, let id = clone.id else { return nil }
+        let meta = meta(of: clone, ancestors: [])
+        return clone.name == "master" || clone.name == "clone" && TextValue.isTrue(meta["promotable"])
+            ? (id, meta) : nil
+    }
+
     /// Returns a primitive's health check. It is not inherited, because the other members of a group would wait for it.
     package func healthCheck(of primitive: ConfiguredPrimitive) -> HealthCheck? {
         guard let target = values(of: primitive.element, in: "meta_attributes")["health-check"],

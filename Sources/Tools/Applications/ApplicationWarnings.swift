@@ -68,6 +68,10 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
             "\(node) is not ready to run \(list(Array(resources.prefix(5)), last: "or")), because \(reason). After fixing that, run: "
                 + "\(programName) check survive")
     }
+    lines += grouped(activity.findings(.notValidated)).map { node, reason, resources in
+        "\(node) does not run validate-all for \(list(Array(resources.prefix(5)), last: "or")), because \(reason). "
+            + "Enable that, or remove readiness-check=true."
+    }
     lines += FileDifference.all(in: activity.findings).prefix(5).map { $0.warning(programName: programName) }
     lines += activity.findings(.leftRunning).prefix(5).map { node, id, processes in
         "The last stop of \(id) on \(node) left \(processes) running. To have future stops end such processes, run: "

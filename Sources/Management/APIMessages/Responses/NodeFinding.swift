@@ -15,6 +15,8 @@ package struct NodeFinding: Sendable, Equatable {
         package static let unitGeneratedForBoot = Kind(rawValue: "unit_generated_for_boot")
         /// The node could not start the resource. The detail can follow the word "because".
         package static let notReady = Kind(rawValue: "not_ready")
+        /// The node cannot run `validate-all` as `readiness-check=true` asks. The detail can follow the word "because".
+        package static let notValidated = Kind(rawValue: "not_validated")
         /// One of the resource's `required-files`. The detail is its path, a tab, and a summary that is equal for equal
         /// files.
         package static let file = Kind(rawValue: "file")

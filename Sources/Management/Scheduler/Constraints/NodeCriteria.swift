@@ -55,7 +55,7 @@ extension ConstraintReader {
     /// than nodes, they could otherwise all go to nodes that must not be promoted.
     private mutating func preferLatestData(_ clone: ResourceIndex) {
         let instances = children(of: clone)
-        guard let first = instances.first, state.resources[first].agent?.requiresPromotionScore == true,
+        guard let first = instances.first, state.resources[first].agent?.known.guardsPromotion == true,
             state.cloneTraits(clone).maximum < state.nodeOrder.count,
             !instances.contains(where: { placement[$0].currentRole == .promoted }),
             let configuration = state.input.cib.child("configuration"),

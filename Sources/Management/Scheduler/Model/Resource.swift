@@ -15,8 +15,6 @@ struct Agent: Sendable, Hashable {
     var isRemoteConnection: Bool {
         standard.lowercased() == "ocf" && provider?.lowercased() == "pacemaker" && type.lowercased() == "remote"
     }
-    /// Whether only the agent can tell that an instance has the data, so that no constraint may promote one without a score.
-    var requiresPromotionScore: Bool { hasProvider && provider == "lockstep" && type == "PostgreSQL" }
     var known: KnownAgent {
         KnownAgent(AgentStandard(rawValue: standard.lowercased()).map { AgentReference($0, provider: provider, type) })
     }

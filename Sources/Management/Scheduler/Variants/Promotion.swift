@@ -124,7 +124,7 @@ extension Placer {
         switch nextRole {
         case .started, .unknown:
             let result = promotionScore(instance, chosen)
-            let needsScore = state.resources[instance].agent?.requiresPromotionScore == true
+            let needsScore = state.resources[instance].agent?.known.guardsPromotion == true
             placement[instance].priority = !result.isDefault ? result.score : needsScore ? .minusInfinity : Score(-1)
             shared.ledger?.recordPromotion(
                 instance, chosen, placement[instance].priority,

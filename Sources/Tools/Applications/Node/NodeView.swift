@@ -28,12 +28,6 @@ struct NodeView {
         let pairs = reader.parameters(of: primitive, on: reader.usesRules(primitive) ? name : nil)
         return Dictionary(pairs.filter { !$0.value.isEmpty }.map { ($0.name, $0.value) }) { $1 }
     }
-
-    /// The directories on which the cluster mounts file systems that are not mounted here now.
-    var absentMounts: [String] {
-        reader.primitives { $0["type"] == "Filesystem" }.filter { !active.contains($0.id) }
-            .compactMap { parameters(of: $0)["directory"] }
-    }
 }
 
 extension ConfigurationReader {

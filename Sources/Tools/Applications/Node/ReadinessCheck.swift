@@ -25,6 +25,7 @@ struct ReadinessCheck {
 
     private let session: Session
     private let node: NodeView
+    /// The directories on which the cluster mounts file systems that are not mounted here now.
     private let mounts: [String]
     private let primitives: [ConfiguredPrimitive]
     private let prerequisites: Prerequisites
@@ -36,8 +37,9 @@ struct ReadinessCheck {
     init(_ session: Session, _ node: NodeView) {
         self.session = session
         self.node = node
-        mounts = node.absentMounts
         primitives = node.reader.primitives()
+        mounts = primitives.filter { $0.element["type"] == "Filesystem" && !node.active.contains($0.id) }
+            .compactMap { node.parameters(of: $0)["directory"] }
         prerequisites = Prerequisites(node, primitives)
     }
 
@@ -54,7 +56,13 @@ struct ReadinessCheck {
         let blamed = Set(all.filter { $0.kind == .notReady }.map(\.subject))
         let validated = Array(checked.lazy.filter { !blamed.contains($0.id) && isValidated($0) }.prefix(budget))
         // Agents create directories and change owners while they validate.
-        if !validated.isEmpty, lockstep_forbid_writes() == 0 { all += validated.compactMap(validate) }
+        if validated.isEmpty || lockstep_forbid_writes() == 0 {
+            all += validated.compactMap(validate)
+        } else {
+            all += validated.filter { Self.choice(of: $0) == true }.map {
+                NodeFinding(subject: $0.id, kind: .notValidated, detail: "its kernel lacks Landlock")
+            }
+        }
         return all.filter { $0.kind != .file } + all.filter { $0.kind == .file }
     }
 
@@ -96,15 +104,13 @@ struct ReadinessCheck {
 
     /// An address provides no files, and a `Filesystem` only those in `mounts`.
     private func mayProvideAnything(_ primitive: ConfiguredPrimitive) -> Bool {
-        primitive.element["type"] != "Filesystem" && !KnownAgent(AgentReference(of: primitive.element)).isAddress
+        primitive.element["type"] != "Filesystem" && !primitive.known.isAddress
     }
 
     /// Names the processes that stopped resources have left, where Lockstep does not know whether it may end them.
     private func leftovers(of primitives: [ConfiguredPrimitive]) -> [NodeFinding] {
         let stopped = primitives.filter {
-            !node.active.contains($0.id)
-                && KnownAgent(AgentReference(of: $0.element)).leftovers(setting: $0.meta["leftover-processes"])
-                    == .reported
+            !node.active.contains($0.id) && $0.known.leftovers(setting: $0.meta["leftover-processes"]) == .reported
         }
         guard !stopped.isEmpty else { return [] }
         let ledger = ProcessLedger(labels: ProcessLabels(node: node.name, root: session.root))
@@ -117,16 +123,13 @@ struct ReadinessCheck {
 
     /// The agent's monitor vouches for a resource that is running.
     private func isValidated(_ primitive: ConfiguredPrimitive) -> Bool {
-        guard let agent = AgentReference(of: primitive.element), agent.standard == .ocf,
-            case let known = KnownAgent(agent),
-            known.isValidated || !known.hasEntry && Self.choice(of: primitive) == true,
+        guard let agent = AgentReference(of: primitive.element), agent.standard == .ocf, agent != .remoteConnection,
+            primitive.known.isValidated || Self.choice(of: primitive) == true,
             !node.active.contains(primitive.id), !node.parameters(of: primitive).values.contains(Secret.placeholder)
         else { return false }
         // The known agents do not look for an address.
         return mayRunHere(primitive)
-            && prerequisites.absent(for: primitive).allSatisfy {
-                known.isValidated && KnownAgent(AgentReference(of: $0.element)).isAddress
-            }
+            && prerequisites.absent(for: primitive).allSatisfy { primitive.known.isValidated && $0.known.isAddress }
     }
 
     private func validate(_ primitive: ConfiguredPrimitive) -> NodeFinding? {
@@ -143,7 +146,7 @@ struct ReadinessCheck {
         let text = String(decoding: answer.text, as: UTF8.self)
         // A known agent that has tried to write is only missing a directory that its start would create.
         let wasDenied = text.contains("Permission denied")
-        if wasDenied, KnownAgent(agent).hasEntry { return nil }
+        if wasDenied, primitive.known.isValidated { return nil }
         // The first reason is the cause, and later ones are its consequences.
         let first = text.split(separator: "\n").first { $0.hasPrefix("ocf-exit-reason:") }
         let reason = first.map { " (\(AgentOutcome(.exited(answer.status), errorOutput: String($0)).exitReason))" }
@@ -177,9 +180,7 @@ struct ReadinessCheck {
         guard budget > 0, !parameters.values.contains(Secret.placeholder),
             isUnit
                 || isContainer && !node.active.contains(primitive.id) && mayRunHere(primitive)
-                    && prerequisites.absent(for: primitive).allSatisfy({
-                        KnownAgent(AgentReference(of: $0.element)).isAddress
-                    })
+                    && prerequisites.absent(for: primitive).allSatisfy(\.known.isAddress)
         else { return nil }
         budget -= 1
         if isUnit { return problem(ofUnit: agent.unitName) }

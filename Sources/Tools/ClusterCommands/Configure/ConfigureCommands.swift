@@ -377,7 +377,8 @@ package func verify(_ session: Session, _ draft: ConfigurationDraft) throws {
         case .warning: session.console.warning(problem.message)
         }
     }
-    for text in draft.dlmWarnings + FencingConfiguration(ConfigurationReader(draft.configuration)).knownProblems {
+    let reader = ConfigurationReader(draft.configuration)
+    for text in draft.dlmWarnings + FencingConfiguration(reader).knownProblems + session.agentTraps(in: reader) {
         session.console.warning(text)
     }
     if errors > 0 {

@@ -1,5 +1,6 @@
 package import Agents
 internal import CIB
+package import CIBReading
 package import CommandLineSupport
 package import ConfigurationLanguage
 internal import Incidents
@@ -126,6 +127,11 @@ extension AgentReference {
         }
         self.init(standard, provider: element["provider"], type)
     }
+}
+
+extension ConfiguredPrimitive {
+    /// The entry of its agent in the table of known agents.
+    package var known: KnownAgent { KnownAgent(AgentReference(of: element)) }
 }
 
 extension ConfigurationDraft {

@@ -13,8 +13,8 @@ package protocol AgentSource: AnyObject {
     func metadataText(of agent: AgentReference) -> String?
     /// Returns what systemd says about an agent's unit, or `nil` if the agent is not a unit or systemd cannot be asked.
     func unit(of agent: AgentReference) -> UnitState?
-    /// Returns whether the agent supports `trace_ra`, or `nil` if it is not installed.
-    func writesTraces(_ agent: AgentReference) -> Bool?
+    /// Returns the text of an OCF or fence agent's program, or `nil` if it cannot be read.
+    func source(of agent: AgentReference) -> String?
     /// Runs a read-only action of an OCF or fence agent locally: `validate-all`, or `monitor` for a fence device.
     ///
     /// - Returns: The combined standard output and error, or `nil` if the agent is not installed or times out.
@@ -30,6 +30,15 @@ package protocol AgentSource: AnyObject {
 
 extension AgentSource {
     package func unit(of agent: AgentReference) -> UnitState? { nil }
+
+    /// Returns whether the agent supports `trace_ra`, or `nil` if it is not installed.
+    package func writesTraces(_ agent: AgentReference) -> Bool? {
+        guard agent.standard == .ocf else { return false }
+        // Most agents get tracing from the shared OCF shell functions.
+        return source(of: agent).map { text in
+            ["ocf-shellfuncs", "OCF_FUNCTIONS", "trace_ra"].contains { text.contains($0) }
+        }
+    }
 }
 
 /// The output and exit status of a finished program.

@@ -157,12 +157,8 @@ package final class InstalledAgents: AgentSource {
             limit: .milliseconds(timeout ?? 20_000), includesStandardError: true)
     }
 
-    package func writesTraces(_ agent: AgentReference) -> Bool? {
-        guard agent.standard == .ocf else { return false }
-        guard let path = path(of: agent), let program = try? readFile(path) else { return nil }
-        // Most agents get tracing from the shared OCF shell functions.
-        let text = String(decoding: program, as: UTF8.self)
-        return ["ocf-shellfuncs", "OCF_FUNCTIONS", "trace_ra"].contains { text.contains($0) }
+    package func source(of agent: AgentReference) -> String? {
+        path(of: agent).flatMap { try? readFile($0) }.map { String(decoding: $0, as: UTF8.self) }
     }
 
     /// Returns the path of an OCF or fence agent, or `nil` if it is not installed.

@@ -152,8 +152,8 @@ final class TestAgents: AgentSource {
         metadataText(of: agent).flatMap { try? AgentMetadata(parsing: $0) }
     }
 
-    func writesTraces(_ agent: AgentReference) -> Bool? {
-        catalog.agents.contains(agent) ? agent.type != "Stateful" : nil
+    func source(of agent: AgentReference) -> String? {
+        catalog.agents.contains(agent) ? (agent.type == "Stateful" ? "" : "ocf-shellfuncs") : nil
     }
 
     /// `state=bad` is the only value that the agents refuse; with `state=absent` they miss their program.
