@@ -50,7 +50,7 @@ PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks
 
 MAKEFLAGS += --no-print-directory
 .PHONY: help demo check-compiler check-root debug-build programs libraries build test test-all test-rest test-long long-simulator long-checkers \
-	long-integration long-chaos long-operator long-week long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority \
+	long-integration long-chaos long-operator long-week long-agents long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority \
 	previous-release lint unit loopback seeds unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
 	install uninstall package docs clean
 
@@ -102,7 +102,7 @@ test-rest: check-root debug-build ## run what `make test-all` adds to `make test
 		tools/test-summary $(RESULTS) unit-host unit-slow integration && exit $$status
 	@echo "Nothing failed, and nothing was skipped."
 
-PARTS ?= simulator checkers integration chaos operator week postgresql
+PARTS ?= simulator checkers integration chaos operator week agents postgresql
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
 	@$(MAKE) build
@@ -137,6 +137,11 @@ long-operator:
 
 long-week:
 	@Tests/week/run --seed $(FIRST_SEED)
+
+long-agents:
+	@tools/packages long
+	@Tests/scenarios/run --exit-codes
+	@Tests/stock_agents/run
 
 # POSTGRESQL_BIN is the bin directory of a newer PostgreSQL than Debian's, which two of the clusters then use.
 newer_postgresql = $(if $(POSTGRESQL_BIN),--bin-directory $(POSTGRESQL_BIN))

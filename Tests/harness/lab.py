@@ -147,6 +147,24 @@ class Lab:
         addresses = " ".join(f"{host.name}:ip={host.bmc.address}" for host in self.hosts)
         return f"fencing setup fence_ipmilan {bmc.PARAMETERS} {addresses} --yes"
 
+    def export_setup(self):
+        """Returns what Pacemaker needs to run the configuration of this cluster."""
+        configuration = ElementTree.fromstring(self.hosts[0].sh("cibadmin --query")).find("configuration")
+        return {"cib": ElementTree.tostring(configuration, encoding="unicode"), "corosync.conf": self.hosts[0].sh("cat /etc/corosync/corosync.conf")}
+
+    def form_pacemaker_cluster(self, setup):
+        """Gives each host a BMC, and starts Corosync and Pacemaker with the result of another lab's `export_setup`."""
+        self.add_bmcs()
+        key = os.urandom(128).hex()
+        for host in self.hosts:
+            host.write("/etc/corosync/corosync.conf", setup["corosync.conf"])
+            host.write("/etc/corosync/authkey", key)
+            host.sh("chmod 400 /etc/corosync/authkey; systemctl enable --now corosync pacemaker")
+        self.wait_until_online()
+        # Lockstep keeps the BMCs' password outside the CIB.
+        self.hosts[0].sh("cibadmin --replace --scope configuration --xml-pipe", text=setup["cib"].replace("lrm://", bmc.PASSWORD))
+        eventually(lambda: all(self.locations(f"fence-{host.name}") for host in self.hosts), "the fence devices to start")
+
     def configure(self, statements):
         """Adds statements in crm syntax despite any warnings, and waits until the cluster has acted on them, even if a start fails."""
         self._any_host().sh("crm --force configure load update - && crm_resource --wait", text=statements)

@@ -2,7 +2,9 @@
 import contextlib
 import ctypes
 import glob
+import json
 import os
+import shutil
 import signal
 import sys
 import tempfile
@@ -58,6 +60,19 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
         os.close(host_network)
         if group:
             cgroup.remove_tree(group)
+
+
+def result_from_sandbox(work, name):
+    """Calls `work()` in a sandbox that stands in for a whole host.
+
+    Returns its result, which must be JSON, or None if it failed, and a directory with what it left in /tmp, apart from /tmp/lab.
+    """
+    directory = tempfile.mkdtemp(prefix=f"lockstep-{name}.")
+    try:
+        run_in_sandbox(lambda: write_file("/tmp/result.json", json.dumps(work())), allows_reboot=True, tmp=f"{directory}/logs")
+    finally:
+        shutil.rmtree(f"{directory}/logs/lab", ignore_errors=True)
+    return json.loads(read_file(f"{directory}/logs/result.json") or "null"), directory
 
 
 @contextlib.contextmanager

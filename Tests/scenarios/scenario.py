@@ -70,11 +70,14 @@ class Scenario:
             file.write(self.text())
 
 
+def is_chosen(name, patterns):
+    return not patterns or any(re.fullmatch(pattern.replace("*", ".*"), name) for pattern in patterns)
+
+
 def load(names, directory=DIRECTORY):
     """Yields the scenarios that match the names, or all of them."""
     found = sorted(file.removesuffix(".txt") for file in os.listdir(directory) if file.endswith(".txt"))
-    chosen = [name for name in found if not names or any(re.fullmatch(pattern.replace("*", ".*"), name) for pattern in names)]
-    for name in chosen:
+    for name in (name for name in found if is_chosen(name, names)):
         with open(f"{directory}/{name}.txt", encoding="utf-8") as file:
             yield Scenario(name, file.read())
 

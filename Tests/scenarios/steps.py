@@ -88,8 +88,9 @@ class ScenarioPlayer:
         return ["| refused"]
 
     def refresh_dependencies(self):
-        """Rereads the constraints, which may have changed."""
-        self.dependencies = Dependencies.read(self.cluster.nodes[self._viewer()].run("cibadmin", "--query", "--scope", "configuration").stdout)
+        """Rereads the constraints, which may have changed. A node that is just being fenced gives no answer."""
+        if text := self.cluster.nodes[self._viewer()].run("cibadmin", "--query", "--scope", "configuration").stdout:
+            self.dependencies = Dependencies.read(text)
 
     def command(self, step, node, command, user=None, mark="$"):
         """Runs a command on a node. A nonzero exit status is a result; with `?`, so is the output."""

@@ -4,10 +4,9 @@ import signal
 import socket
 import struct
 from concurrent.futures import ThreadPoolExecutor
-from xml.etree import ElementTree
 
-from harness import bmc, read_file, write_file
-from harness.lab import Lab, eventually
+from harness import read_file, write_file
+from harness.lab import Lab
 from harness.layer import Layer
 from harness.sandbox import inside_network
 from week import debs, services
@@ -46,21 +45,11 @@ class Pair:
                          text=f"property load-threshold=10000%\n{statements}\n" + "".join(service.configuration for service in chosen))
         for command in filter(None, (service.protect for service in chosen)):
             self.hosts[0].sh(command)
-        configuration = ElementTree.fromstring(self.hosts[0].sh("cibadmin --query")).find("configuration")
-        return {"cib": ElementTree.tostring(configuration, encoding="unicode"), "corosync.conf": self.hosts[0].sh("cat /etc/corosync/corosync.conf")}
+        return self.lab.export_setup()
 
     def set_up_pacemaker(self, configuration):
         self._prepare_services()
-        self.lab.add_bmcs()
-        key = os.urandom(128).hex()
-        for host in self.hosts:
-            host.write("/etc/corosync/corosync.conf", configuration["corosync.conf"])
-            host.write("/etc/corosync/authkey", key)
-            host.sh("chmod 400 /etc/corosync/authkey; systemctl enable --now corosync pacemaker")
-        self.lab.wait_until_online()
-        # Lockstep keeps the BMCs' password outside the CIB.
-        self.hosts[0].sh("cibadmin --replace --scope configuration --xml-pipe", text=configuration["cib"].replace("lrm://", bmc.PASSWORD))
-        eventually(lambda: all(self.lab.locations(f"fence-{host.name}") for host in self.hosts), "the fence devices to start")
+        self.lab.form_pacemaker_cluster(configuration)
 
     def _prepare_services(self):
         first, second = self.hosts

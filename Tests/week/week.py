@@ -1,19 +1,17 @@
 """Carries out a plan of events on a pair, and sums up the results."""
 import argparse
 import contextlib
-import json
 import os
 import shutil
 import signal
 import sys
-import tempfile
 import threading
 import time
 import traceback
 from collections import Counter
 
-from harness import read_file, require, write_file
-from harness.sandbox import run_in_sandbox
+from harness import require, write_file
+from harness.sandbox import result_from_sandbox
 from week import debs, events
 from week.checker import Abandoned, Checker
 from week.pair import Pair, run_as_administrator
@@ -154,7 +152,7 @@ def run_on_pair(work, binaries, set_up, keeps):
     """
     require("/lib/systemd/systemd", "apt-get", "dbus-daemon", "fence_ipmilan", "fuser", "ifup", "ipmi_sim", "ipmitool", "logrotate", "nft", "socat",
             f"{binaries}/lockstepd" if binaries else "pacemakerd")
-    packages, parent = debs.fetch(), tempfile.mkdtemp(prefix="lockstep-week.")
+    packages = debs.fetch()
     # The sandbox has its own /tmp, but still sees the directories that such variables name.
     os.environ.update(LOCKSTEP_WEEK_BINARIES=binaries or "", LOCKSTEP_WEEK_PACKAGES=debs.CACHE)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -165,20 +163,16 @@ def run_on_pair(work, binaries, set_up, keeps):
             with open("/tmp/setup.log", "w", encoding="utf-8") as output, contextlib.redirect_stdout(output):
                 pair = Pair("/tmp/lab", binaries, packages)
                 configuration = set_up(pair)
-            write_file("/tmp/result.json", json.dumps(work(pair, configuration)))
+            return work(pair, configuration)
         finally:
             if pair:
                 pair.save_logs("/tmp")
 
-    try:
-        run_in_sandbox(in_sandbox, allows_reboot=True, tmp=f"{parent}/logs")
-    finally:
-        shutil.rmtree(f"{parent}/logs/lab", ignore_errors=True)
-    result = json.loads(read_file(f"{parent}/logs/result.json") or "null")
+    result, logs = result_from_sandbox(in_sandbox, "week")
     if result is None:
-        sys.exit(f"The run did not finish. Logs are in {parent}/logs.")
+        sys.exit(f"The run did not finish. Logs are in {logs}.")
     if keeps(result):
-        print(f"Logs are in {parent}/logs.", flush=True)
+        print(f"Logs are in {logs}.", flush=True)
     else:
-        shutil.rmtree(parent)
+        shutil.rmtree(logs)
     return result
