@@ -48,6 +48,8 @@ struct DeviceAnswers: Sendable {
     private static let glitch = Duration.seconds(3)
     /// After this much silence, an agent's `status` may be broken while its `off` still works.
     private static let patience = Duration.seconds(120)
+    /// The same for an agent that seems to be built on the library. It may only be a wrapper that passes on the metadata.
+    private static let longPatience = Duration.seconds(600)
 
     private var records: [Subject: Record] = [:]
     private var open: [AgentRunID: Query] = [:]
@@ -90,9 +92,9 @@ struct DeviceAnswers: Sendable {
         guard options.reportsPower, record.saidOffAt.map({ now - $0 >= Self.grace }) ?? true else { return false }
         // The library's `off` begins with the same query, so the one works only if the other does.
         let isPartOfOff = options.usesFencingLibrary && options.command("status") == "status"
-        let isPatient = record.silence.map { now - $0.lowerBound < Self.patience } ?? true
-        if record.usualTime != nil { return isPartOfOff || isPatient }
-        return isPartOfOff && isPatient && !record.hasFailedForMember
+        let silence = record.silence.map { now - $0.lowerBound } ?? .zero
+        if record.usualTime != nil { return silence < (isPartOfOff ? Self.longPatience : Self.patience) }
+        return isPartOfOff && !record.hasFailedForMember && silence < Self.patience
     }
 
     /// Returns how much of the grace period is left, or zero.

@@ -387,7 +387,8 @@ struct DeviceRunner: Sendable {
         let remedy = options?.known.remedy.flatMap {
             outcome.fencingFailure.contains($0.symptom) ? ". " + $0.advice : nil
         }
-        return finish(index, .failed(reason: outcome.fencingFailure + (remedy ?? "")), outcome)
+        let stage = task.isAsking ? "its status query failed first: " : ""
+        return finish(index, .failed(reason: stage + outcome.fencingFailure + (remedy ?? "")), outcome)
     }
 
     /// Queues the real command. If the device has only just become reachable, or the agent would sleep where a rejoin cannot

@@ -72,7 +72,10 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     @Test func deviceThatDoesNotAnswerIsNotToldToSwitch() throws {
         var site = try fencingB()
         for _ in 0..<2 { try site.end("a status bmc", 1) }
-        #expect(site.runs.isEmpty && site.outcomes.count == 1 && site.outcomes[0].result != .succeeded)
+        #expect(site.runs.isEmpty && site.outcomes.count == 1 && "\(site.outcomes[0].result)".contains("status query"))
+        site.now = site.now + .seconds(600)
+        site.fence("b")
+        #expect(site.calls == ["a off bmc"], "only the status may be broken")
     }
 
     @Test(arguments: [false, true]) func nodeGetsTimeToRejoinWhenItsDeviceIsBack(rejoins: Bool) throws {
