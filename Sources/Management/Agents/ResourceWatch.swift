@@ -15,6 +15,8 @@ package struct ResourceWatch: Sendable, Equatable {
     package var launch: ClosedRange<Instant>?
     /// Whether a monitor may change which instance is promoted, even if its result is never reported.
     package var affectsPromotion = false
+    /// Whether a monitor may set node attributes, as far as Lockstep knows.
+    package var maySetAttributes = false
 
     package init(
         resource: String, agentType: String, unit: String? = nil, parameters: [String: String] = [:],

@@ -375,7 +375,9 @@ extension OperationExecutor {
             request.agent.standard != .stonith, !isDelegated(request)
         else { return nil }
         var watch = ResourceWatch(resource: resource, agentType: request.agent.type)
-        watch.affectsPromotion = request["CRM_meta_master_max"] != nil && !KnownAgent(request.agent).guardsPromotion
+        let known = KnownAgent(request.agent)
+        watch.affectsPromotion = request["CRM_meta_master_max"] != nil && !known.guardsPromotion
+        watch.maySetAttributes = request.agent.standard == .ocf && !known.isRetried
         watch.unit = OperationInvocation(settings: settings).unit(of: request.agent)
         for parameter in metadata[request.agent]?.parameters ?? [] {
             watch.parameters[parameter.name] = parameter.defaultValue

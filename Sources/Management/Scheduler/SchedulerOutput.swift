@@ -99,10 +99,11 @@ package struct SchedulerNotice: Sendable, Equatable {
 }
 
 extension ComputedSchedule {
-    package init(_ output: SchedulerOutput) {
+    /// Prepares an output for the controller. While resources are stranded, this runs the scheduler again; see `RetryTrial`.
+    package init(_ output: SchedulerOutput, for input: SchedulerInput) {
         self.init(
             graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines,
             warnings: output.notices.map { ($0.severity == .error ? "error: " : "") + $0.message })
-        stranded = output.stranded
+        stranded = RetryTrial(input: input, output: output).harmlessRetries()
     }
 }

@@ -24,9 +24,10 @@ package struct StrandedResource: Sendable, Equatable {
     package var id: String
     /// Never empty.
     package var bans: [Ban]
+    /// Whether it is running, but behind a dead link. Only the scheduler needs this, so it is not part of the XML.
+    package var isRunning: Bool
 
-    package init(id: String, bans: [Ban]) {
-        self.id = id
-        self.bans = bans
+    package init(id: String, bans: [Ban], isRunning: Bool = false) {
+        (self.id, self.bans, self.isRunning) = (id, bans, isRunning)
     }
 }

@@ -102,7 +102,7 @@ extension SimulatedCluster {
 
     private func compute(_ input: SchedulerInput) -> ScheduleOutcome {
         outcome.scheduleCount += 1
-        return .computed(ComputedSchedule(Scheduler.schedule(input)))
+        return .computed(ComputedSchedule(Scheduler.schedule(input), for: input))
     }
 
     var wallTime: WallTime {

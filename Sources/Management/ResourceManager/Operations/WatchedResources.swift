@@ -1,6 +1,8 @@
 import Agents
+import CIB
 import ClusterTypes
 import Executor
+import XMLTree
 
 /// Decides which of this node's resources are watched for events: those that have a recurring monitor, unless
 /// it affects promotion. `monitor-on-event` overrides that.
@@ -13,6 +15,8 @@ struct WatchedResources: Sendable {
     private var launches: [String: ClosedRange<Instant>] = [:]
     /// The values of the option, by the ID of the primitive.
     private var choices: [String: Bool] = [:]
+    /// Whether a constraint depends on a node attribute that an agent could set.
+    private var attributesMatter = false
 
     mutating func operationFinished(_ result: OperationResult, at now: Instant) {
         let resource = result.request.resource
@@ -42,6 +46,10 @@ struct WatchedResources: Sendable {
 
     /// Applies a changed `monitor-on-event` to the resources that are already running.
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
+        attributesMatter = false
+        cluster.configuration.plain.configuration.child("constraints")?.forEachDescendant {
+            if let name = $0["attribute"] ?? $0["score-attribute"], !name.hasPrefix("#") { attributesMatter = true }
+        }
         let previous = choices
         choices = cluster.values(ofMetaAttribute: Self.option).compactMapValues { Bool(flagText: $0) }
         guard choices != previous else { return [] }
@@ -53,9 +61,11 @@ struct WatchedResources: Sendable {
     }
 
     /// Returns whether an event should run the monitor. While someone else is at work, a failure would be withheld, but
-    /// not the score that the monitor has changed. Such a monitor therefore waits for its interval.
+    /// not the score or attribute that the monitor has changed. Such a monitor therefore waits for its interval.
     func triggersMonitor(_ event: ResourceEvent) -> Bool {
-        event.activity == nil || monitored[event.resource]?.affectsPromotion != true
+        guard let activity = event.activity, let watch = monitored[event.resource] else { return true }
+        // For an agent such as ethmonitor, a change of the network is not a failure, but what it is there to report.
+        return !watch.affectsPromotion && !(watch.maySetAttributes && attributesMatter && activity != .networkChange)
     }
 
     private static func isOn(_ watch: ResourceWatch, _ choices: [String: Bool]) -> Bool {

@@ -47,7 +47,7 @@ extension PlanReader {
                 let isStopped = !instances.contains { state.resources[$0].activeNodes.contains(node) }
                 return .init(node: name, failedAt: WallTime(seconds: time), isStopped: isStopped, movesOthers: !isQuiet)
             }
-            return retried.isEmpty ? nil : StrandedResource(id: id, bans: retried)
+            return retried.isEmpty ? nil : StrandedResource(id: id, bans: retried, isRunning: !isDown)
         }
     }
 

@@ -65,7 +65,7 @@ enum WorkerProgram {
             input.utcOffset = utcOffset(at: request.now)
             let output = schedule(input)
             var content: [UInt8] = []
-            ComputedSchedule(output).xml.write(to: &content, indentation: nil)
+            ComputedSchedule(output, for: input).xml.write(to: &content, indentation: nil)
             let computed = Computed(
                 input: input, series: output.series, limit: output.seriesLimit ?? SchedulerInputName.kept)
             return (WorkerFrame(kind: .computed, number: frame.number, content: content), computed)

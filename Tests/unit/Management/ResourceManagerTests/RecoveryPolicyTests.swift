@@ -78,6 +78,20 @@ extension TestCluster {
         #expect(cluster.webFailCount == "1" && cluster.runs("web"))
     }
 
+    @Test func unknownAgentIsNotMonitoredDuringARestartIfARuleCouldActOnItsAttributes() throws {
+        let cluster = try pairWithWeb()
+        let rule = "<rule id='r' score='-INFINITY'><expression id='e' attribute='up' operation='eq' value='0'/></rule>"
+        try cluster.configure(1, "<rsc_location id='l' rsc='web'>\(rule)</rsc_location>", in: .constraints)
+        try cluster.configure(1, "<clone id='c'>\(primitive("app", agent: "named"))</clone>", in: .resources)
+        cluster.run(.seconds(1))
+        for (activity, monitors) in [(OutsideActivity.orderlyStop, 0), (nil, 1)] {
+            let before = cluster.count("app monitor")
+            cluster.give(1, .resourceChanged(ResourceEvent("app", reason: "process 7 exited", activity: activity)))
+            cluster.run(.seconds(1))
+            #expect(cluster.count("app monitor") == before + monitors)
+        }
+    }
+
     @Test func crashOfTheSupervisorEndsTheWait() throws {
         let cluster = try pairWithWeb()
         cluster.crashWeb(during: .supervisor)
@@ -190,6 +204,23 @@ extension TestCluster {
         cluster.run(.seconds(2))
         let (stops, starts) = (cluster.count("db stop"), cluster.count("app start"))
         cluster.run(.seconds(60))
+        #expect(cluster.count("db stop") == stops && cluster.count("app start") > starts && cluster.runs("db"))
+    }
+
+    /// With 17 broken resources, several share a trial run.
+    @Test(arguments: [("-INFINITY", 1), ("500", 1), ("-INFINITY", 17)])
+    func retriesDoNotDisplaceAHealthyResource(score: String, broken: Int) throws {
+        let cluster = try pairWithWeb()
+        cluster.behavior = { _, id, operation in
+            id.hasSuffix("app") && operation == "start" ? (1, .milliseconds(10)) : nil
+        }
+        let colocation = "<rsc_colocation id='c' rsc='db' with-rsc='a1-app' score='\(score)'/>"
+        for number in 1...broken { try cluster.configure(1, primitive("a\(number)-app"), in: .resources) }
+        try cluster.configure(1, primitive("db", meta: ["resource-stickiness": "1"]), in: .resources)
+        try cluster.configure(1, colocation, in: .constraints)
+        cluster.run(.seconds(2))
+        let (stops, starts) = (cluster.count("db stop"), cluster.count("app start"))
+        cluster.run(.seconds(6))
         #expect(cluster.count("db stop") == stops && cluster.count("app start") > starts && cluster.runs("db"))
     }
 

@@ -6,5 +6,6 @@ import XMLTree
 
 /// Runs the real scheduler in the same way as the daemon's worker.
 func scheduleForReal(_ cib: XMLElement, _ now: WallTime) -> ScheduleOutcome {
-    .computed(ComputedSchedule(schedule(SchedulerInput(cib: cib, now: now))))
+    let input = SchedulerInput(cib: cib, now: now)
+    return .computed(ComputedSchedule(schedule(input), for: input))
 }
