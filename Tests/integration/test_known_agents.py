@@ -34,7 +34,7 @@ case $1 in
 start) echo >>/run/starts; [ ! -e /run/broken ] || exit 1; setsid sleep 900 </dev/null >/dev/null 2>&1 & : >/run/careless ;;
 stop) rm -f /run/careless ;;
 monitor) [ -e /run/careless ] || exit 7 ;;
-validate-all) mkdir /var/local/made; chmod 777 /var/local; echo >>/run/starts
+validate-all) mkdir /var/local/made; chmod 777 /var/local; echo >>/run/starts; ip address add 192.0.2.1 dev lo
     echo "ocf-exit-reason:no license" >&2; exit 5 ;;
 meta-data) echo '<resource-agent name="careless"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
 esac
@@ -112,10 +112,11 @@ def test_unknown_agent_is_validated_swept_and_retried_only_on_request(lab):
     assert "not ready" not in warnings(host)
     host.sh("crm resource meta app set leftover-processes terminate; crm --wait resource start app; crm --wait resource stop app; ! pgrep -f '^sleep 900'")
 
-    before = host.sh("stat -c %a /var/local; ls /var/local; wc -l /run/starts")
+    look = "stat -c %a /var/local; ls /var/local; wc -l /run/starts; ip address show lo"
+    before = host.sh(look)
     host.sh("crm resource meta app set readiness-check true")
     eventually(lambda: "(no license), perhaps only because" in warnings(host), "the validation")
-    assert host.sh("stat -c %a /var/local; ls /var/local; wc -l /run/starts") == before
+    assert host.sh(look) == before
 
     # A node is not blamed for what a resource before it may provide.
     lab.configure("primitive link ocf:heartbeat:symlink params link=/var/local/app target=/usr meta target-role=Stopped\ngroup site link app")
@@ -128,6 +129,34 @@ def test_unknown_agent_is_validated_swept_and_retried_only_on_request(lab):
     eventually(lambda: runs(lab, "app"), "the retry")
 
 
+def test_node_is_not_blamed_behind_an_indirect_ban_or_a_link_into_an_absent_file_system(lab):
+    host = lab.hosts[0]
+    host.sh("ln -s ../local/data/app /var/local/app")
+    lab.configure("""
+        rsc_defaults target-role=Stopped
+        primitive address ocf:heartbeat:IPaddr2 params ip=10.77.1.50
+        location ban address -inf: n1
+        primitive member ocf:heartbeat:Dummy meta required-files=/usr/bin/missing
+        group site address member
+        primitive follower ocf:heartbeat:Dummy meta required-files=/usr/bin/missing
+        colocation together inf: follower site
+        primitive data ocf:heartbeat:Filesystem params device=/usr directory=/var/local/data fstype=none options=bind
+        primitive linked ocf:heartbeat:Dummy meta required-files=/var/local/app/settings
+        primitive alone ocf:heartbeat:Dummy meta required-files=/usr/bin/missing""")
+    eventually(lambda: re.findall("not ready to run (.*?), because", warnings(host)) == ["alone"], "the one warning")
+
+
+def test_status_names_what_lockstep_leaves_alone_among_retried_resources_and_numbered_instances(lab):
+    host = lab.hosts[0]
+    lab.configure("primitive worker ocf:test:careless\nclone workers worker meta globally-unique=true")
+    host.sh("crm --wait resource stop workers; : >/run/broken")
+    eventually(lambda: "The last stop of worker on n1 left process" in warnings(host), "the leftover to be named")
+    lab.configure("primitive old ocf:test:careless")
+    host.sh("sleep 1")  # Failures are dated in whole seconds.
+    lab.configure("".join(f"primitive new{number} ocf:test:careless meta auto-retry=true\n" for number in range(3)))
+    eventually(lambda: all(f"resource cleanup {name}" in warnings(host) for name in ("old", "new")), "the advice for the oldest failure")
+
+
 def test_verify_warns_about_the_traps_of_stock_agents_until_they_are_avoided(lab):
     need("iptables")
     host = lab.hosts[0]
@@ -137,6 +166,7 @@ def test_verify_warns_about_the_traps_of_stock_agents_until_they_are_avoided(lab
 
     host.write("/etc/redis/redis.conf", "appendonly yes\ninclude /etc/redis/local.conf\n")
     host.write("/etc/redis/local.conf", "APPENDONLY no\n# appendonly yes\n")
+    host.sh("ln -s app-1.2+deb12 /var/local/current")
     lab.configure("""
         rsc_defaults target-role=Stopped
         rsc_template redis ocf:heartbeat:redis
@@ -144,7 +174,7 @@ def test_verify_warns_about_the_traps_of_stock_agents_until_they_are_avoided(lab
         clone caches cache meta promotable=true
         primitive single @redis params port=6380
         primitive block ocf:heartbeat:portblock params protocol=tcp portno=2049 action=block
-        primitive link ocf:heartbeat:symlink params link=/var/local/app target=/opt/app-1.2+deb12
+        primitive link ocf:heartbeat:symlink params link=/var/local/app target=/var/local/current
         primitive plain ocf:heartbeat:symlink params link=/var/local/c++ target=/opt/app-1.2""")
     # The warning must agree with what the installed agent does.
     portblock = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_protocol=tcp OCF_RESKEY_portno=7 OCF_RESKEY_action=block /usr/lib/ocf/resource.d/heartbeat/portblock"

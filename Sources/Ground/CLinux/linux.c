@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <linux/filter.h>
 #include <linux/rtnetlink.h>
 #include <linux/seccomp.h>
@@ -69,13 +70,16 @@ int lockstep_open_network_events(void) {
     return -1;
 }
 
-/// Landlock covers contents and names. The structures and bits are those of <linux/landlock.h>, which may be older.
+/// Landlock covers contents, names and signals. The structures and bits are those of <linux/landlock.h>, which may be older.
 static int forbid_changing_contents(void) {
     enum { create_ruleset = 444, add_rule = 445, restrict_self = 446, version_query = 1, path_beneath = 1 };
-    enum { write_file = 1 << 1, remove_or_make = 0x1ff0, truncate_file = 1 << 14 };
+    enum { write_file = 1 << 1, remove_or_make = 0x1ff0, truncate_file = 1 << 14, signals = 1 << 1 };
     long version = syscall(create_ruleset, NULL, 0, version_query);
     if (version < 0) return -1;
-    uint64_t writes = write_file | (version >= 3 ? truncate_file : 0), handled = writes | remove_or_make;
+    uint64_t writes = write_file | (version >= 3 ? truncate_file : 0);
+    struct {
+        uint64_t files, network, scopes;
+    } handled = {writes | remove_or_make, 0, version >= 6 ? signals : 0};
     int ruleset = (int)syscall(create_ruleset, &handled, sizeof handled, 0);
     if (ruleset < 0) return -1;
     struct __attribute__((packed)) {
@@ -106,6 +110,9 @@ static int forbid_changing_permissions(void) {
 }
 
 int lockstep_forbid_writes(void) {
+    // This fails only for a user who does not have these capabilities anyway.
+    const unsigned long dropped[] = {CAP_NET_ADMIN, CAP_SYS_ADMIN, CAP_SYS_BOOT, CAP_SYS_MODULE, CAP_SYS_RAWIO, CAP_SYS_TIME};
+    for (size_t i = 0; i < sizeof dropped / sizeof *dropped; i++) (void)prctl(PR_CAPBSET_DROP, dropped[i], 0, 0, 0);
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || forbid_changing_contents() != 0) return -1;
     return forbid_changing_permissions();
 }

@@ -60,3 +60,18 @@ package enum Directory {
 
 /// Removes repeated and trailing slashes from an absolute path.
 package func normalizedPath(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }
+
+/// Returns an absolute path with its symbolic links resolved, as `readlink -m` does: its components need not exist.
+package func resolvedPath(_ path: String) -> String {
+    var (done, left, links) = ([Substring](), path.split(separator: "/")[...], 0)
+    while let name = left.popFirst() {
+        if name == ".." { _ = done.popLast() }
+        if name == "." || name == ".." { continue }
+        guard links < 40, let target = linkTarget("/" + (done + [name]).joined(separator: "/")) else {
+            done.append(name)
+            continue
+        }
+        (done, left, links) = (target.hasPrefix("/") ? [] : done, target.split(separator: "/")[...] + left, links + 1)
+    }
+    return "/" + done.joined(separator: "/")
+}

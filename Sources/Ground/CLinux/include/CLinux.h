@@ -29,7 +29,8 @@ int lockstep_pidfd_signal(int descriptor, int signal);
 int lockstep_pidfd_wait_status(int descriptor);
 
 /// Makes every change to a file other than /dev/null fail with EACCES, for good, in this thread and the programs that it
-/// starts. Descriptors that are already open still work. Returns 0, or -1 if the kernel lacks Landlock (Linux 5.13) or
+/// starts. Those programs cannot configure the network or the kernel either, nor, since Linux 6.12, signal other processes.
+/// Descriptors that are already open still work. Returns 0, or -1 if the kernel lacks Landlock (Linux 5.13) or
 /// seccomp. This prevents accidents, and is no defense against root. See landlock(7) and seccomp(2).
 int lockstep_forbid_writes(void);
 

@@ -12,6 +12,8 @@ struct NodeView {
     let reader: ConfigurationReader
     /// The IDs of the primitives that may be running here.
     let active: Set<String>
+    /// The names in this node's history by primitive. Those of a globally unique clone have an instance number.
+    let instances: [String: [String]]
 
     /// - Parameter additions: Resources to treat as if they were configured.
     init(_ session: Session, adding additions: [XMLElement] = []) throws(CommandFailure) {
@@ -22,6 +24,8 @@ struct NodeView {
         reader = ConfigurationReader(configuration, in: root)
         let state = root.child("status")?.children.first { $0["uname"] == name }
         active = Set(RecordedResource.active(in: state).map { baseName($0.id) })
+        let recorded = state?.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
+        instances = Dictionary(grouping: recorded) { baseName($0) }
     }
 
     func parameters(of primitive: ConfiguredPrimitive) -> [String: String] {

@@ -1,6 +1,7 @@
 internal import Agents
 internal import CIBReading
 internal import ClusterSession
+internal import ClusterTypes
 internal import ConfigurationLanguage
 internal import XMLTree
 
@@ -11,6 +12,8 @@ struct Prerequisites {
     private let primitives: [String: ConfiguredPrimitive]
     /// For each primitive, those that a group or an order or colocation constraint puts directly before it.
     private var earlier: [String: [String]] = [:]
+    /// Those of them that must be on the same node.
+    private var beside: [String: [String]] = [:]
 
     init(_ node: NodeView, _ all: [ConfiguredPrimitive]) {
         self.node = node
@@ -18,7 +21,7 @@ struct Prerequisites {
         var members: [String: [String]] = [:]
         for primitive in all {
             if let group = primitive.ancestors.first, group.name == "group", let last = members[group.id ?? ""]?.last {
-                earlier[primitive.id] = [last]
+                (earlier[primitive.id], beside[primitive.id]) = ([last], [last])
             }
             for id in [primitive.id] + primitive.ancestors.compactMap(\.id) + [primitive.element["template"] ?? ""] {
                 members[id, default: []].append(primitive.id)
@@ -36,13 +39,29 @@ struct Prerequisites {
             for name in inSets + [constraint["then"], constraint["rsc"]].compactMap(\.self) {
                 for id in members[name] ?? [] { earlier[id, default: []] += first }
             }
+            if constraint["with-rsc"] != nil, Score(parsing: constraint["score"]) == .infinity,
+                constraint["node-attribute"] == nil, [nil, "Started"].contains(constraint["rsc-role"])
+            {
+                for id in members[constraint["rsc"] ?? ""] ?? [] { beside[id, default: []] += first.prefix(1) }
+            }
         }
     }
 
     /// Returns the absent prerequisites of a primitive, including indirect ones.
     func absent(for primitive: ConfiguredPrimitive) -> [ConfiguredPrimitive] {
+        reached(from: primitive, through: earlier).filter { $0.id != primitive.id && !node.active.contains($0.id) }
+    }
+
+    /// Returns a primitive and those without which it cannot run on a node.
+    func companions(of primitive: ConfiguredPrimitive) -> [ConfiguredPrimitive] {
+        reached(from: primitive, through: beside)
+    }
+
+    private func reached(from primitive: ConfiguredPrimitive, through edges: [String: [String]])
+        -> [ConfiguredPrimitive]
+    {
         var (seen, pending): (Set, [String]) = ([primitive.id], [primitive.id])
-        while let next = pending.popLast() { pending += (earlier[next] ?? []).filter { seen.insert($0).inserted } }
-        return seen.subtracting(node.active).filter { $0 != primitive.id }.compactMap { primitives[$0] }
+        while let next = pending.popLast() { pending += (edges[next] ?? []).filter { seen.insert($0).inserted } }
+        return seen.compactMap { primitives[$0] }
     }
 }

@@ -39,7 +39,7 @@ struct ReadinessCheck {
         self.node = node
         primitives = node.reader.primitives()
         mounts = primitives.filter { $0.element["type"] == "Filesystem" && !node.active.contains($0.id) }
-            .compactMap { node.parameters(of: $0)["directory"] }
+            .compactMap { node.parameters(of: $0)["directory"].map(resolvedPath) }
         prerequisites = Prerequisites(node, primitives)
     }
 
@@ -99,7 +99,7 @@ struct ReadinessCheck {
     }
 
     private func mayRunHere(_ primitive: ConfiguredPrimitive) -> Bool {
-        !node.reader.bannedNodes(of: primitive).contains(node.name)
+        prerequisites.companions(of: primitive).allSatisfy { !node.reader.bannedNodes(of: $0).contains(node.name) }
     }
 
     /// An address provides no files, and a `Filesystem` only those in `mounts`.
@@ -116,7 +116,8 @@ struct ReadinessCheck {
         let ledger = ProcessLedger(labels: ProcessLabels(node: node.name, root: session.root))
         let snapshot = ProcessSnapshot(labels: ledger.labels)
         return stopped.compactMap {
-            let left = ledger.census(of: $0.id, in: snapshot).launched.filter { !KnownPrograms.isAnnouncer($0) }
+            let left = (node.instances[$0.id] ?? [$0.id]).flatMap { ledger.census(of: $0, in: snapshot).launched }
+                .filter { !KnownPrograms.isAnnouncer($0) }
             return left.isEmpty ? nil : NodeFinding(subject: $0.id, kind: .leftRunning, detail: printable(left.phrase))
         }
     }
@@ -145,18 +146,20 @@ struct ReadinessCheck {
         else { return nil }
         let text = String(decoding: answer.text, as: UTF8.self)
         // A known agent that has tried to write is only missing a directory that its start would create.
-        let wasDenied = text.contains("Permission denied")
+        let wasDenied = text.contains("Permission denied") || text.contains("Operation not permitted")
         if wasDenied, primitive.known.isValidated { return nil }
         // The first reason is the cause, and later ones are its consequences.
         let first = text.split(separator: "\n").first { $0.hasPrefix("ocf-exit-reason:") }
         let reason = first.map { " (\(AgentOutcome(.exited(answer.status), errorOutput: String($0)).exitReason))" }
         let detail = "its agent reports that something is not installed" + (reason ?? "")
-        let caveat = wasDenied ? ", perhaps only because it may not change files during this check" : ""
+        let caveat = wasDenied ? ", perhaps only because it may not change anything during this check" : ""
         return NodeFinding(subject: primitive.id, kind: .notReady, detail: printable(detail + caveat))
     }
 
     private func isLocal(_ path: String) -> Bool {
-        if mounts.contains(where: { isPath(path, within: $0) }) { return false }
+        if !mounts.isEmpty, case let real = resolvedPath(path), mounts.contains(where: { isPath(real, within: $0) }) {
+            return false
+        }
         return !awaitsOthers || !path.hasPrefix("/") || Self.systemDirectories.contains { isPath(path, within: $0) }
     }
 

@@ -33,7 +33,9 @@ extension Session {
             return "with iptables 1.8.9, this version of \(agent) never removes its rule, so the port stays blocked. "
                 + "Install resource-agents 4.14.0 or later, or another version of iptables."
         case .matchesTargetAsPattern:
-            guard let target = parameter("target"), let sign = target.first(where: "+*?^$([".contains) else {
+            guard let target = parameter("target").map(resolvedPath),
+                let sign = target.first(where: "+*?^$([{".contains)
+            else {
                 return nil
             }
             return "\(agent) does not recognize its link, because \(target) contains \"\(sign)\". The start fails, and "

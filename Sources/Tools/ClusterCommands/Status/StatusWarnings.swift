@@ -78,13 +78,14 @@ package struct StatusWarnings {
     }
 
     /// Returns the latest failure, with its exit reason and the last lines of the application, of each of the three most
-    /// recently failed resources.
+    /// recently failed resources. Those that are being retried come last, because they would keep displacing the others.
     package func failureLines(_ status: ClusterStatus, _ activity: NodeStatus? = nil) -> [String] {
         var seen: Set<String> = []
         let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
             seen.insert($0.name.resource).inserted
         }
-        return last.prefix(3).map { failure in
+        let retried = last.filter { activity?.retries[$0.name.resource] != nil }
+        return (last.filter { activity?.retries[$0.name.resource] == nil } + retried).prefix(3).map { failure in
             let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
             let id = baseName(failure.name.resource)
             let output = activity?.findings(.output).first { $0.node == failure.node && $0.subject == id }?.detail
