@@ -84,6 +84,8 @@ class Week:
             self.checker.wait_until_settled(event.services)
             time.sleep(event.rest)
             self.checker.wait_until_settled(event.services)
+            if event.kind.starts and event.service:
+                self._wait_for_agent(event)
             event.began = time.monotonic()
             self.checker.set_worked_on(event.services, True, event.kind.starts)
             event.kind.act(self, event)
@@ -95,6 +97,14 @@ class Week:
             self.checker.abandon(f"the harness failed in {event}: {traceback.format_exc()}")
         finally:
             event.is_over.set()
+
+    def _wait_for_agent(self, event):
+        """A server answers seconds before its OCF agent notices. A restart by hand would make that start fail, and then start the server
+        on a node that it has left, where neither Lockstep nor Pacemaker looks for it."""
+        path = event.service.agent.split()[0].replace("ocf:", "resource.d/").replace(":", "/")
+        while self.host_of(event).run("pgrep", "--full", f"{path} start$").returncode == 0:
+            time.sleep(0.2)
+            self.checker.wait_until_settled(event.services)
 
     def move_services(self):
         """Requires each host in turn to take over all services, without a cleanup."""
