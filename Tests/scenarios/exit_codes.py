@@ -4,7 +4,7 @@ from scenario import Scenario, is_chosen
 # Source: OCF Resource Agent API 1.1, "Exit Status Codes".
 RESULTS = [*range(10), 190, 191, "hang"]
 # The scenarios in which the calls may differ, by the name under which docs/reference/differences.md explains that.
-DIFFERENCES = {"unimplemented-reload": ["*-reload-3"], "fenced-failure": ["*-stop-6"],
+DIFFERENCES = {"unimplemented-reload": ["*-reload-3"], "fenced-failure": ["*-stop-6"], "fenced-member": ["promotable-stop-*"],
                "degraded-action": ["promotable-start-190", "promotable-promote-190"]}
 AGENT = "primitive a ocf:lab:service params colour=red op monitor interval=1s"
 SHAPES = {
@@ -34,7 +34,7 @@ ACTIONS = {
     "promotable": {name: (before, [PROMOTE, *after]) for name, (before, after) in COMMON.items()} | {
         # Pacemaker would announce a second demotion of a promoted instance; see `forgotten-monitor`.
         "stop": COMMON["stop"],
-        "unpromoted-monitor": ([], [PROMOTE, "answer monitor of a on n2 once with {result}"]),
+        "unpromoted-monitor": ([], [PROMOTE, "answer monitor of a on n2 once with {result} ..."]),
         "promote": ([], ["answer promote of a on n1 once with {result} ...", PROMOTE]),
         "demote": ([], [PROMOTE, "answer demote of a on n1 once with {result} ...", LEAVE + " --promoted"]),
         "notify": ([], [PROMOTE, "answer notify of a on n1 with {result} ...", "fail a on n1"])},

@@ -70,6 +70,11 @@ struct TransitionRun: Sendable {
         if !postNotifications.isEmpty {
             let fencings = graph.actions.filter { $0.operation == "stonith" && !$0.downedNodes.isEmpty }
             postNotifications.formUnion(actions(after: fencings.map(\.id), through: \.onlyAnnouncesEnd).map(\.id))
+            // Those also wait for the end of the pre-notifications, which the loss of the node may have held up.
+            for action in graph.actions
+            where !fencings.isEmpty && action.operation == "notified" && action.onlyAnnouncesEnd {
+                postNotifications.insert(action.id)
+            }
         }
         for synapse in graph.synapses.indices where openInputs[synapse] == 0 { open(synapse) }
     }
