@@ -70,7 +70,7 @@ struct TransitionRun: Sendable {
         if !postNotifications.isEmpty {
             let fencings = graph.actions.filter { $0.operation == "stonith" && !$0.downedNodes.isEmpty }
             postNotifications.formUnion(actions(after: fencings.map(\.id), through: \.onlyAnnouncesEnd).map(\.id))
-            // Those also wait for the pseudo-actions after a pre-notification, which the loss of the node may have held up.
+            // Those also wait for the pseudo-actions after a pre-notification, which may end after the fencing.
             for action in graph.actions
             where !fencings.isEmpty && action.operation != "notify" && action.onlyAnnouncesEnd {
                 postNotifications.insert(action.id)
