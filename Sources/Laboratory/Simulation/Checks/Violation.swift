@@ -77,6 +77,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case noMemberBlocks = "no member blocks"
         /// An acknowledged configuration change is never lost from the CIB.
         case durability
+        /// In a quiet cluster, the status shows what really runs, and that has the configured parameters.
+        case truth
         /// An exclusive AIS lock, or an open queue, has one holder at a time.
         case oneHolder = "one holder"
         /// Each fencing token of a lock is larger than all earlier ones, even after a restart of all nodes.

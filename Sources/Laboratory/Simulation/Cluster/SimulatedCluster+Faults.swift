@@ -95,7 +95,7 @@ extension SimulatedCluster {
         schedule(.repaired(.goodNetwork), after: duration)
     }
 
-    private func pause(_ node: Int, _ duration: Duration) {
+    func pause(_ node: Int, _ duration: Duration) {
         trace(node, "pauses for \(duration)")
         nodes[node].pausedUntil = max(nodes[node].pausedUntil, now + duration)
         groundTruth.disturbed(nodes[node].id, for: duration, at: now)

@@ -80,6 +80,18 @@ enum ConfigurationEdits {
         return XMLElement("rsc_location", ["id": "connected", "rsc-pattern": "^r"], children: [rule])
     }
 
+    /// The default `failure-timeout` of all resources, as `cluster init` sets it.
+    static func failureTimeout(_ value: String) -> XMLElement {
+        values("meta_attributes", of: XMLElement("rsc_defaults"), ["failure-timeout": value])
+    }
+
+    /// Returns the other one of the two names that a resource can have.
+    static func otherName(of resource: String) -> String {
+        isRenamed(resource) ? String(resource.dropLast()) : resource + "b"
+    }
+
+    static func isRenamed(_ resource: String) -> Bool { resource.hasPrefix("r") && resource.hasSuffix("b") }
+
     private static func reference(to resource: String) -> XMLElement {
         resource == MachineState.replicated
             ? XMLElement("clone", ["id": "\(resource)-clone"]) : XMLElement("primitive", ["id": resource])
@@ -134,6 +146,10 @@ enum ConfigurationEdits {
 
     static func delete(_ resource: String) -> [CIBOperation] {
         [clear(resource), .delete(reference(to: resource), in: .section(.resources))]
+    }
+
+    static func rename(_ resource: String) -> [CIBOperation] {
+        delete(resource) + [.create(primitive(otherName(of: resource)), in: .section(.resources))]
     }
 
     static func delete(_ node: NodeID) -> [CIBOperation] {

@@ -19,6 +19,12 @@ struct OperatedSite {
     let calm: Int
     /// Whether the hosts are virtual machines that someone may clone.
     let hasClonedHosts: Bool
+    /// The default `failure-timeout`, if there is one.
+    let failureTimeout: String?
+    /// How many seconds a slow action takes at most. The agents' timeout is 20 s.
+    let longestAction: Int
+    /// How many seconds the clocks of the hosts are ahead, repeated for further hosts.
+    private let clockErrors: [Int64]
 
     init(_ options: SimulationOptions) {
         var generator = SeededGenerator(seed: options.seed ^ 0x7369_7465)
@@ -30,7 +36,12 @@ struct OperatedSite {
         fencingDelay = generator.pick(Self.fencingDelays)
         // Storage cannot tell a clone from its original, because both have the same key.
         hasClonedHosts = generator.chance(0.15) && !fencesStorageOnly
+        failureTimeout = generator.pick([nil, "1s", "5s"])
+        longestAction = generator.pick([6, 6, 6, 15])
+        clockErrors = generator.chance(0.3) ? (0..<3).map { _ in generator.pick([0, -8, -360, 7200]) } : [0]
     }
+
+    func clockError(of node: Int) -> Int64 { clockErrors[node % clockErrors.count] }
 }
 
 extension SimulationOptions {

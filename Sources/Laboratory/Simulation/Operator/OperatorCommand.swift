@@ -26,6 +26,7 @@ package enum OperatorCommand: String, CaseIterable, Sendable {
     case resourceMeta = "resource meta"
     case resourceParameter = "resource param"
     case configureDelete = "configure delete"
+    case configureRename = "configure rename"
     case configurePrimitive = "configure primitive"
     case configureProperty = "configure property"
     case configureLoad = "configure load"
@@ -49,7 +50,7 @@ package enum OperatorCommand: String, CaseIterable, Sendable {
         [.maintenanceOn, .nodeMaintenance, .resourceMaintenance, .resourceUnmanage],
         [.nodeStandby, .nodeStatusAttribute, .resourceMove, .resourceBan],
         [.resourceStop, .resourceRestart, .resourceDemote, .resourceCleanup, .resourceRefresh],
-        [.resourceMeta, .resourceParameter, .configureDelete, .configureLoad, .historyUndo],
+        [.resourceMeta, .resourceParameter, .configureDelete, .configureRename, .configureLoad, .historyUndo],
         [.configureProperty],
         [.clusterStop, .clusterRestart, .reboot, .clusterUpgrade],
         [.clusterRemove, .nodeDelete, .corosyncPush],

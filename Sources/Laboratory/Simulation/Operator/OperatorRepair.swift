@@ -15,15 +15,19 @@ struct OperatorRepair {
     let client: OperatorClient
     let hosts: SimulatedHosts
     let procedures: NodeProcedures
+    let truth: TruthChecker
 
     func run() {
         hosts.repair()
         cluster.repairEverything()
         let start = cluster.now
-        var isRestored = false
+        var (isRestored, isChecked) = (false, false)
         for _ in 0..<Self.rounds {
             if repairHosts(), repairNodeList(), let local = client.reachable.first {
-                if isRestored, isStable() {
+                // The restored configuration and the cleanup would hide what the commands and faults have left behind.
+                if !isChecked { truth.checkWhenQuiet(within: .seconds(20)) }
+                isChecked = true
+                if isRestored, isStable(), truth.checkWhenQuiet(within: .zero) {
                     cluster.outcome.settlingTime = cluster.now - start
                     cluster.isSending = false
                     cluster.checkReplicas()
@@ -77,11 +81,12 @@ struct OperatorRepair {
     private func restoreConfiguration(on local: Int, then completion: @escaping () -> Void) {
         guard let original = cluster.initialDocument() else { return }
         cluster.trace(local, "operator restores the original configuration")
-        client.change(ConfigurationEdits.restore(original), on: local) { [cluster, client] response in
+        client.change(ConfigurationEdits.restore(original), on: local) { [cluster, client, truth] response in
             guard case .changed(_, isDurable: true, _) = response else { return }
             for name in cluster.nodes.indices.map(cluster.name) {
                 client.send(.setAttribute(.init(node: name, name: "standby", value: nil, lifetime: .reboot)), to: local)
             }
+            if let document = client.document(on: local) { truth.historyCleared(of: nil, in: document) }
             client.send(.cleanup(resource: nil, node: nil), to: local) { _ in completion() }
         }
     }

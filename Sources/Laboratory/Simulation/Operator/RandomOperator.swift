@@ -4,6 +4,7 @@ internal import ClusterTypes
 internal import Fencing
 internal import Messaging
 internal import ResourceManager
+internal import XMLTree
 
 /// An administrator who gives random commands while faults happen.
 ///
@@ -19,6 +20,7 @@ final class RandomOperator {
     let client: OperatorClient
     private unowned let cluster: SimulatedCluster
     private let procedures: NodeProcedures
+    private let truth: TruthChecker
     private var generator: SeededGenerator
     private let commands: [OperatorCommand]
     private let longestPause: Int
@@ -29,6 +31,7 @@ final class RandomOperator {
         self.cluster = cluster
         (hosts, client) = (SimulatedHosts(cluster), OperatorClient(cluster))
         procedures = NodeProcedures(cluster, client, hosts)
+        truth = TruthChecker(cluster)
         var generator = SeededGenerator(seed: cluster.options.seed ^ 0x6F70_6572)
         let subjects = generator.shuffled(OperatorCommand.subjects).prefix(3 + generator.below(6))
         commands = subjects.flatMap { [generator.pick($0), generator.pick($0)] }
@@ -50,7 +53,7 @@ final class RandomOperator {
     /// Abandons the commands in progress, repairs everything, and checks that the cluster recovers.
     func repair() {
         client.interrupt()
-        OperatorRepair(cluster: cluster, client: client, hosts: hosts, procedures: procedures).run()
+        OperatorRepair(cluster: cluster, client: client, hosts: hosts, procedures: procedures, truth: truth).run()
     }
 
     /// Sets or deletes an attribute now and then, as an agent does, so that resources move without a command.
@@ -86,7 +89,9 @@ final class RandomOperator {
     private func give(_ command: OperatorCommand, _ node: Int, _ resource: String) {
         let reachable = client.reachable.filter { !hosts.retired.contains($0) }
         let local = reachable.isEmpty ? node : generator.pick(reachable)
-        let target = cluster.named(node)
+        let (target, document) = (cluster.named(node), client.document(on: local))
+        let isRenamed = document?.section(.resources)?.firstDescendant(id: Edits.otherName(of: resource)) != nil
+        let resource = isRenamed ? Edits.otherName(of: resource) : resource
         cluster.trace(local, "operator runs: \(command.rawValue) (\(target.name), \(resource))")
         cluster.outcome.commandCount += 1
         func change(_ operations: CIBOperation...) { self.change(operations, on: local) }
@@ -116,16 +121,17 @@ final class RandomOperator {
         case .resourceMove, .resourceBan:
             change(Edits.locate(resource, on: target.name, isBan: command == .resourceBan))
         case .resourceClear: change(Edits.clear(resource))
-        case .resourceCleanup:
-            send(.cleanup(resource: generator.pick([resource, nil]), node: generator.pick([target.name, nil])))
-        case .resourceRefresh:
-            send(.refresh(resource: generator.pick([resource, nil]), node: generator.pick([target.name, nil])))
+        case .resourceCleanup, .resourceRefresh:
+            let (id, name) = (generator.pick([resource, nil]), generator.pick([target.name, nil]))
+            if let document { truth.historyCleared(of: id, in: document) }
+            send(command == .resourceCleanup ? .cleanup(resource: id, node: name) : .refresh(resource: id, node: name))
         case .resourceMeta:
             let (name, values) = generator.pick(Edits.metaAttributes)
             change(Edits.set(name, generator.pick(values), of: resource))
         case .resourceParameter:
             change(Edits.set("state", "\(generator.below(3))", of: resource, in: "instance_attributes"))
         case .configureDelete: self.change(Edits.delete(resource), on: local)
+        case .configureRename: if resource != MachineState.replicated { self.change(Edits.rename(resource), on: local) }
         case .configurePrimitive: change(.create(Edits.definition(of: resource), in: .section(.resources)))
         case .configureProperty:
             let (name, values) = generator.pick(Edits.options)

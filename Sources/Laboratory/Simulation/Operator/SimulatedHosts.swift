@@ -150,7 +150,7 @@ final class SimulatedHosts {
     /// Injects a fault that affects a daemon and its host differently.
     func injectFault(on node: Int) {
         cluster.outcome.faultCount += 1
-        switch generator.below(12) {
+        switch generator.below(15) {
         case 0, 1: cluster.isolate(node, generator.time(upTo: 10))
         case 2:
             // The host's BMC is on the same switch.
@@ -159,7 +159,12 @@ final class SimulatedHosts {
             cluster.isolate(node, duration)
         case 3: cluster.crashFor(generator.time(upTo: 10), node)
         case 4: stop(node, then: .restart)
-        case 7: cluster.breakResource(node)
+        case 7, 12: cluster.breakResource(node)
+        case 13, 14:
+            // The node wakes up before it can be fenced.
+            let duration = generator.time(upTo: 6)
+            cluster.deviceIsBrokenUntil = max(cluster.deviceIsBrokenUntil, cluster.now + duration + .seconds(1))
+            cluster.pause(node, duration)
         case 5 where cluster.site?.hasClonedHosts == true, 6 where cluster.site?.hasClonedHosts == true: clone(node)
         default:
             guard cluster.nodes[node].isUp else { return }
@@ -172,7 +177,7 @@ final class SimulatedHosts {
     /// Returns how long a start, stop, promotion or demotion takes, and may schedule a fault for that time.
     func beginAction(on node: Int, usually usual: Duration) -> Duration {
         guard let site = cluster.site else { return usual }
-        let duration = generator.chance(site.slowShare) ? generator.time(upTo: 6) : usual
+        let duration = generator.chance(site.slowShare) ? generator.time(upTo: site.longestAction) : usual
         guard generator.chance(site.interruptedShare) else { return duration }
         let interrupt = { [unowned self] in if cluster.isInFaultPhase { injectFault(on: node) } }
         cluster.schedule(.application(interrupt), after: generator.duration(in: .zero...duration))

@@ -5,7 +5,7 @@ internal import ClusterTypes
 enum AgentTask {
     case metadata(String)
     /// `action` is its ID in `RunningActions`, if it changes the state of the resource.
-    case operation(resource: String, name: String, action: Int? = nil)
+    case operation(resource: String, name: String, parameter: String, action: Int? = nil)
     /// A fencing action (`reboot`, `off` or `on`) on the node `target`. `targetView` is what the node that ran the
     /// fence agent knew about the target at that time.
     case power(action: String, target: String, targetView: TargetView = TargetView())
@@ -57,7 +57,7 @@ enum AgentTask {
             self = .metadata(Self.resourceMetadata)
         } else {
             let resource = invocation.environment.first { $0.name == "OCF_RESOURCE_INSTANCE" }?.value ?? ""
-            self = .operation(resource: resource, name: name)
+            self = .operation(resource: resource, name: name, parameter: invocation.stateParameter)
         }
     }
 
@@ -79,4 +79,9 @@ enum AgentTask {
         default: self = .query
         }
     }
+}
+
+extension AgentInvocation {
+    /// The value of the simulated agent's only parameter.
+    var stateParameter: String { environment.first { $0.name == "OCF_RESKEY_state" }?.value ?? "" }
 }

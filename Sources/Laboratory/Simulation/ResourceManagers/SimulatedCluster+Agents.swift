@@ -22,7 +22,7 @@ extension SimulatedCluster {
             if case .power = task, options.hasSlowFenceDevice {
                 duration = generator.duration(in: .zero...(.seconds(10)))
             }
-            if case .operation(let resource, "stop", _) = task, faultProfile.failsStops, adversary.chance(0.1) {
+            if case .operation(let resource, "stop", _, _) = task, faultProfile.failsStops, adversary.chance(0.1) {
                 trace(node, "cannot stop \(resource)")
                 witness?.failingStopEnds.append(now + duration)
                 ending = .exited(1)
@@ -35,10 +35,12 @@ extension SimulatedCluster {
             let activates = action.operation == (action.resource == MachineState.replicated ? "promote" : "start")
             let isDeferred = activates && hosts?.chance(0.7) == true
             if activates, hosts?.chance(0.03) == true { ending = .exited(1) }
-            if activates { beginStart(action.resource, on: node, isDeferred: isDeferred) }
+            let parameter = invocation.stateParameter
+            if activates { beginStart(action.resource, on: node) }
+            if activates, !isDeferred { nodes[node].machine.activate(action.resource, with: parameter) }
             let id = nodes[node].machine.actions.begin(
                 action, isDeferred: isDeferred, deadline: now + invocation.timeout)
-            task = .operation(resource: action.resource, name: action.operation, action: id)
+            task = .operation(resource: action.resource, name: action.operation, parameter: parameter, action: id)
         }
         if duration > invocation.timeout {
             duration = invocation.timeout
@@ -100,10 +102,9 @@ extension SimulatedCluster {
 
     /// Records that a start or promotion has begun, and checks that the resource is not running elsewhere. The resource
     /// counts as active from this moment, even before the operation completes.
-    private func beginStart(_ resource: String, on node: Int, isDeferred: Bool) {
+    private func beginStart(_ resource: String, on node: Int) {
         trace(node, "is starting \(resource)")
         activityChecker.startBegan(resource, on: nodes[node].id, alsoOn: rivals(of: node, for: resource), at: now)
-        if !isDeferred { nodes[node].machine.activate(resource) }
     }
 
     /// Returns the names of the other hosts that could write to the resource's data together with `node`.
@@ -121,7 +122,7 @@ extension SimulatedCluster {
         _ task: AgentTask, on node: Int, incarnation: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
     ) -> AgentOutcome {
         guard nodes[node].machine.powerCycle == powerCycle else { return AgentOutcome(ending) }
-        if case .operation(let resource, let name, let id?) = task {
+        if case .operation(let resource, let name, let parameter, let id?) = task {
             // An agent dies with its daemon, but the command that it waits for may continue.
             let isOrphan = nodes[node].incarnation != incarnation || nodes[node].manager == nil
             guard let action = nodes[node].machine.actions.end(id, isOrphan: isOrphan),
@@ -130,12 +131,12 @@ extension SimulatedCluster {
             // A command that fails may have done its work nevertheless.
             if action.isDeferred, resource != MachineState.replicated || nodes[node].machine.hasReplica {
                 trace(node, "has started \(resource)")
-                nodes[node].machine.activate(resource)
+                nodes[node].machine.activate(resource, with: parameter)
             }
             if name == "stop", ending == .exited(0) { nodes[node].machine.actions.stopped(resource) }
         }
         guard ending == .exited(0) else {
-            if case .operation(_, "stop", _) = task { fencingChecker.expectFencing(nodes[node].id) }
+            if case .operation(_, "stop", _, _) = task { fencingChecker.expectFencing(nodes[node].id) }
             return AgentOutcome(ending)
         }
         switch task {
@@ -148,14 +149,14 @@ extension SimulatedCluster {
                 switchPower(action, victim, by: node, incarnation: incarnation, targetView)
             }
             return AgentOutcome(.exited(0))
-        case .operation(MachineState.replicated, let name, _): return finishForClone(name, on: node)
-        case .operation(let resource, "monitor", _):
-            let isActive = nodes[node].machine.runs(resource)
+        case .operation(MachineState.replicated, let name, _, _): return finishForClone(name, on: node)
+        case .operation(let resource, "monitor", let parameter, _):
+            let isActive = nodes[node].machine.parameters[resource]?.contains(parameter) == true
             if !isActive { activityChecker.foundInactive(resource, on: nodes[node].id) }
             return AgentOutcome(.exited(isActive ? 0 : 7))
-        case .operation(let resource, "stop", _):
+        case .operation(let resource, "stop", let parameter, _):
             trace(node, "has stopped \(resource)")
-            nodes[node].machine.deactivate(resource)
+            nodes[node].machine.deactivate(resource, with: parameter)
             activityChecker.stopped(resource, on: nodes[node].id)
             return AgentOutcome(.exited(0))
         case .operation: return AgentOutcome(.exited(0))

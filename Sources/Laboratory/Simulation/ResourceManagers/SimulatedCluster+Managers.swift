@@ -111,6 +111,11 @@ extension SimulatedCluster {
             nanoseconds: Int32(now.nanoseconds % 1_000_000_000))
     }
 
+    /// What the node's own clock shows, which may be wrong.
+    func wallTime(on node: Int) -> WallTime {
+        WallTime(seconds: wallTime.seconds + (site?.clockError(of: node) ?? 0), nanoseconds: wallTime.nanoseconds)
+    }
+
     func feedManager(_ node: Int, _ event: ResourceManagerNode.Event) {
         guard nodes[node].manager != nil else { return }
         if let end = hangEnd(node) { return scheduleForManager(node, .input(event), after: end - now) }
@@ -120,7 +125,7 @@ extension SimulatedCluster {
         }
         var effects: [ResourceManagerNode.Effect] = []
         let time = nodes[node].localTime(now)
-        nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime, into: &effects)
+        nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime(on: node), into: &effects)
         for effect in effects { perform(effect, forManagerOf: node) }
         ais?.managerChanged(node)
         if options.selfTest == .exitUnfenced, selfTestIsDue, now > .origin + faultTime / 4, nodes[node].manager != nil {

@@ -30,6 +30,8 @@ extension SimulatedCluster {
                 $0.children = devices + resources.map(ConfigurationEdits.definition)
             }
             configuration.withChild("constraints") { $0.children = [ConfigurationEdits.connectivityPreference] }
+            guard let timeout = site?.failureTimeout else { return }
+            configuration.withChild("rsc_defaults") { $0.children.append(ConfigurationEdits.failureTimeout(timeout)) }
         }
         return try? CIBDocument(root)
     }
@@ -134,7 +136,8 @@ extension SimulatedCluster {
     /// Whether every resource is running on exactly one node and all CIB replicas have the same version.
     var isSettled: Bool {
         guard nodes.allSatisfy({ $0.manager != nil }) else { return false }
-        let active = nodes.flatMap(\.machine.active)
+        // `TruthChecker` knows which of the deleted resources may still run.
+        let active = nodes.flatMap(\.machine.active).filter { !ConfigurationEdits.isRenamed($0) }
         let count = resourceCount + (site?.hasPromotableClone == true ? 1 : 0)
         guard active.count == count, Set(active).count == count else { return false }
         guard let first = nodes[0].manager?.core.document else { return false }

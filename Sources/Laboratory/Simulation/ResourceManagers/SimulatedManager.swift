@@ -29,6 +29,9 @@ struct MachineState {
     var isOn = false
     /// The resources running on the node, sorted.
     var active: [String] = []
+    /// For each running resource, the `state` parameters of its copies. As with an address, an agent sees only the copy
+    /// that has the parameter with which it is called.
+    private(set) var parameters: [String: Set<String>] = [:]
     /// Whether an instance of the promotable clone runs here. It is in `active` only while it is promoted.
     var hasReplica = false
     /// Whether the node can write to the shared storage. Without that, its resources can do no harm.
@@ -62,12 +65,19 @@ struct MachineState {
         self = MachineState(powerCycle: powerCycle + 1, hasStorage: hasStorage, cloneCount: cloneCount)
     }
 
-    mutating func activate(_ resource: String) {
+    mutating func activate(_ resource: String, with parameter: String) {
+        parameters[resource, default: []].insert(parameter)
         let place = place(of: resource)
         if place == active.count || active[place] != resource { active.insert(resource, at: place) }
     }
 
-    mutating func deactivate(_ resource: String) {
+    /// Ends the copy that has this parameter, or all copies if it is `nil`.
+    mutating func deactivate(_ resource: String, with parameter: String? = nil) {
+        if let parameter, parameters[resource]?.contains(where: { $0 != parameter }) == true {
+            parameters[resource]?.remove(parameter)
+            return
+        }
+        parameters[resource] = nil
         if !actions.pending.contains(resource) { cutOff.remove(resource) }
         let place = place(of: resource)
         if place < active.count, active[place] == resource { active.remove(at: place) }
