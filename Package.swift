@@ -214,8 +214,8 @@ let package = Package(
                 library(
                     "Explanation", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
                 tests("Explanation", ["ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
-                library("Executor", ["Agents", "ClusterTypes", "Invariants", "XMLTree"]),
-                tests("Executor", ["Agents", "ClusterTypes", "XMLTree"]),
+                library("Executor", ["Agents", "CIBReading", "ClusterTypes", "Invariants", "XMLTree"]),
+                tests("Executor", ["Agents", "CIBReading", "ClusterTypes", "XMLTree"]),
                 library("RemoteExecution", ["Agents", "ClusterTypes", "Executor", "XMLTree"]),
                 tests("RemoteExecution", ["Agents", "ClusterTypes", "Executor", "XMLTree"]),
                 library(

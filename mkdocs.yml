@@ -138,6 +138,7 @@ nav:
       - development/scenarios.md
       - development/protocol.md
       - development/holdings.md
+      - development/joining.md
       - development/postgresql.md
       - development/ais-design.md
       - development/scheduler-speed.md

@@ -186,6 +186,9 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         return multicast(.exclusion(exclusion)) + [.unreadable(from: sender, failure)]
     }
 
+    /// Excludes a member that sends heartbeats, but has not sent something that the others are waiting for.
+    package func exclude(silent member: GroupMember) -> [Effect] { multicast(.exclusion(Exclusion(member, .silent))) }
+
     private mutating func receive(
         _ content: Frame.Content, from sender: GroupMember, in view: GroupView, at now: Instant
     ) throws(DecodingFailure) -> [Effect] {

@@ -4,8 +4,8 @@ internal import EventLoop
 internal import Glibc
 internal import SystemAccess
 
-/// A directory with one file for each resource action that is running or was interrupted, and for each active resource.
-/// It outlives the daemon, but not the host's boot.
+/// A directory with one file for each resource action that is running or was interrupted, and one for each resource in
+/// the executor's inventory. It outlives the daemon, but not the host's boot. Only root can read it.
 ///
 /// An agent dies with the daemon, but the commands that it has started continue. The next daemon uses the journal to kill
 /// them before it joins the cluster, and to learn which resources are in doubt.
@@ -79,9 +79,11 @@ package struct ActionJournal: Sendable {
 
     package func note(_ note: JournalNote) {
         switch note {
-        case .active(let resource):
-            try? File(path(resource, ".active"), flags: O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
-                .write(Array("\(boot)\n".utf8))
+        case .active(let resource, let item):
+            // The rename keeps the old item if the daemon dies in the middle, or the file system is full.
+            let draft = path(resource, ".draft")
+            guard (try? File.write(Array("\(boot)\n\(item)".utf8), to: draft, mode: 0o600)) != nil else { return }
+            try? File.rename(draft, to: path(resource, ".active"))
         case .stopped(let resource): unlink(path(resource, ".active"))
         case .settled(let resource):
             for name in Directory.names(in: directory) where Self.interruptedResource(name) == resource {
@@ -92,10 +94,11 @@ package struct ActionJournal: Sendable {
 
     // MARK: - After a restart
 
-    /// Returns the resources that earlier daemons last noted as active.
-    package func activeResources() -> [String] {
-        Directory.names(in: directory).filter { $0.hasSuffix(".active") && lines(of: $0) != nil }
-            .map { String($0.dropLast(".active".count)) }
+    /// Returns the items of the resources that earlier daemons last noted as active.
+    package func inventory() -> [String] {
+        Directory.names(in: directory).filter { $0.hasSuffix(".active") }.compactMap {
+            lines(of: $0)?.dropFirst().joined(separator: "\n")
+        }
     }
 
     /// Kills what is left of the actions that earlier daemons did not finish, and returns those actions. It blocks for
@@ -131,7 +134,7 @@ package struct ActionJournal: Sendable {
     /// Returns the lines of a file. One from another boot is deleted instead.
     private func lines(of name: String) -> [String]? {
         let path = directory + "/" + name
-        let lines = ((try? File.readText(path, limit: 4096)) ?? "").split(separator: "\n").map(String.init)
+        let lines = ((try? File.readText(path, limit: 16 << 20)) ?? "").split(separator: "\n").map(String.init)
         if lines.first ?? boot == boot { return lines }
         unlink(path)
         return nil

@@ -105,7 +105,8 @@ package struct InterruptedAction: Sendable, Equatable {
 
 /// What a daemon has learned about a resource, for the daemons that follow it before the host reboots.
 package enum JournalNote: Sendable, Equatable {
-    case active(String)
+    /// The resource may be active. `item` is its entry in the executor's inventory, which the journal does not interpret.
+    case active(String, item: String)
     case stopped(String)
     /// The resource's interrupted actions no longer matter.
     case settled(String)

@@ -82,6 +82,25 @@ package func endsPromoted(_ history: [XMLElement]) -> Bool {
     return false
 }
 
+/// Returns the entry of the latest failure if the resource still needs recovery, and otherwise `nil`. `history` must be
+/// sorted oldest first.
+///
+/// The recovery has begun once another action or probe follows, or the monitor that failed succeeds again. A probe
+/// that could not run the agent has left nothing to recover.
+package func unrecoveredFailure(in history: [XMLElement]) -> XMLElement? {
+    var failure: XMLElement?
+    for record in history where record["operation"] != "notify" {
+        let (result, isRecurring) = (OperationEvaluation(recorded: record), record["interval"] ?? "0" != "0")
+        let isAbsent = result.status == .notInstalled || [.notInstalled, .invalidParameter].contains(result.code)
+        if result.isFailure, !(result.isProbe && isAbsent) {
+            failure = record
+        } else if !isRecurring || result.status == .done && record["operation_key"] == failure?["operation_key"] {
+            failure = nil
+        }
+    }
+    return failure
+}
+
 /// Compares two history entries chronologically. The result is negative if the first is older.
 package func compareHistory(_ a: XMLElement, _ b: XMLElement) -> Int {
     let isSameNode = a["on_node"]?.lowercased() == b["on_node"]?.lowercased()

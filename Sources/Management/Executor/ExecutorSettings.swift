@@ -2,7 +2,7 @@ package import Agents
 
 /// The node-specific settings of an executor.
 package struct ExecutorSettings: Sendable, Equatable {
-    /// The node's name in the CIB.
+    /// The name in the CIB of the cluster node on which the executor runs.
     package var nodeName: String
     package var directories: AgentDirectories
     /// The directory for agents' state files (`HA_RSCTMP`).
@@ -25,8 +25,8 @@ package struct ExecutorSettings: Sendable, Equatable {
     package var servesIPCClients = false
     /// The actions that the previous daemon did not finish. Their resources must be stopped before they run anywhere.
     package var interruptedActions: [InterruptedAction] = []
-    /// The resources that earlier daemons last saw running, without a reboot since.
-    package var activeResources: [String] = []
+    /// What is known about the node's resources when the executor starts.
+    package var inventory = Inventory()
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(),

@@ -46,15 +46,12 @@ struct HealthChecks: Sendable {
     init(settings: ExecutorSettings) { self.settings = settings }
 
     /// Replaces the configured checks.
-    ///
-    /// - Parameter running: The resources that are running now. A new check of one of them counts only once it has
-    ///   passed, so that a typo does not take a healthy service down.
-    mutating func configure(_ new: [String: HealthCheck], running: some Sequence<String>) {
-        guard new != checks else { return }
-        for resource in running where new[baseName(resource)]?.target != checks[baseName(resource)]?.target {
-            counts[resource] = HealthCount(hasPassed: false)
-            ignored[resource] = nil
+    mutating func configure(_ new: [String: HealthCheck]) {
+        func isSame(_ resource: String) -> Bool {
+            new[baseName(resource)]?.target == checks[baseName(resource)]?.target
         }
+        guard new != checks else { return }
+        (counts, ignored) = (counts.filter { isSame($0.key) }, ignored.filter { isSame($0.key) })
         checks = new
     }
 
@@ -67,9 +64,12 @@ struct HealthChecks: Sendable {
     }
 
     /// Returns what to do after a program of an operation has ended. `verdict` translates its outcome as the agent's.
+    ///
+    /// - Parameter proven: The target of the check that has passed since the resource was started. The failures of any
+    ///   other do not count, so that a typo does not take a healthy service down.
     mutating func next(
         after verdict: OutcomeTranslation, _ outcome: AgentOutcome, of request: OperationRequest, run: AgentRunID,
-        at now: Instant
+        proven: inout String?, at now: Instant
     ) -> Step {
         let (resource, isStart) = (request.resource, request.operation == "start")
         let isRunning = verdict.status == .done && [.ok, .runningPromoted].contains(verdict.code.withoutDegradation)
@@ -96,9 +96,10 @@ struct HealthChecks: Sendable {
             return .finish(current.verdict, current.outcome)
         }
         let problem: String? = if case .failed(let reason) = result { reason } else { nil }
+        if problem == nil { proven = current.check.target }
         return isStart
             ? continueStart(current, of: request, problem: problem, at: now)
-            : finishMonitor(current, of: request, problem: problem, at: now)
+            : finishMonitor(current, of: request, problem: problem, isProven: proven == current.check.target, at: now)
     }
 
     private mutating func runCheck(_ current: Continuation, of request: OperationRequest) -> Step {
@@ -140,19 +141,20 @@ struct HealthChecks: Sendable {
     }
 
     private mutating func finishMonitor(
-        _ current: Continuation, of request: OperationRequest, problem: String?, at now: Instant
+        _ current: Continuation, of request: OperationRequest, problem: String?, isProven: Bool, at now: Instant
     ) -> Step {
-        // The result of a check that has been replaced meanwhile must not prove the new one.
+        // The result of a check that has been replaced meanwhile must not count for the new one.
         guard checks[baseName(request.resource)] == current.check else {
+            return .finish(current.verdict, current.outcome)
+        }
+        if let problem, !isProven {
+            ignored[request.resource] = "it has never passed since it was configured (\(problem))"
             return .finish(current.verdict, current.outcome)
         }
         var count = counts[request.resource] ?? HealthCount()
         count.record(
             problem, of: current.check, interval: request.interval, activeSince: current.outcome.activeSince, at: now)
         counts[request.resource] = count
-        if let problem, !count.hasPassed {
-            ignored[request.resource] = "it has never passed since it was configured (\(problem))"
-        }
         guard let failure = count.failure else { return .finish(current.verdict, current.outcome) }
         let code: ResultCode =
             current.verdict.code.withoutDegradation == .runningPromoted ? .failedPromoted : .genericError
@@ -171,8 +173,6 @@ struct HealthChecks: Sendable {
 
 /// Counts the results of one resource's health check between a start and a stop.
 struct HealthCount: Sendable {
-    /// Whether failures count at all.
-    private(set) var hasPassed: Bool
     /// Why the service is unhealthy, or `nil` if it is healthy.
     private(set) var failure: String?
     /// How many results in a row have contradicted `failure`, and when the last of them was counted.
@@ -183,9 +183,7 @@ struct HealthCount: Sendable {
     /// When the service was started, according to the monitor before the last check.
     private var knownStart: Instant?
 
-    init(hasPassed: Bool = true) { self.hasPassed = hasPassed }
-
-    init(passedAt time: Instant) { (hasPassed, checkedAt) = (true, time) }
+    init(passedAt time: Instant? = nil) { checkedAt = time }
 
     mutating func excuseFailures(until end: Instant) { (excusedUntil, streak) = (end, 0) }
 
@@ -205,8 +203,8 @@ struct HealthCount: Sendable {
             excuseFailures(until: now + check.startup)
         }
         checkedAt = now
-        if problem == nil { (hasPassed, excusedUntil) = (true, nil) }
-        guard hasPassed, excusedUntil.map({ now >= $0 }) ?? true else { return }
+        if problem == nil { excusedUntil = nil }
+        guard excusedUntil.map({ now >= $0 }) ?? true else { return }
         guard (problem == nil) != (failure == nil) else { return streak = 0 }
         // Events can trigger several monitors within a moment, which are not independent evidence.
         if streak > 0, let countedAt, now - countedAt < interval / 2 { return }

@@ -1,7 +1,8 @@
 package import Agents
+internal import CIBReading
 package import ClusterTypes
 internal import Invariants
-internal import XMLTree
+package import XMLTree
 
 /// Schedules resource operations on one node. It runs one operation at a time per resource, repeats recurring monitors,
 /// and reports results.
@@ -27,8 +28,12 @@ package struct OperationExecutor: Sendable {
         /// Something has happened to a resource, so its most frequent monitor must run now.
         case monitorTriggered(ResourceEvent)
         /// A resource was cleaned up. Its recurring operations are cancelled until a later transition schedules them
-        /// again.
-        case historyForgotten(resource: String)
+        /// again. If it has been deleted from the configuration, the cluster no longer stops it.
+        case historyForgotten(resource: String, isDeleted: Bool = false)
+        /// The connection to a remote node has ended without an operation, because another member has taken it over.
+        case endedElsewhere(resource: String)
+        /// The CIB lacks the last result of this recurring operation, so the next one must be reported in any case.
+        case reportWanted(OperationKey)
         /// The node is leaving the cluster. Recurring and queued operations are cancelled.
         case stopped
     }
@@ -80,8 +85,8 @@ package struct OperationExecutor: Sendable {
     private var metadata = MetadataCache()
     private var interrupted: InterruptedResources
     private var health: HealthChecks
-    /// `nil` unless this executor runs the cluster's resources on this host.
-    private var active: ActiveResources?
+    /// It stays empty if the executor serves external programs.
+    package private(set) var inventory: Inventory
     private var lastRun: UInt64 = 0
     private var lastCall: Int32
 
@@ -90,11 +95,11 @@ package struct OperationExecutor: Sendable {
     /// - Parameter lastCall: The highest call ID in the existing operation history.
     package init(settings: ExecutorSettings, lastCall: Int32 = 0) {
         self.settings = settings
-        self.lastCall = lastCall
+        inventory = settings.servesIPCClients ? Inventory() : settings.inventory
+        self.lastCall = max(lastCall, inventory.lastCall)
         health = HealthChecks(settings: settings)
         let isOwn = !settings.isRemote && !settings.servesIPCClients
         interrupted = InterruptedResources(isOwn ? settings.interruptedActions : [])
-        active = isOwn ? ActiveResources(settings.activeResources) : nil
     }
 
     /// Handles one event. Returns the effects that the caller must carry out, in order, such as running an agent or
@@ -104,7 +109,13 @@ package struct OperationExecutor: Sendable {
     ///   - now: The monotonic time, for durations.
     ///   - wallTime: The wall-clock time, for the operation history.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
-        let moment = Moment(now: now, wallTime: wallTime)
+        let effects = handle(event, Moment(now: now, wallTime: wallTime))
+        for case .cancelled(let key) in effects { _ = inventory.update(key.resource) { $0.cancel(key) } }
+        return effects
+    }
+
+    private mutating func handle(_ event: Event, _ moment: Moment) -> [Effect] {
+        let now = moment.now
         switch event {
         case .executionRequested(let request): return accept(request, moment)
         case .cancellationRequested(let key): return cancel(key, moment)
@@ -120,7 +131,18 @@ package struct OperationExecutor: Sendable {
             health.noteEvent(event, at: now)
             let effects = resources[resource]?.triggerMonitor(by: event.activity, at: now) ?? []
             return effects + dispatch(resource, moment)
-        case .historyForgotten(let resource): return resources[resource]?.cancelRecurring() ?? []
+        case .historyForgotten(let resource, let isDeleted):
+            let notes = updateInventory(resource) { item in
+                item.clearFailures()
+                item.isReleased = isDeleted
+            }
+            return notes + (resources[resource]?.cancelRecurring() ?? [])
+        case .endedElsewhere(let resource):
+            inventory.remove(resource)
+            return resources[resource]?.cancelRecurring() ?? []
+        case .reportWanted(let key):
+            resources[key.resource]?.reportAgain(key)
+            return []
         case .stopped: return stop()
         }
     }
@@ -129,15 +151,15 @@ package struct OperationExecutor: Sendable {
     package mutating func setCanBeFenced(_ canBeFenced: Bool) { interrupted.canBeFenced = canBeFenced }
 
     /// Replaces the health checks, by the ID of the primitive.
-    package mutating func setHealthChecks(_ checks: [String: HealthCheck]) {
-        health.configure(checks, running: resources.lazy.filter(\.value.running.isActive).map(\.key))
-    }
+    package mutating func setHealthChecks(_ checks: [String: HealthCheck]) { health.configure(checks) }
 
     /// Why the result of a health check is being ignored, by resource.
     package var ignoredHealthChecks: [String: String] { health.ignored }
 
     /// The resources that may be running on this host, sorted, whether or not the operation history shows them.
-    package var resourcesThatMayRun: [String] { (active?.names ?? []).union(interrupted.resources).sorted() }
+    package var resourcesThatMayRun: [String] {
+        Set(inventory.resourcesThatMayRun).union(interrupted.resources).sorted()
+    }
 
     // MARK: - Requests
 
@@ -149,8 +171,17 @@ package struct OperationExecutor: Sendable {
         let endsRecurring =
             settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
-        if request.operation == "stop" || request.isServiceReload { queue.running.restoreParameters(&request) }
-        let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
+        var alternative: OperationRequest?
+        if request.operation == "stop" || request.isServiceReload {
+            request = inventory[request.resource]?.restoringParameters(of: request) ?? request
+        } else if request.isProbe, let original = inventory[request.resource]?.probeAsStarted(request) {
+            // With other parameters, an agent may not see the running copy. After a refresh, those in the configuration
+            // come first, because that is how administrators adopt a change that they have made by hand.
+            alternative = request.verifies == nil ? original : request.verifies == .configured ? request : nil
+            if request.verifies != nil { request = original }
+        }
+        var operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
+        operation.alternative = alternative
         if request.isRecordedAsPending { effects.append(.began(pending(request, at: moment.wallTime))) }
         effects += queue.insert(operation)
         resources[request.resource] = queue
@@ -183,7 +214,12 @@ package struct OperationExecutor: Sendable {
         var effects: [Effect] = []
         while let index = queue.nextToRun() {
             let request = queue.operations[index].request
-            let refusal = request.isServiceReload ? refusal(toReload: request, queue.running) : nil
+            let refusal = request.isServiceReload ? refusal(toReload: request) : nil
+            // The entry of a pending reload would not show that the resource is active.
+            if request.changesState, !request.isReload {
+                var result = pending(request, at: moment.wallTime)
+                effects += record(&result)
+            }
             if refusal == nil, request.agent.standard == .stonith || isDelegated(request) {
                 let run = nextRun(.operation(resource: resource))
                 queue.begin(index, run, moment, isHandedOff: true)
@@ -208,13 +244,14 @@ package struct OperationExecutor: Sendable {
                     lastRun: moment.wallTime, moment)
             }
         }
-        resources[resource] = queue.isForgettable ? nil : queue
+        resources[resource] = queue.operations.isEmpty ? nil : queue
         return effects
     }
 
-    private func refusal(toReload request: OperationRequest, _ running: RunningResource) -> OperationInvocation.Refusal?
-    {
-        guard running.isActive else { return .init(.done, .notRunning, "it is not running there") }
+    private func refusal(toReload request: OperationRequest) -> OperationInvocation.Refusal? {
+        guard inventory[request.resource]?.mayBeActive == true else {
+            return .init(.done, .notRunning, "it is not running there")
+        }
         let agent = request.agent
         guard agent.standard == .stonith || agent.standard == .ocf && metadata[agent]?.supports("reload") != true else {
             return nil
@@ -233,7 +270,11 @@ package struct OperationExecutor: Sendable {
     ) -> [Effect] {
         switch purposes.removeValue(forKey: run) {
         case nil: return []  // The run belongs to another core or has already finished.
-        case .metadata(let agent): return metadata.store(outcome, of: agent).map { .finished(complete($0)) }
+        case .metadata(let agent):
+            return metadata.store(outcome, of: agent).map(complete).flatMap { result in
+                let entries = OperationRecord(result, node: settings.nodeName).elements
+                return updateInventory(result.request.resource) { $0.amend(entries) } + [.finished(result)]
+            }
         case .operation(let resource):
             guard var queue = resources[resource], let index = queue.index(of: run) else { return [] }
             let operation = queue.operations[index]
@@ -245,28 +286,52 @@ package struct OperationExecutor: Sendable {
                 var (verdict, outcome) = (
                     known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard), outcome
                 )
-                switch health.next(after: verdict, outcome, of: operation.request, run: run, at: moment.now) {
+                var proven = inventory[resource]?.provenCheck
+                switch health.next(
+                    after: verdict, outcome, of: operation.request, run: run, proven: &proven, at: moment.now)
+                {
                 case .finish(let final, let reported): (verdict, outcome) = (final, reported)
                 case .run(let invocation):
                     purposes[run] = .operation(resource: resource)
                     return [.run(run, invocation)]
                 }
-                let isSettled = interrupted.review(
-                    &verdict, of: operation.request, isUnit: standard == .systemd, at: moment.now)
-                var isHeld = false
-                if !settings.servesIPCClients {
-                    (isHeld, effects) = queue.holdBack(index, verdict, seeing: outcome.activity, at: moment.now)
+                if proven != inventory[resource]?.provenCheck {
+                    effects += updateInventory(resource) { $0.provenCheck = proven }
                 }
-                if isSettled { effects.append(.note(.settled(resource))) }
-                if !isHeld {
-                    effects += conclude(
-                        &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
-                        lastRun: times.wallTime, moment)
+                if verdict.findsNothing, let alternative = queue.tryAlternative(index, at: moment.now) {
+                    effects += fetchMetadata(alternative)
+                } else {
+                    effects += review(&queue, index, verdict, outcome, of: standard, times, moment)
                 }
             }
             resources[resource] = queue
             return effects + dispatch(resource, moment)
         }
+    }
+
+    /// Concludes a finished run, unless it must be repeated first.
+    private mutating func review(
+        _ queue: inout ResourceOperations, _ index: Int, _ verdict: OutcomeTranslation, _ outcome: AgentOutcome,
+        of standard: AgentStandard, _ times: Operation.Times, _ moment: Moment
+    ) -> [Effect] {
+        var (verdict, request) = (verdict, queue.operations[index].request)
+        if request.verifies == .deleted, verdict.status == .done,
+            [.invalidParameter, .notConfigured].contains(verdict.code)
+        {
+            // Its secrets may be gone with its definition. That does not show that it has stopped.
+            verdict = OutcomeTranslation(.done, request.expectedCode)
+        }
+        let isSettled = interrupted.review(&verdict, of: request, isUnit: standard == .systemd, at: moment.now)
+        var (isHeld, effects) = (false, [Effect]())
+        if !settings.servesIPCClients {
+            (isHeld, effects) = queue.holdBack(index, verdict, seeing: outcome.activity, at: moment.now)
+        }
+        if isSettled { effects.append(.note(.settled(request.resource))) }
+        if isHeld { return effects }
+        return effects
+            + conclude(
+                &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
+                lastRun: times.wallTime, moment)
     }
 
     /// Turns a finished run into a result, and arms the interval timer of a recurring operation.
@@ -281,16 +346,48 @@ package struct OperationExecutor: Sendable {
             lastChange: operation.request.interval == .zero ? lastRun : operation.nextChange(at: moment.wallTime),
             executionTime: ran,
             queueTime: waited)
-        if !settings.servesIPCClients { queue.running.learn(from: &result) }
         let isNews = queue.conclude(index, result) || settings.servesIPCClients
         var effects: [Effect] = []
-        if isNews, !metadata.hold(result) { effects.append(.finished(complete(result))) }
-        if let note = active?.learn(from: result) { effects.append(.note(note)) }
+        if result.request.verifies != nil {
+            result.confirmsHistory = inventory[result.request.resource]?.isConfirmed(by: result) ?? false
+            // Their later results would seem to be older than the probe, because they keep their call IDs.
+            if !result.confirmsHistory { effects += queue.cancelRecurring() }
+        }
+        if isNews {
+            effects += record(&result)
+            if !metadata.hold(result) { effects.append(.finished(complete(result))) }
+        }
         if operation.request.interval > .zero {
             effects.append(
                 .arm(Timer(operation.request.key), after: operation.isTriggered ? .zero : operation.request.interval))
         }
         return effects
+    }
+
+    // MARK: - The inventory
+
+    /// Enters a result in the inventory, which may correct its parameters.
+    private mutating func record(_ result: inout OperationResult) -> [Effect] {
+        let request = result.request
+        guard !settings.servesIPCClients, !result.confirmsHistory, !request.isServiceReload,
+            request.operation != "notify"
+        else { return [] }
+        // Most probes find nothing.
+        if request.isProbe, result.code == .notRunning, inventory[request.resource] == nil { return [] }
+        let (metadata, node) = (metadata[request.agent], settings.nodeName)
+        return updateInventory(request.resource, creatingFrom: request) { item in
+            item.learn(from: &result)
+            item.record(OperationRecord(result.withDigests(from: metadata), node: node).elements)
+        }
+    }
+
+    private mutating func updateInventory(
+        _ resource: String, creatingFrom request: OperationRequest? = nil, _ change: (inout InventoryItem) -> Void
+    ) -> [Effect] {
+        guard let note = inventory.update(resource, creatingFrom: request, change), !settings.isRemote else {
+            return []
+        }
+        return [.note(note)]
     }
 
     // MARK: - Metadata and digests
@@ -315,10 +412,7 @@ package struct OperationExecutor: Sendable {
     }
 
     private func complete(_ result: OperationResult) -> OperationResult {
-        var result = result
-        result.digests = OperationDigests(result.request, metadata: metadata[result.request.agent])
-        if result.needsRestart { result.digests.disableReload() }
-        return result
+        result.withDigests(from: metadata[result.request.agent])
     }
 
     private func pending(_ request: OperationRequest, at time: WallTime) -> OperationResult {
@@ -353,10 +447,15 @@ extension OperationExecutor {
         (resources[resource]?.recurringKeys ?? []).sorted { ($0.operation, $0.interval) < ($1.operation, $1.interval) }
     }
 
-    /// Returns a pending result for each unfinished state change that `record-pending` keeps out of the history.
-    package func unrecordedActions(at time: WallTime) -> [OperationResult] {
-        resources.values.flatMap(\.operations).filter(\.request.isUnrecordedAction).sorted { $0.callID < $1.callID }
-            .map { pending($0.request, at: time) }
+    /// Returns whether a resource's `lrm_resource` element shows the last result of one of its recurring operations, or
+    /// there has been none.
+    ///
+    /// Only the results that differ from the last one are reported. If the record of one is lost, as when a client
+    /// deletes it, the CIB would stay wrong until the next change.
+    package func isRecorded(_ key: OperationKey, in history: XMLElement?) -> Bool {
+        guard let operation = resources[key.resource]?.operations.first(where: { $0.key == key && !$0.isCancelled })
+        else { return true }
+        return operation.reported == nil || history.map(operation.isRecorded) ?? false
     }
 
     /// Returns an agent's metadata, which is available only after one of its operations has run on this node.

@@ -1,4 +1,5 @@
 internal import Agents
+internal import CIBReading
 internal import ClusterTypes
 package import XMLTree
 
@@ -9,11 +10,13 @@ package struct OperationRecord: Sendable, Equatable {
     package var result: OperationResult
     /// The node on which the operation ran.
     package var node: String
-    /// The part of the daemon that wrote the entry (`crm-debug-origin`). It is informational only.
+    /// The part of the daemon that wrote the entry (`crm-debug-origin`).
     package var origin: String
     package var featureSet: String
 
-    package init(_ result: OperationResult, node: String, origin: String = "lockstep", featureSet: String = "3.16.1") {
+    package init(
+        _ result: OperationResult, node: String, origin: String = lockstepOrigin, featureSet: String = "3.16.1"
+    ) {
         self.result = result
         self.node = node
         self.origin = origin
@@ -29,6 +32,7 @@ package struct OperationRecord: Sendable, Equatable {
     ///
     /// Migrations and notifications have entries of their own.
     package var elements: [XMLElement] {
+        if result.confirmsHistory { return [] }
         guard result.reloadRecordedAs == "promote", result.judgement.isFailure else { return ids.map(element) }
         // The pending reload has replaced the record of the promotion. Without it, the recovery would skip the demotion.
         var (failure, promotion) = (self, self)
@@ -36,6 +40,13 @@ package struct OperationRecord: Sendable, Equatable {
         (promotion.result.status, promotion.result.code, promotion.result.exitReason) = (.done, .ok, "")
         promotion.result.callID -= 1
         return failure.elements.prefix(1) + promotion.elements
+    }
+
+    /// The `lrm_resource` element that adds the result to the history when it is merged into it.
+    package var history: XMLElement {
+        var history = XMLElement.history(of: result.request.resource, agent: result.request.agent, entries: elements)
+        if result.request.verifies != nil { history[UnverifiedHistory.attribute] = "false" }
+        return history
     }
 
     private var ids: [String] {

@@ -1,4 +1,5 @@
 package import Agents
+internal import CIBReading
 internal import ClusterTypes
 package import XMLTree
 
@@ -47,6 +48,18 @@ package struct OperationRequest: Sendable, Equatable {
         for attribute in attributes where attribute.name == name { return attribute.value }
         return nil
     }
+
+    /// The resource's parameters. `OCF_CHECK_LEVEL` belongs to the operation.
+    package var parameters: [XMLElement.Attribute] {
+        attributes.filter { !$0.name.hasPrefix("CRM_meta_") && $0.name != "OCF_CHECK_LEVEL" }
+    }
+
+    var isProbe: Bool { operation == "monitor" && interval == .zero }
+
+    /// For a probe that confirms `UnverifiedHistory`, the kind of resource; otherwise `nil`.
+    var verifies: UnverifiedHistory.Subject? { self[UnverifiedHistory.probeAttribute].flatMap { .init(rawValue: $0) } }
+
+    package var isVerification: Bool { verifies != nil }
 
     /// Whether the operation applies changed parameters to a running resource.
     package var isReload: Bool { operation == "reload" || operation == "reload-agent" }
@@ -106,11 +119,10 @@ package struct OperationRequest: Sendable, Equatable {
     /// default). A recurring operation with a long start delay (`startsLate`) is always recorded as pending, because
     /// every transition would otherwise schedule it again.
     var isRecordedAsPending: Bool {
-        startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
+        // The pending entry would replace the history that is being verified.
+        if verifies != nil { return false }
+        return startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
     }
-
-    /// Whether the operation changes the resource's state, and appears in the history only when it has finished.
-    var isUnrecordedAction: Bool { changesState && interval == .zero && !isServiceReload && !isRecordedAsPending }
 
     /// The result that the controller expects. It is the third field of the transition key, or 0 if the key is invalid.
     package var expectedCode: ResultCode { ResultCode(wantedBy: transitionKey) ?? .ok }

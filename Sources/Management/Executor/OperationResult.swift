@@ -29,6 +29,9 @@ package struct OperationResult: Sendable, Equatable {
     /// Whether this was a reload that did nothing, because the agent advertises the action but does not implement it.
     /// The resource then keeps its old parameters until it is restarted, and `request` contains those old parameters.
     package var needsRestart = false
+    /// Whether this is a probe that has found the resource as the inventory describes it. It adds nothing to the
+    /// history, which keeps the operation and the digests with which the resource was started.
+    package var confirmsHistory = false
 
     package init(
         request: OperationRequest, callID: Int32, status: ExecutionStatus, code: ResultCode, exitReason: String = "",
@@ -49,10 +52,18 @@ package struct OperationResult: Sendable, Equatable {
         self.digests = digests
     }
 
+    /// Returns the result with the digests of its parameters.
+    func withDigests(from metadata: AgentMetadata?) -> OperationResult {
+        var result = self
+        result.digests = OperationDigests(request, metadata: metadata)
+        if needsRestart { result.digests.disableReload() }
+        return result
+    }
+
     /// The evaluation of this result against the exit code that the transition expected.
     package var judgement: OperationEvaluation {
         OperationEvaluation(
             status: status, code: code, expected: request.expectedCode,
-            isProbe: request.operation == "monitor" && request.interval == .zero)
+            isProbe: request.isProbe)
     }
 }

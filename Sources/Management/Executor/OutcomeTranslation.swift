@@ -42,6 +42,9 @@ struct OutcomeTranslation {
         }
     }
 
+    /// Whether a probe with this result has not found the resource, or could not look for it.
+    var findsNothing: Bool { [.notRunning, .notInstalled, .invalidParameter, .notConfigured].contains(code) }
+
     /// Translates an exit status into an OCF exit code.
     ///
     /// - Source: LSB 5.0, "Init Script Actions" (`status` has its own codes).

@@ -1,5 +1,7 @@
 internal import Agents
+internal import CIBReading
 internal import ClusterTypes
+internal import XMLTree
 
 /// An operation that has been accepted and has not finished yet.
 struct Operation: Sendable {
@@ -39,6 +41,12 @@ struct Operation: Sendable {
     var isHandedOff = false
     /// Whether an event occurred during this run. The run may have missed its effect, and is repeated at once.
     var isTriggered = false
+    /// Whether the next result must be reported even if it is the same as the last one.
+    var mustReport = false
+    /// Whether the last run was discarded because the node had paused.
+    var wasPaused = false
+    /// For a probe, the request to try next if this one does not find the resource.
+    var alternative: OperationRequest?
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {
         self.request = request
@@ -51,6 +59,22 @@ struct Operation: Sendable {
     func nextChange(at now: WallTime) -> WallTime {
         guard let lastChange, lastChange.seconds >= now.seconds else { return now }
         return WallTime(seconds: lastChange.seconds + 1)
+    }
+
+    /// Returns whether an `lrm_resource` element shows the last reported result.
+    func isRecorded(in history: XMLElement) -> Bool {
+        guard let reported else { return true }
+        let (name, entries) = (key.description, newestFirst(history).mergeSorted(by: compareHistory))
+        if let entry = entries.last(where: { $0["operation_key"] == name }), entry["call-id"] == String(callID),
+            entry["op-status"] == String(reported.status.rawValue), recordedResult(entry) == reported.code
+        {
+            return true
+        }
+        if reported.status == .done, reported.code == request.expectedCode { return false }
+        // All failures of a resource share one entry. Another monitor, the DC or an administrator may have taken it.
+        guard let other = entries.first(where: { $0.id == "\(key.resource)_last_failure_0" }) else { return false }
+        let call = other["call-id"].flatMap { Int32($0) } ?? -1
+        return other["operation_key"] != name && (other["interval"] != "0" || call < 0 || call > callID)
     }
 
     var key: OperationKey { request.key }
@@ -79,8 +103,10 @@ struct ResourceOperations: Sendable {
     typealias Effect = OperationExecutor.Effect
     typealias Timer = OperationExecutor.Timer
 
+    /// How long it takes at most to end an agent that has timed out.
+    private static let longestKill = Duration.seconds(2)
+
     private(set) var operations: [Operation] = []
-    var running = RunningResource()
     private var confirmation = FailureConfirmation()
 
     // MARK: - Requests
@@ -195,6 +221,13 @@ struct ResourceOperations: Sendable {
         guard operation.request.operation == "monitor", expected != .notRunning, let times = operation.running,
             let last = operation.reported, !isFailure(last.status, last.code)
         else { return (false, []) }
+        // A timeout that is noticed late means that the whole node was paused, and the agent with it.
+        let isLate = verdict.status == .timedOut && now - times.began > operation.request.timeout + Self.longestKill
+        operations[index].wasPaused = isLate && !operation.wasPaused
+        if operations[index].wasPaused {
+            operations[index].phase = .betweenRuns
+            return (true, [.arm(Timer(operation.key), after: .zero)])
+        }
         guard isFailure(verdict.status, verdict.code) else {
             guard let waited = confirmation.monitorSucceeded(at: now) else { return (false, []) }
             return (
@@ -232,11 +265,23 @@ struct ResourceOperations: Sendable {
         }
         operations[index].phase = .betweenRuns
         let report = Operation.Report(status: result.status, code: result.code)
-        if operations[index].reported == report { return false }
+        if operations[index].reported == report, !operations[index].mustReport { return false }
+        operations[index].mustReport = false
         operations[index].reported = report
         operations[index].isAnswered = true
         operations[index].lastChange = result.lastChange
         return true
+    }
+
+    mutating func reportAgain(_ key: OperationKey) {
+        for index in operations.indices where operations[index].key == key { operations[index].mustReport = true }
+    }
+
+    /// Queues a probe again with its alternative request, and returns that.
+    mutating func tryAlternative(_ index: Int, at now: Instant) -> OperationRequest? {
+        guard let request = operations[index].alternative.take() else { return nil }
+        (operations[index].request, operations[index].phase) = (request, .waiting(since: now))
+        return request
     }
 
     // MARK: - Cancelling
@@ -285,8 +330,6 @@ struct ResourceOperations: Sendable {
     // MARK: - Queries
 
     func contains(_ key: OperationKey) -> Bool { operations.contains { $0.key == key } }
-
-    var isForgettable: Bool { operations.isEmpty && running.isUnknown }
 
     var isBusy: Bool {
         operations.contains {

@@ -144,6 +144,11 @@ package struct RemoteConnection: Sendable {
         }
     }
 
+    /// Closes the connection without an operation. The operations that run through it get no results.
+    package mutating func abandon() -> [Effect] {
+        disconnect().filter { if case .executed = $0 { false } else { true } }
+    }
+
     private var socket: RemoteSocketID { RemoteSocketID(node: node, number: lastSocketNumber) }
 
     // MARK: - Operations on the connection resource

@@ -32,12 +32,13 @@ struct ClusterView {
     let ring: UInt64
     /// What each node may still hold.
     let holdings: Holdings
+    let clocks: MemberClocks
     /// Whether applications use the AIS services, and so may hold locks.
     let hasApplications: Bool
     /// What the witness allows this node to do, or `nil` if there is no witness.
     let witness: WitnessStanding?
-    /// The protocol version that all members support (docs/development/protocol.md). It is 1 while they are
-    /// negotiating.
+    /// The protocol version that all members support (docs/development/protocol.md). It is the oldest one while
+    /// they are negotiating.
     let protocolVersion: ProtocolVersion
     let now: Instant
     let wallTime: WallTime
@@ -48,6 +49,12 @@ struct ClusterView {
 
     /// The wall clock in this node's time zone.
     var clock: CivilClock { CivilClock(now: wallTime, offset: settings.utcOffset) }
+
+    /// Returns what a member's wall clock shows now. The times in a node's history and fail counts are on that clock.
+    func wallTime(on node: NodeID) -> WallTime {
+        let difference = node == settings.node ? 0 : clocks.corrections(from: wallTime, at: now)[node] ?? 0
+        return WallTime(seconds: wallTime.seconds + difference, nanoseconds: wallTime.nanoseconds)
+    }
 
     /// Reads the configuration as it is in effect now.
     var reader: ConfigurationReader { reader(of: configuration.plain.configuration) }

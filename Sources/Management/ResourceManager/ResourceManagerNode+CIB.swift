@@ -13,7 +13,7 @@ extension ResourceManagerNode {
     }
 
     mutating func tellReplica(_ event: CIBReplica.Event) {
-        replica.protectsRecords = channel.version ?? 1 >= 4
+        replica.protectsRecords = channel.version ?? 0 >= 4
         for effect in replica.receive(event) {
             switch effect {
             case .send(let message): perform(channel.send(.replica(message)))
@@ -30,9 +30,10 @@ extension ResourceManagerNode {
                 perform(alerts.nodeStatesChanged(summary.nodeStates, in: cluster))
                 if summary.changedConfiguration { configurationChanged(to: summary.version) }
                 perform(lifecycle.cibChanged(in: cluster))
+                if summary.nodeStates.contains(settings.node.stateID) { reportIfInvited() }
+                if membership.joining.isAwaitingReports { control(.changesSettled) }
             case .adopted(let version):
-                membership.cibWasReplaced()
-                remotes.cibWasReplaced()
+                membership.joining.cibWasReplaced()
                 alerts.cibWasReplaced()
                 loadConfiguration()
                 publish(.configurationAdopted(version: version.description, active: cluster.activeResources()))
@@ -70,9 +71,14 @@ extension ResourceManagerNode {
         guard let requester = pendingChanges.remove(id) else { return }
         switch requester {
         case .client(let client, let request):
+            if case .setAttribute(let change) = request, case .done = outcome {
+                membership.joining.attributeChanged(change)
+            }
             perform(ClientRequests.answer(client, request, outcome, diskFailures: diskFailures))
-        case .controller, .verdict, .memberStates:
-            if requester == .memberStates, case .done = outcome { membership.nodeStatesWereWritten() }
+        case .joinReport:
+            reportAcknowledged(outcome)
+            control(.changesSettled)
+        case .controller, .verdict:
             if case .refused(let failure) = outcome {
                 if requester.isForCurrentGroup, failure.code == .superseded { return }
                 report(.error, "the DC could not update the cluster state in the CIB: \(failure)")
@@ -82,7 +88,6 @@ extension ResourceManagerNode {
             control(.changesSettled)
         case .ownHistory, .unattended, .leftRunningNote:
             if requester == .leftRunningNote { lifecycle.shutdown.noteAcknowledged(outcome) }
-            if case .ownHistory(let number) = requester { operations.historyAcknowledged(number) }
             if case .refused(let failure) = outcome {
                 report(.warning, "a CIB update from this node was rejected: \(failure)")
             }
@@ -100,6 +105,7 @@ extension ResourceManagerNode {
         // A CIB imported from another cluster names the software that ran there.
         if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
         recordWhatWasLeftRunning()
+        perform(operations.unrecordedOrphans(remotes: remotes, dependencies: configuration.dependencies, in: cluster))
         control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))
     }
 

@@ -8,11 +8,13 @@ import XMLTree
 // Routes events to the controller, and its effects to the other components.
 extension ResourceManagerNode {
     mutating func control(_ event: Controller.Event) {
+        let cluster = cluster
+        let hasJoined = membership.joining.isComplete(hasPendingChanges: pendingChanges.blocksController, in: cluster)
         let context = Controller.Context(
             settings: settings, document: document, options: configuration.options,
             dependencies: configuration.dependencies, inFlight: transitions.inFlight,
             backoff: fencing.fencer.backoff, now: now, wallTime: wallTime,
-            isSettled: isSettledDC && !quorum.awaitsWitness,
+            isSettled: isSettledDC && hasJoined && !quorum.awaitsWitness,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
             memberCount: membership.members.count, restraint: restraint,
             fencingTargets: fencing.fencer.targets, lateNodes: fencing.awaitedNodes(in: cluster))
@@ -44,6 +46,7 @@ extension ResourceManagerNode {
             quorum.annotate(&snapshot, options: configuration.options)
             HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
+            HistoryClocks(cluster).align(&snapshot)
             if operations.units.areConfigured { UnitDefaults.request(in: &snapshot) }
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
@@ -80,7 +83,7 @@ extension ResourceManagerNode {
         case .cancel(let timer): emit(.cancel(timer))
         case .announce(let activity):
             // Once the membership has settled, the controller computes a new transition and announces that.
-            guard isSettledDC else { return }
+            guard isSettledDC, membership.joining.hasInvited else { return }
             let shutdowns = activity == .idle ? RemoteNodeState.completedShutdowns(in: cluster) : []
             guard shutdowns.isEmpty else {
                 return perform([.change(shutdowns, for: .controller), .abortTransition("a remote node has shut down")])

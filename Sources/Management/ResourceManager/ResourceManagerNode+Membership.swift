@@ -9,7 +9,7 @@ extension ResourceManagerNode {
     mutating func viewChanged(_ view: GroupView?) {
         transitions.groupChanged()
         attributes.groupChanged()
-        remotes.groupChanged(in: document)
+        membership.joining.viewChanged(view, remotes: remotes.connected, in: cluster)
         health.groupChanged()
         perform(tasks.groupChanged())
         lifecycle.shutdown.groupChanged()
@@ -18,12 +18,9 @@ extension ResourceManagerNode {
             attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
             fencing.addState(to: &hello, in: cluster)
             detection.addState(to: &hello)
-            if membership.needsHistories(in: cluster) {
-                operations.addHistory(to: &hello, remotes: remotes, in: cluster)
-            } else if membership.hasReturnedMember(in: cluster) {
-                operations.addStateAfterPause(to: &hello, remotes: remotes, in: cluster)
-            }
+            addOperations(to: &hello)
             send(.hello(hello))
+            perform(health.reportClock(at: now, wallTime: wallTime))
         }
         tellReplica(.viewChanged(view, othersAreDown: isOnlyCIB))
         updateQuorum()
@@ -34,6 +31,7 @@ extension ResourceManagerNode {
         health.setProcessors(Int(hello.processors), of: cluster.name(of: sender.node))
         attributes.merge(hello, from: sender.node)
         detection.merge(hello, from: sender.node)
+        if let actions = hello.actions { transitions.actionsReported(actions, on: sender.node) }
         if fencing.register(hello.registered) { evaluateRules() }
         let (established, effects) = membership.helloDelivered(hello, from: sender, in: cluster)
         perform(effects)
@@ -41,7 +39,7 @@ extension ResourceManagerNode {
         attributes.membershipEstablished()
         let interrupted = change.lost.filter(transitions.inFlight.hasDelivered).map { cluster.name(of: $0) }
         fencing.membershipEstablished(membership.reportedFencingStates, interrupted: interrupted)
-        transitions.membershipEstablished(abandoning: membership.record(change, own: settings.node))
+        transitions.membershipEstablished(abandoning: membership.record(change, in: cluster))
         // A node that was away may have missed a change of a secret, or may have the latest one.
         if !change.joined.isEmpty { emit(.readSecrets) }
         perform(clusterFiles.membershipEstablished(change))
@@ -53,6 +51,7 @@ extension ResourceManagerNode {
     mutating func settleMembership() {
         guard isSettled else { return }
         let dc = membership.chooseDC(among: replica.holders)
+        membership.joining.membershipSettled(holders: replica.holders, controller: dc)
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(
             membership.fencingMembers(in: cluster), controller: dc, in: cluster)
@@ -62,9 +61,9 @@ extension ResourceManagerNode {
         fencing.completeHoldings(in: cluster)
         for message in messages { perform(fencing.receive(message, in: cluster)) }
         perform(lifecycle.setShutdownAttribute(in: cluster))
-        perform(remotes.membershipSettled(in: document))
         for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
         if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
+        reportIfInvited()
         attributes.membershipSettled(in: cluster)
         perform(health.findings.share(in: cluster))
     }
@@ -80,9 +79,8 @@ extension ResourceManagerNode {
         guard membership.isStartWaitOver else { return }
         // The scheduler waits for the node states, so it also sees the node entries that are submitted before them.
         change(document.corrections(of: settings.nodes))
-        let (effects, renewed) = membership.recordNodeStates(in: cluster)
-        perform(effects)
-        perform(attributes.write(renewed: renewed, in: cluster))
+        inviteMembers()
+        perform([membership.recordAbsentNodes(in: cluster)])
         perform(DCOwnedFields.corrections(in: cluster))
         recordWhatWasLeftRunning()
         if controller.isActive {

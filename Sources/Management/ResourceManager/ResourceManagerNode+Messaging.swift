@@ -78,6 +78,7 @@ extension ResourceManagerNode {
                 lifecycle.shutdown.actionBegan()
                 perform(tasks.actionBegan(in: cluster))
             }
+            remotes.noteParameters(of: order)
             perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):
             guard isFromDC || sender.node == report.node else { return }
@@ -88,9 +89,11 @@ extension ResourceManagerNode {
             }
         case .forget(let resource, let node):
             perform(transitions.historyForgotten(of: resource, on: cluster.name(of: node), at: now))
+            remotes.historyForgotten(of: resource, on: node)
             let remote = node == NodeStateID(settings.node) ? nil : node.stateID
             if remote.map({ remotes.contains($0) }) ?? true {
-                tellExecutor(of: remote, .historyForgotten(resource: resource))
+                let isDeleted = !configuration.dependencies.knows(resource)
+                tellExecutor(of: remote, .historyForgotten(resource: resource, isDeleted: isDeleted))
             }
             perform(fencing.resourceMayHaveRecovered(resource))
         case .shutDown(let node):
@@ -100,9 +103,10 @@ extension ResourceManagerNode {
             guard isFromDC else { return }
             perform(transitions.announced(announcement, isOwn: sender.node == settings.node))
             // The DC announces its activity only after it has recorded the nodes that joined.
-            membership.controllerBecameActive(isOwn: sender == settings.member)
+            membership.endStartWait()
+            membership.joining.controllerIsActive(in: cluster)
             configuration.clearStartState()
-            perform(operations.recordLateHistory(nodeName: settings.nodeName, remotes: remotes.connected))
+            reportIfInvited()
             perform(operations.links.updateAttributes(in: cluster))
             updateResourceCount()
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
@@ -152,11 +156,6 @@ extension ResourceManagerNode {
 
     mutating func updateAttribute(_ order: AttributeUpdate, from sender: GroupMember) {
         guard isSettled else { return attributes.deferUpdate(order, from: sender) }
-        guard order.isSupported(by: cluster.protocolVersion) else {
-            let text = "a node with an older release joined while the attribute was being set; try again"
-            if sender == settings.member { perform(requests.complete(order.number, failure: text)) }
-            return
-        }
         perform(attributes.update(order, in: cluster))
         confirm(order.number, from: sender)
     }

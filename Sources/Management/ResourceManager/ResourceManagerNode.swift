@@ -6,6 +6,7 @@ import Executor
 import Fencing
 import RemoteExecution
 import Replication
+internal import XMLTree
 
 /// The resource manager of one node. It combines the replicated CIB, the controller, the executor and fencing.
 ///
@@ -50,7 +51,7 @@ package struct ResourceManagerNode: Sendable {
         membership = ClusterMembership(own: settings.member)
         controller = Controller(lastSchedule: settings.lastSchedule)
         operations = OperationRunner(settings: settings.executor)
-        remotes = RemoteNodes(defaultPort: settings.remotePort)
+        remotes = RemoteNodes(host: settings.nodeName, defaultPort: settings.remotePort)
         fencing = ClusterFencing(settings: settings)
     }
 
@@ -107,8 +108,9 @@ package struct ResourceManagerNode: Sendable {
             groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
             isSettledDC: isSettledDC, isControllerActive: controller.isActive, isQuorate: quorum.isQuorate,
             ring: quorum.view?.ring.sequence ?? 0, holdings: fencing.fencer.holdings,
+            clocks: health.clocks,
             hasApplications: fencing.hasApplications, witness: quorum.view?.witness,
-            protocolVersion: channel.version ?? 1, now: now, wallTime: wallTime)
+            protocolVersion: channel.version ?? ClusterMessage.versions.lowerBound, now: now, wallTime: wallTime)
     }
 
     // MARK: - Events
@@ -124,7 +126,10 @@ package struct ResourceManagerNode: Sendable {
         case .storeFailed(let id, let reason):
             emit(.arm(.store, after: CIBReplica.storeTimeout))
             tellReplica(.storeFailed(id, reason))
-        case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
+        case .agentFinished(.executor(let run), let outcome):
+            // The DC must know that this node's clock has been set before it reads a time from it.
+            if isSettled { perform(health.reportClock(at: now, wallTime: wallTime)) }
+            tellExecutor(of: nil, .agentFinished(run, outcome))
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): alertFinished(run, outcome)
         case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
@@ -184,6 +189,7 @@ package struct ResourceManagerNode: Sendable {
             report(.info, "some configured nodes have not joined yet; continuing without them")
             actAsDC()
         case .recheck, .retry, .pause, .transitionDelay, .restartBackoff, .failureRetry: control(.timerFired(timer))
+        case .joinReports: joinTimedOut()
         case .lateNodes: fencing.lateNodes.timerFired()
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
@@ -194,7 +200,9 @@ package struct ResourceManagerNode: Sendable {
         case .store: tellReplica(.storeTimedOut)
         case .departure: exit(lifecycle.phase == .departing ? .shutDown : .shutDownBeforeJoining)
         case .shutdownEscalation: shutdownTimedOut()
-        case .executor(let timer, let remote): tellExecutor(of: remote, .timerFired(timer))
+        case .executor(let timer, let remote):
+            if !isRecorded(timer.operation, on: remote) { tellExecutor(of: remote, .reportWanted(timer.operation)) }
+            tellExecutor(of: remote, .timerFired(timer))
         case .remote(let name, let timer): tellConnection(to: name, .timerFired(timer))
         case .fencer(let timer): tellFencer(.timerFired(timer))
         }
@@ -209,7 +217,9 @@ package struct ResourceManagerNode: Sendable {
             case .publish(let kind): publish(kind)
             case .exit(let reason): exit(reason)
             case .send(let message): send(message)
-            case .change(let operations, let requester): change(operations, for: requester)
+            case .change(let operations, let requester):
+                if requester == .ownHistory { membership.joining.resultRecorded() }
+                change(operations, for: requester)
             case .controller(let event): control(event)
             case .fencer(let event): tellFencer(event)
             case .fencingConcluded(let outcome): fencingConcluded(outcome)
@@ -275,9 +285,16 @@ package struct ResourceManagerNode: Sendable {
         if remote == nil { perform(operations.updateWatch(after: event)) }
     }
 
+    /// Returns `false` if the CIB should show the last result of a recurring operation by now, but does not.
+    private func isRecorded(_ key: OperationKey, on remote: String?) -> Bool {
+        guard isSettled, !membership.joining.owesReport, !pendingChanges.hasOwnHistory else { return true }
+        let history = document.history(of: key.resource, on: OperationTarget(member: settings.node, remote: remote))
+        return remote.map { remotes.isRecorded(key, on: $0, in: history) } ?? operations.isRecorded(key, in: history)
+    }
+
     private mutating func tellConnection(to name: String, _ event: RemoteConnection.Event) {
         for effect in remotes.tellConnection(to: name, event) {
-            perform(remotes.handle(effect, of: name, operations: &operations, in: cluster))
+            perform(remotes.handle(effect, of: name, monitors: operations.recurringOperations(of: name), in: cluster))
         }
     }
 

@@ -12,7 +12,9 @@ internal import ResourceManager
 extension Node {
     /// Builds the settings for the resource manager and its agents on this node, after ending the actions that
     /// the previous daemon has left behind.
-    func managerSettings(inheriting journal: ActionJournal) -> ManagerSettings {
+    ///
+    /// - Parameter isNewCluster: Whether this host has never run with the stored CIB, if there is one.
+    func managerSettings(inheriting journal: ActionJournal, isNewCluster: Bool) -> ManagerSettings {
         let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
         let directories = AgentSearchPaths.directories(cluster.lockstep)
         let hasTools = AgentToolDirectory.make(settings.directory.agentTools)
@@ -45,11 +47,7 @@ extension Node {
         }
         managerSettings.executor.commandProgram = AgentSearchPaths.commandProgram
         managerSettings.executor.interruptedActions = interrupted
-        managerSettings.executor.activeResources = journal.activeResources()
-        if settings.watchdogLimits != nil, cluster.totem.token == nil {
-            // Release 0.1.0 has a shorter default token timeout, so it would not wait long enough for this watchdog.
-            managerSettings.replication.versions = 2...managerSettings.replication.versions.upperBound
-        }
+        managerSettings.executor.inventory = Inventory(journal: journal.inventory(), isOfFormerCluster: isNewCluster)
         managerSettings.replication.release = lockstepVersion
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))

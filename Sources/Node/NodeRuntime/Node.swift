@@ -200,7 +200,7 @@ final class Node {
         threads += remotes.threads
         let remoteConnections = remotes.mailbox
         let journal = ActionJournal(directory: settings.directory.runningActions, boot: host.boot)
-        let managerSettings = managerSettings(inheriting: journal)
+        let managerSettings = managerSettings(inheriting: journal, isNewCluster: loaded.lineage == .none)
         let programThread = try PacemakerThread(settings, agents: managerSettings, log: log, manager: manager)
         threads.append(programThread.thread)
         let programs = programThread.mailbox

@@ -25,7 +25,7 @@ struct RunningActions {
     private var actions: [Action] = []
     private var journal: [String: (id: Int, action: InterruptedAction)] = [:]
     private var interrupted: [(id: Int, action: InterruptedAction)] = []
-    private(set) var notedAsActive: Set<String> = []
+    private(set) var inventory: [String: String] = [:]
     private var lastID = 0
 
     /// The resources that are on their way up, but not yet visible.
@@ -58,8 +58,8 @@ struct RunningActions {
 
     mutating func note(_ note: JournalNote) {
         switch note {
-        case .active(let resource): notedAsActive.insert(resource)
-        case .stopped(let resource): notedAsActive.remove(resource)
+        case .active(let resource, let item): inventory[resource] = item
+        case .stopped(let resource): inventory[resource] = nil
         case .settled(let resource): interrupted.removeAll { $0.action.action.resource == resource }
         }
     }

@@ -45,7 +45,7 @@ extension SimulatedCluster {
         settings.executor.interruptedActions = nodes[node].machine.actions.endInterrupted {
             hosts?.drawFate() ?? .killed
         }
-        settings.executor.activeResources = nodes[node].machine.actions.notedAsActive.sorted()
+        settings.executor.inventory = Inventory(journal: Array(nodes[node].machine.actions.inventory.values))
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))

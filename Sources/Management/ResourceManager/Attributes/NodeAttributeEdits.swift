@@ -23,6 +23,20 @@ struct NodeAttributeEdits {
         }
     }
 
+    /// Returns the CIB operations that keep a deleted attribute from coming back with a node that is lost or joining.
+    ///
+    /// - Throws: `.invalid` for an exceeded size limit.
+    func noteOfDeletion(
+        _ change: NodeAttributeChange, node: some NodeStateOwner
+    ) throws(ClientFailure) -> [CIBOperation] {
+        guard change.isRemoval, let state = document.nodeState(of: node), state["expected"] == "member",
+            state["join"] != "member"
+        else { return [] }
+        let note = NodeAttributeChange(
+            node: change.node, name: JoinReport.deletionPrefix + change.name, value: "true", lifetime: .reboot)
+        return try operations(for: note, node: node)
+    }
+
     func check(_ change: NodeAttributeChange, node: some NodeStateOwner) throws(ClientFailure) {
         guard !change.name.isEmpty else { throw ClientFailure(.invalid, "the name of a node attribute is empty") }
         if let set = change.set, set.isEmpty || TransientAttributes.identifier(set) != set {

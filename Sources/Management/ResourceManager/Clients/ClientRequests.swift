@@ -172,17 +172,15 @@ struct ClientRequests: Sendable {
         let owner = try cluster.requireNode(change.node)
         let edits = NodeAttributeEdits(document: cluster.document)
         var order = AttributeUpdate(node: cluster.node(named: change.node), change: change, number: 0)
-        // With protocol version 1, a remote node's attributes go straight to the CIB. During a membership change, the
-        // version is not known yet, so it is checked when the update is delivered.
-        let isSupported = order.isSupported(by: cluster.protocolVersion) || !cluster.isSettled
-        if isStored, isSupported, let node = order.owner(in: cluster.document) {
+        if isStored, let node = order.owner(in: cluster.document) {
             try edits.check(change, node: node)
             try attributes.store.checkRoom(for: change, node: node)
             try cluster.requireRunning()
             order.number = awaitMessage(for: id)
             return [.send(.attribute(order))]
         }
-        let update = access.change(try edits.operations(for: change, node: owner))
+        let update = access.change(
+            try edits.operations(for: change, node: owner) + edits.noteOfDeletion(change, node: owner))
         try cluster.requireRunning()
         // Skip the dry run for an unrestricted user's transient attributes: agents set them frequently, and the checks
         // above are sufficient.

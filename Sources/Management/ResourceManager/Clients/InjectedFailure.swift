@@ -1,6 +1,7 @@
 internal import APIMessages
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import XMLTree
@@ -26,9 +27,10 @@ enum InjectedFailure {
         let request = OperationRequest(
             resource: resource, agent: agent, operation: operation, attributes: [],
             transitionKey: "\(lastCall):-1:0:00000000-0000-0000-0000-000000000000")
+        let time = cluster.wallTime(on: node)
         let result = OperationResult(
             request: request, callID: lastCall < .max ? lastCall + 1 : lastCall, status: .done, code: .genericError,
-            exitReason: "Simulated failure", lastRun: cluster.wallTime, lastChange: cluster.wallTime,
+            exitReason: "Simulated failure", lastRun: time, lastChange: time,
             digests: OperationDigests(request, metadata: nil))
         return [
             .change(HistoryChanges.record(result, node: node, nodeName: name)),

@@ -62,11 +62,6 @@ struct ClusterFileChanges: Sendable {
         if case .remove(let node) = change.step, cluster.isMember(node.id) || cluster.witness == .paired {
             return ClientFailure(.invalid, "node \(node.name) is running: it must be stopped before it is removed")
         }
-        if case .setWitness = change.step, cluster.protocolVersion < 2 {
-            return ClientFailure(
-                .unavailable,
-                "a node runs a version of Lockstep that does not support a witness: upgrade all nodes first")
-        }
         guard vote != nil else { return nil }
         return ClientFailure(.versionConflict, "another change to corosync.conf or the key is in progress: try again")
     }

@@ -1,5 +1,6 @@
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import Fencing

@@ -4,7 +4,8 @@ import Executor
 /// The actions that have been requested and whose results have not been reported yet.
 ///
 /// Requests and results are delivered to all nodes in the same order, so every node has the same table, and a new DC
-/// knows which actions are still running. Only the DC knows about its requests before they are delivered.
+/// knows which actions are still running. After a membership change, each member tells the others which of them are its
+/// own. Only the DC knows about its requests before they are delivered.
 struct InFlightActions: Sendable {
     struct Entry: Equatable, Sendable {
         var node: NodeID
@@ -26,7 +27,7 @@ struct InFlightActions: Sendable {
         var place: OperationTarget { OperationTarget(member: node, remote: remote) }
         var transitionKey: String { request.transitionKey }
         var resource: String { request.resource }
-        var timeout: Duration { request.longestTimeout }
+        var timeout: Duration { request.longestTimeout + request.startDelay }
         var recurs: Bool { request.interval > .zero }
         /// Whether the action is a probe (a one-time monitor).
         var isProbe: Bool { key.operation == "monitor" && !recurs }
@@ -70,11 +71,15 @@ struct InFlightActions: Sendable {
     func first(transitionKey: String) -> Entry? { entries.first { $0.transitionKey == transitionKey } }
 
     mutating func add(_ order: ActionRequest, from controller: NodeID, isDelivered: Bool = true) {
-        let entry = Entry(
-            node: order.node, remote: order.remote, controller: controller, transition: order.transition,
-            action: order.action,
-            request: order.request, key: order.cancels ?? order.request.key,
-            isDelivered: isDelivered)
+        add(Entry(order, from: controller, isDelivered: isDelivered))
+    }
+
+    mutating func replaceAll(on node: NodeID, with entries: [Entry]) {
+        removeAll(on: node)
+        for entry in entries where entry.node == node { add(entry) }
+    }
+
+    private mutating func add(_ entry: Entry) {
         let key = Key(node: entry.node, transitionKey: entry.transitionKey)
         remove(key)
         lastTurn += 1
@@ -109,5 +114,21 @@ struct InFlightActions: Sendable {
 
     private static func graph(of entry: Entry) -> Graph {
         Graph(controller: entry.controller, transition: entry.transition)
+    }
+}
+
+extension InFlightActions.Entry {
+    init(_ order: ActionRequest, from controller: NodeID, isDelivered: Bool = true) {
+        self.init(
+            node: order.node, remote: order.remote, controller: controller, transition: order.transition,
+            action: order.action, request: order.request, key: order.cancels ?? order.request.key,
+            isDelivered: isDelivered)
+    }
+
+    /// The request from which the entry was made.
+    var order: ActionRequest {
+        ActionRequest(
+            node: node, remote: remote, transition: transition, action: action, request: request,
+            cancels: key == request.key ? nil : key)
     }
 }

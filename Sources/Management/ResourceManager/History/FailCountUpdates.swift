@@ -23,7 +23,7 @@ enum FailCountUpdates {
         counted.ignoresFailure = report.ignoresFailure && isAwaited
         return changes(
             for: counted, in: cluster.document, startFailureIsFatal: cluster.options.startFailureIsFatal,
-            wallTime: cluster.wallTime)
+            wallTime: cluster.wallTime(on: report.node))
     }
 
     /// Returns the CIB operations that update the fail count and last-failure time for a result; none if it does not
@@ -56,7 +56,7 @@ enum FailCountUpdates {
         guard let last = cluster.document.transientAttribute(name, of: report.place).flatMap({ Int64($0) }) else {
             return false
         }
-        let now = cluster.wallTime.seconds
+        let now = cluster.wallTime(on: report.node).seconds
         return last <= now && last > now - key.interval.components.seconds
     }
 

@@ -8,16 +8,14 @@ import XMLTree
 enum HistoryChanges {
     /// Returns the CIB operations that write an operation's result to the node's history (`lrm_rsc_op` entries).
     static func record(_ result: OperationResult, node: some NodeStateOwner, nodeName: String) -> [CIBOperation] {
-        let entries = OperationRecord(result, node: nodeName).elements
-        guard !entries.isEmpty else { return [] }
-        let agent = result.request.agent
-        let resource = XMLElement(
-            "lrm_resource",
-            [
-                "id": result.request.resource, "type": agent.type, "class": agent.standard.rawValue,
-                "provider": agent.provider, "shutdown-lock": shutdownLock(after: result),
-            ], children: entries)
-        return [.modify(inNode(node, resource), in: .section(.status), allowsCreation: true)]
+        var history = OperationRecord(result, node: nodeName).history
+        history["shutdown-lock"] = shutdownLock(after: result)
+        return [record(history, node: node)]
+    }
+
+    /// Returns the CIB operation that merges an `lrm_resource` element into the node's history.
+    static func record(_ history: XMLElement, node: some NodeStateOwner) -> CIBOperation {
+        .modify(inNode(node, history), in: .section(.status), allowsCreation: true)
     }
 
     /// Returns the value to write to the resource's `shutdown-lock` history attribute after an operation:

@@ -131,6 +131,8 @@ extension ResourceManagerNode {
     package enum Timer: Hashable, Sendable {
         /// Ends the wait for configured nodes after a cold start.
         case startWait
+        /// Ends the DC's wait for the reports of joining members.
+        case joinReports
         /// Ends the grace period in which absent nodes are not fenced.
         case lateNodes
         /// A new transition is due because of `cluster-recheck-interval` or a time that the scheduler specified.

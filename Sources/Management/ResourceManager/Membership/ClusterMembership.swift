@@ -5,8 +5,8 @@ import Fencing
 import Replication
 import XMLTree
 
-/// Tracks which nodes join and leave the cluster. On the DC, it also writes these changes to the `node_state` elements
-/// of the CIB.
+/// Tracks which nodes join and leave the cluster. On the DC, it also records the departures in the CIB; `Joining`
+/// records the arrivals.
 ///
 /// A membership change completes in two steps. The new membership is *established* once every member has sent its state
 /// to the others in a `Hello` message. It is *settled* once all members also have the same CIB.
@@ -14,24 +14,17 @@ struct ClusterMembership: Sendable {
     /// The DC's wait for absent configured nodes after a cold start (`dc-deadtime`).
     private enum StartWait { case pending, armed, over }
 
+    var joining = Joining()
     private var election: DCElection
     private var nodesKnownDown = NodesKnownDown()
     private var startWait = StartWait.pending
     /// The nodes that have left the resource managers' CPG group during the current membership change, including any
     /// that have already rejoined. The list is cleared once every member has sent its `Hello` message.
     private var leftNodes: [NodeID] = []
-    /// The nodes that asked to join in a particular mode (`startsInStandby`). The value is `true` for standby and
-    /// `false` for online.
-    private var startStates: [NodeID: Bool] = [:]
     /// When a second host last tried to join as each node.
     private var duplicates: [NodeID: Instant] = [:]
     /// The membership changes that have not been logged and published as cluster events yet.
     private var unpublished = MembershipChanges()
-    /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
-    private var unwritten = MembershipChanges()
-    /// The changes that this node has submitted as DC, until the CIB has them. A membership change drops the submission,
-    /// because the members' reports in it would overwrite what they have done since.
-    private var submitted: MembershipChanges?
 
     init(own: GroupMember) { election = DCElection(own: own, incarnation: 0) }
 
@@ -65,18 +58,15 @@ struct ClusterMembership: Sendable {
 
     mutating func nodeWasFenced(_ node: NodeID) { nodesKnownDown.fenced(node) }
 
-    mutating func cibWasReplaced() { unwritten.documentWasReplaced = true }
+    func hello(of node: NodeID) -> Hello? { election.hello(of: node) }
 
-    mutating func nodeStatesWereWritten() { submitted = nil }
-
-    // MARK: - Joining
+    // MARK: - Membership changes
 
     /// Handles a change in the membership of the resource managers' CPG group.
     ///
     /// - Returns: The `Hello` message that this node must now send to all members, or `nil` if it is not in the group.
     ///   The caller must still add the attributes, fencing state and operation history to the message.
     mutating func viewChanged(_ view: GroupView?, settings: ManagerSettings) -> Hello? {
-        if let dropped = submitted.take() { unwritten.add(earlier: dropped) }
         if let view {
             nodesKnownDown.viewChanged(view)
             leftNodes += view.left.map(\.member.node)
@@ -88,18 +78,6 @@ struct ClusterMembership: Sendable {
         return hello
     }
 
-    /// Returns whether this node must include its operation history in the `Hello` message that it sends after a
-    /// membership change. That is necessary when nodes have joined, because the next DC may not have the history.
-    func needsHistories(in cluster: ClusterView) -> Bool {
-        !unwritten.joined.isEmpty || cluster.groupMembers.contains { !cluster.isMember($0.node) }
-    }
-
-    /// Returns whether a member has left and joined in one step. That is how a node that wakes from a pause sees the
-    /// others.
-    func hasReturnedMember(in cluster: ClusterView) -> Bool {
-        cluster.groupMembers.contains { leftNodes.contains($0.node) }
-    }
-
     /// Records the `Hello` message (state report) that a member sends after a membership change.
     ///
     /// - Returns: The new membership if all members have now reported, or `nil` if some reports are still missing or a
@@ -107,7 +85,6 @@ struct ClusterMembership: Sendable {
     mutating func helloDelivered(
         _ hello: Hello, from sender: GroupMember, in cluster: ClusterView
     ) -> (change: DCElection.Establishment?, effects: [ComponentEffect]) {
-        startStates[sender.node] = hello.startsInStandby
         switch election.receive(.helloDelivered(sender, hello)).first {
         case .established(let change): return (change, [])
         case .refused(let refused): return (nil, refused.flatMap { refuse($0, in: cluster) })
@@ -139,20 +116,14 @@ struct ClusterMembership: Sendable {
         ]
     }
 
-    /// Queues a membership change, to be published as cluster events and written to the CIB later.
+    /// Queues a membership change, to be published as cluster events.
     ///
-    /// - Returns: The nodes that left, including those that have rejoined. The results of their running actions will
-    ///   never arrive.
-    mutating func record(_ change: DCElection.Establishment, own: NodeID) -> [NodeID] {
+    /// - Returns: The nodes whose running actions are unknown, so that nothing may wait for their results: those that
+    ///   have left, and those that have come back without listing them, as release 1.0.0 does.
+    mutating func record(_ change: DCElection.Establishment, in cluster: ClusterView) -> [NodeID] {
         unpublished.add(change)
-        unwritten.add(change)
-        // A member that left and came back before a membership was established was never lost. It may have missed
-        // action requests, though, so its resources are probed again.
-        let changed = change.lost + change.joined + [own]
-        let returned = members.map(\.node).filter { leftNodes.contains($0) && !changed.contains($0) }
-        for node in returned where !unwritten.joined.contains(node) { unwritten.joined.append(node) }
-        leftNodes = []
-        return change.lost + returned
+        defer { leftNodes = [] }
+        return (change.lost + leftNodes).filter { $0 != cluster.settings.node && hello(of: $0)?.actions == nil }
     }
 
     /// Chooses the DC and returns its node ID.
@@ -199,20 +170,9 @@ struct ClusterMembership: Sendable {
 
     /// Records that another node is the DC, and deactivates this node's controller.
     mutating func follow(controller: NodeID) -> [ComponentEffect] {
-        // The joined nodes are kept because the DC may fail before it has recorded them. A restarted node would then
-        // keep the operation history of its previous incarnation.
-        unwritten = MembershipChanges(joined: unwritten.joined, previousDC: controller)
         guard startWait == .armed else { return [.controller(.deactivated)] }
         startWait = .pending
         return [.controller(.deactivated), .emit(.cancel(.startWait))]
-    }
-
-    /// Records that the DC has written the newly joined nodes to the CIB and is now running transitions.
-    ///
-    /// - Parameter isOwn: Whether this node is that DC.
-    mutating func controllerBecameActive(isOwn: Bool) {
-        if !isOwn { unwritten.joined = [] }
-        startWait = .over
     }
 
     /// After a cold start, starts the timer for which the DC waits for absent nodes (`dc-deadtime`). Cancels the timer
@@ -229,39 +189,6 @@ struct ClusterMembership: Sendable {
 
     mutating func endStartWait() { startWait = .over }
 
-    /// Brings the `node_state` of members and absent nodes up to date.
-    ///
-    /// - Returns: The CIB changes, and the members whose transient attributes those changes erase.
-    mutating func recordNodeStates(in cluster: ClusterView) -> (effects: [ComponentEffect], renewed: [NodeID]) {
-        let (changes, document) = (unwritten, cluster.document)
-        unwritten = MembershipChanges(previousDC: cluster.settings.node)
-        let isNewDC = changes.previousDC != cluster.settings.node
-        var operations: [CIBOperation] = []
-        for node in members.map({ cluster.named($0.node) }) {
-            // The previous DC may have failed before it recorded the node.
-            let isUnknown = isNewDC && document.nodeState(of: node.id)?["crmd"] != "online"
-            guard changes.joined.contains(node.id) || changes.documentWasReplaced || isUnknown else { continue }
-            operations += NodeStates.deleteFormerStates(of: node, in: document)
-            let reported = election.hello(of: node.id)?.history ?? []
-            operations += NodeStates.member(
-                node, reported: reported, reserved: cluster.lockedResources(of: node.id), origin: "member_joined")
-            for state in reported where state.name == "node_state" {
-                guard let name = state.id else { continue }
-                operations += RemoteNodeState(name, in: cluster).restoreHistory(from: state, host: node.id)
-            }
-            if let isStandby = startStates.removeValue(forKey: node.id) {
-                let change = NodeAttributeChange(
-                    node: node.name, name: "standby", value: isStandby ? "on" : "off", lifetime: .forever)
-                operations.append(NodeAttributeEdits(document: document).permanent(change, id: node.id.description))
-            }
-        }
-        if !operations.isEmpty { submitted = changes }
-        return (
-            [.change(operations, for: .memberStates), recordAbsentNodes(in: cluster)],
-            changes.documentWasReplaced ? members.map(\.node) : changes.joined
-        )
-    }
-
     /// On the DC, corrects the `node_state` of any node that has left but that the CIB still shows as a member. This
     /// can happen if a node joins and leaves again before the CIB update for its join has been applied.
     func recordLateDepartures(in cluster: ClusterView) -> [ComponentEffect] {
@@ -271,7 +198,8 @@ struct ClusterMembership: Sendable {
         return [recordAbsentNodes(in: cluster), .abortTransition("the membership changed")]
     }
 
-    private func recordAbsentNodes(in cluster: ClusterView) -> ComponentEffect {
+    /// On the DC, brings the `node_state` of absent nodes up to date.
+    func recordAbsentNodes(in cluster: ClusterView) -> ComponentEffect {
         // A fencing result is missing from the CIB if the previous DC was lost, or was itself the target.
         let unrecorded = cluster.holdings.fenced.compactMap { cluster.node(named: $0) }.sorted().filter { node in
             let state = cluster.document.nodeState(of: node)

@@ -43,7 +43,7 @@ struct FailureDetection: Sendable {
             return [.fencer(.successorChanged(successor.map { cluster.name(of: $0) }))]
         case .suspicionChanged(let suspicion): return [.fencer(.suspicionChanged(suspicion))]
         case .paused(let pause):
-            let isNews = record(pause, at: cluster.now) && cluster.protocolVersion >= 2
+            let isNews = record(pause, at: cluster.now)
             let isOutage = pause.kind == .silence && tokenTimeout.map { pause.duration > $0 } == true
             return (isNews ? [.send(.paused(pause))] : []) + (isOutage ? [.networkReturned] : [])
         case .witnessProblem(let problem):
@@ -101,7 +101,7 @@ struct FailureDetection: Sendable {
 
     /// Tells the members this node's problem, or that it has none, once in every ring and after every change.
     mutating func announceWitnessProblem(in ring: RingID, _ cluster: ClusterView) -> [ComponentEffect] {
-        guard announcedRing != ring, cluster.isSettled, cluster.protocolVersion >= 2 else { return [] }
+        guard announcedRing != ring, cluster.isSettled else { return [] }
         announcedRing = ring
         return [.send(.witnessProblem(ownWitnessProblem))]
     }

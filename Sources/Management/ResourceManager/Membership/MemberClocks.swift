@@ -1,19 +1,22 @@
 import ClusterTypes
 
 /// Tracks the differences between the members' wall clocks. Membership and recovery do not depend on synchronized
-/// clocks, but log timestamps, the event timeline and time-based rules do.
+/// clocks (see `HistoryClocks`), but log timestamps, the event timeline and time-based rules do.
 ///
 /// Each member reports its time once after a membership change, and again whenever its clock is set.
 struct MemberClocks: Sendable {
     /// The largest difference, in seconds, that is ignored because message delay could explain it.
     static let tolerance: Int64 = 10
 
+    /// The largest difference that rounding to seconds and an ordinary delay can explain.
+    private static let precision: Int64 = 2
+
     /// The offset of each member's wall clock from this node's monotonic clock, in seconds.
     private var offsets: [NodeID: Int64] = [:]
     private var reportedOffset: Int64?
 
-    /// Discards the clock reports after a membership change. Every member then reports again, because new members have
-    /// missed the earlier reports.
+    /// Discards the clock reports after a membership change. Every member then reports again at once, because new
+    /// members have missed the earlier reports.
     mutating func groupChanged() {
         offsets = [:]
         reportedOffset = nil
@@ -23,7 +26,7 @@ struct MemberClocks: Sendable {
     /// not been sent yet or the clock has been set since.
     mutating func read(_ time: WallTime, at now: Instant) -> Bool {
         let offset = Self.offset(time, now)
-        if let reportedOffset, abs(offset - reportedOffset) < Self.tolerance / 2 { return false }
+        if let reportedOffset, abs(offset - reportedOffset) <= Self.precision { return false }
         reportedOffset = offset
         return true
     }
@@ -33,15 +36,21 @@ struct MemberClocks: Sendable {
     /// Returns whether this node's own report took so long to arrive that the members would take the delay for a wrong
     /// clock, as happens when the ring stalls.
     static func isOutdated(_ reported: WallTime, at time: WallTime) -> Bool {
-        time.seconds - reported.seconds > tolerance / 2
+        time.seconds > reported.seconds + precision
     }
 
     /// Returns how many seconds each member's clock is ahead of this node's, if the difference exceeds the tolerance.
     func differences(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
-        offsets.mapValues { $0 - Self.offset(time, now) }.filter { abs($0.value) > Self.tolerance }
+        corrections(from: time, at: now).filter { abs($0.value) > Self.tolerance }
+    }
+
+    /// Like `differences`, but with all those that can be measured.
+    func corrections(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
+        offsets.mapValues { $0 - Self.offset(time, now) }.filter { abs($0.value) > Self.precision }
     }
 
     private static func offset(_ time: WallTime, _ now: Instant) -> Int64 {
-        time.seconds - now.nanoseconds / 1_000_000_000
+        // The limit keeps sums of times from overflowing.
+        min(max(time.seconds, 0), 1 << 40) - now.nanoseconds / 1_000_000_000
     }
 }

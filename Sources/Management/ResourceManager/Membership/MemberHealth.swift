@@ -5,7 +5,7 @@ import ClusterTypes
 /// authenticated.
 struct MemberHealth: Sendable {
     private(set) var loads = NodeLoads()
-    private var clocks = MemberClocks()
+    private(set) var clocks = MemberClocks()
     /// When a packet that could not be authenticated last arrived from each node. Such a node probably uses a different
     /// key.
     private var unreadable: [NodeID: Instant] = [:]
@@ -40,7 +40,7 @@ struct MemberHealth: Sendable {
     /// Reports this node's boot setting unless the members already know it.
     func bootSettingRead(_ isEnabled: Bool, in cluster: ClusterView) -> [ComponentEffect] {
         let isKnown = isEnabled != disabledAtBoot.contains(cluster.settings.node)
-        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 3 ? [.send(.enabledAtBoot(isEnabled))] : []
+        return !isKnown && cluster.isSettled ? [.send(.enabledAtBoot(isEnabled))] : []
     }
 
     mutating func setDefects(_ defects: NodeDefects, of node: NodeID) { reportedDefects[node] = defects }
@@ -65,10 +65,14 @@ struct MemberHealth: Sendable {
         let level = cluster.options.loadThreshold.map {
             LoadLevel(average: average, processors: cluster.settings.processors, threshold: $0)
         }
-        var effects: [ComponentEffect] = loads.measured(level ?? .negligible).map { [.send(.load($0))] } ?? []
+        let effects: [ComponentEffect] = loads.measured(level ?? .negligible).map { [.send(.load($0))] } ?? []
         // An idle node has no other opportunity to notice that its clock was set.
-        if clocks.read(cluster.wallTime, at: cluster.now) { effects.append(.send(.clock(cluster.wallTime))) }
-        return effects
+        return effects + reportClock(at: cluster.now, wallTime: cluster.wallTime)
+    }
+
+    /// Sends this node's time to the members, unless they know it.
+    mutating func reportClock(at now: Instant, wallTime: WallTime) -> [ComponentEffect] {
+        clocks.read(wallTime, at: now) ? [.send(.clock(wallTime))] : []
     }
 
     /// Returns by how many seconds the members' clocks are ahead of this node's, if the difference is significant.

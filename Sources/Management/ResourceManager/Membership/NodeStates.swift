@@ -4,27 +4,62 @@ import XMLTree
 
 /// Builds the CIB operations that write `node_state` elements, in the format of Pacemaker 2.1.5.
 enum NodeStates {
-    /// Returns the CIB operations that record a node as a member. Resources without history on the node will be probed.
+    /// Returns the CIB operations that record a node as a member, in place of all that the CIB has about it.
     ///
     /// - Parameters:
-    ///   - reported: The operation history and transient attributes that the node reported when it joined.
+    ///   - isPending: Whether the node has yet to write its `JoinReport`.
+    ///   - reported: Its `lrm_resource` and `transient_attributes` elements. Other resources will be probed there.
     ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
     static func member(
-        _ node: NamedNode, reported: [XMLElement] = [], reserved: [XMLElement] = [], origin: String
+        _ node: NamedNode, incarnation: UInt64, isPending: Bool, reported: [XMLElement], reserved: [XMLElement]
     ) -> [CIBOperation] {
-        let attributes = reported.filter { $0.name == "transient_attributes" }
-        var history = reported.filter { $0.name == "lrm_resource" }
-        history += reserved.filter { entry in !history.contains { $0.id == entry.id } }
-        var state = element(
-            node, inMembership: true, isOnline: true, join: "member", expected: "member", origin: origin)
-        let id = String(node.id.rawValue)
-        state.children = [XMLElement("lrm", ["id": id], children: [XMLElement("lrm_resources", children: history)])]
-        state.children.append(
-            TransientAttributes.element("#feature-set", CIBDocument.featureSet, ofNode: id))
+        let id = node.id.stateID
+        var state = onlineElement(node, join: isPending ? "pending" : "member")
+        state[Joining.incarnationAttribute] = String(incarnation)
+        state.children = [
+            history(of: node.id, reported.filter { $0.name == "lrm_resource" }, reserved: reserved),
+            TransientAttributes.element("#feature-set", CIBDocument.featureSet, ofNode: id),
+        ]
         return [.replace(state, in: .section(.status), allowsCreation: true)]
-            + attributes.map {
+            + reported.filter { $0.name == "transient_attributes" }.map {
                 .modify(XMLElement("node_state", ["id": id], children: [$0]), in: .section(.status))
             }
+    }
+
+    /// Records that a daemon which the CIB already describes is back, and must report its state.
+    static func returned(_ node: NamedNode) -> [CIBOperation] {
+        [
+            .modify(onlineElement(node, join: "pending"), in: .section(.status)),
+            setAttribute("#feature-set", to: CIBDocument.featureSet, of: node.id),
+        ]
+    }
+
+    /// Records that a member has reported its state.
+    static func joined(_ node: NodeID) -> [CIBOperation] {
+        [.modify(XMLElement("node_state", ["id": node.stateID, "join": "member"]), in: .section(.status))]
+    }
+
+    /// Replaces the operation history of a node that has a `node_state`. The parameters are those of `member`.
+    static func replaceHistory(
+        of node: some NodeStateOwner, with reported: [XMLElement], reserved: [XMLElement]
+    ) -> [CIBOperation] {
+        let state = XMLElement(
+            "node_state", ["id": node.stateID], children: [history(of: node, reported, reserved: reserved)])
+        return [
+            .delete(XMLElement("lrm", ["id": node.stateID]), in: .section(.status)),
+            .modify(state, in: .section(.status)),
+        ]
+    }
+
+    private static func history(
+        of node: some NodeStateOwner, _ reported: [XMLElement], reserved: [XMLElement]
+    ) -> XMLElement {
+        let resources = reported + reserved.filter { entry in !reported.contains { $0.id == entry.id } }
+        return XMLElement("lrm", ["id": node.stateID], children: [XMLElement("lrm_resources", children: resources)])
+    }
+
+    private static func onlineElement(_ node: NamedNode, join: String) -> XMLElement {
+        element(node, inMembership: true, isOnline: true, join: join, expected: "member", origin: "member_joined")
     }
 
     /// Deletes the states that a member's name has under other IDs. For example, a host that is fenced before it is

@@ -34,7 +34,7 @@ extension ManagerMessage {
         switch kind {
         case .hello: return .hello(try Hello(from: &reader, version: version))
         case .execute: return .execute(try ActionRequest(from: &reader))
-        case .reported: return .reported(try ActionReport(from: &reader, version: version))
+        case .reported: return .reported(try ActionReport(from: &reader))
         case .forget:
             let resource = try reader.readText()
             return .forget(resource: resource, node: NodeStateID(try reader.readText()))
@@ -173,7 +173,6 @@ extension Hello {
         fencing.messages = try reader.readList { (reader) throws(DecodingFailure) in
             try ManagerMessage.readFencing(from: &reader, version: version)
         }
-        guard version >= 2 else { return }
         proofs = try reader.readList { (reader) throws(DecodingFailure) in
             FailureDetection.Proof(node: try NodeID(from: &reader), text: try reader.readText())
         }
@@ -184,6 +183,9 @@ extension Hello {
         guard version >= 4 else { return }
         details = try reader.readFlag() ? try FencingMember.Details(from: &reader) : nil
         fencing.holdings = try reader.readList { (reader) throws(DecodingFailure) in try Holding(from: &reader) }
+        actions = try reader.readList { (reader) throws(DecodingFailure) in
+            InFlightActions.Entry(try ActionRequest(from: &reader), from: try NodeID(from: &reader))
+        }
     }
 }
 
@@ -223,7 +225,7 @@ extension ActionRequest {
 }
 
 extension ActionReport {
-    fileprivate init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure) {
+    fileprivate init(from reader: inout ByteReader) throws(DecodingFailure) {
         node = try NodeID(from: &reader)
         remote = try reader.readOptionalText()
         transitionKey = try reader.readText()
@@ -238,7 +240,7 @@ extension ActionReport {
         exitReason = try reader.readText()
         ignoresFailure = try reader.readFlag()
         isCancellation = try reader.readFlag()
-        if version >= 2 { isCounted = try reader.readFlag() }
+        isCounted = try reader.readFlag()
     }
 }
 

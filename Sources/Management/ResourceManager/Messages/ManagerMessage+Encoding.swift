@@ -19,7 +19,7 @@ extension ManagerMessage {
         case .reported(let report):
             writer.write(Kind.reported.rawValue)
             report.write(to: &writer)
-            if version >= 2 { writer.write(report.isCounted) }
+            writer.write(report.isCounted)
         case .forget(let resource, let node):
             writer.write(Kind.forget.rawValue)
             writer.write(resource)
@@ -177,13 +177,12 @@ extension Hello {
         writer.writeList(attributes) { writer, entry in entry.write(to: &writer) }
         writer.write(startsInStandby != nil)
         writer.write(startsInStandby ?? false)
-        writer.writeList(history) { writer, element in writer.write(element) }
+        writer.writeList(version >= 4 ? [] : history) { writer, element in writer.write(element) }
         writer.writeList(notes) { writer, note in note.write(to: &writer) }
         writer.writeList(registered) { writer, element in writer.write(element) }
         writer.writeList(fencing.operations) { writer, operation in operation.write(to: &writer) }
         writer.writeList(fencing.absent) { writer, node in node.write(to: &writer) }
         writer.writeList(fencing.messages) { writer, message in message.write(to: &writer, version: version) }
-        guard version >= 2 else { return }
         writer.writeList(proofs) { writer, proof in
             writer.write(proof.node.rawValue)
             writer.write(proof.text)
@@ -194,6 +193,10 @@ extension Hello {
         writer.write(details != nil)
         details?.write(to: &writer)
         writer.writeList(fencing.holdings) { writer, holding in holding.write(to: &writer) }
+        writer.writeList(actions ?? []) { writer, entry in
+            entry.order.write(to: &writer)
+            writer.write(entry.controller.rawValue)
+        }
     }
 }
 

@@ -33,11 +33,11 @@ enum ManagerMessage: Sendable, Equatable {
     case load(LoadLevel)
     /// The sender's wall clock time.
     case clock(WallTime)
-    /// The longest recent pause of a node, as the sender measured it. Since protocol version 2.
+    /// The longest recent pause of a node, as the sender measured it.
     case paused(NodePause)
-    /// Why the sender cannot rely on the witness, or `nil` if it can again. Since protocol version 2.
+    /// Why the sender cannot rely on the witness, or `nil` if it can again.
     case witnessProblem(String?)
-    /// Whether the sender's daemon is enabled at boot, which is assumed in each new view. Since protocol version 3.
+    /// Whether the sender's daemon is enabled at boot, which is assumed in each new view.
     case enabledAtBoot(Bool)
     /// The sender's crashes and invariant violations. Each new view assumes none. Since protocol version 4.
     case defects(NodeDefects)
@@ -101,16 +101,18 @@ struct Hello: Equatable {
     /// The transient attributes that the sender remembers outside the CIB: the names of deleted attributes, and
     /// attributes set for nodes that have never joined.
     var notes: [AttributeNotes.Note] = []
-    /// The operation history of the node and of its remote nodes; 1.0.0 ignores the latter. It is sent only when there
-    /// are new members (see `LocalHistory`).
+    /// The node's operation history and transient attributes, if a member may be joining. Only protocol version 3 sends
+    /// them here; see `Joining`.
     var history: [XMLElement] = []
+    /// The actions that the node has received and not reported yet, or `nil` in protocol version 3.
+    var actions: [InFlightActions.Entry]?
     /// The fence devices and levels that are registered outside the configuration.
     var registered: [XMLElement] = []
     /// The fencing operations that the member knows are in progress.
     var fencing = DeferredFencing.Report()
-    /// The evidence on which this member has just excluded other nodes. Since protocol version 2.
+    /// The evidence on which this member has just excluded other nodes.
     var proofs: [FailureDetection.Proof] = []
-    /// The private and dampened attributes of all remote nodes. Since protocol version 2.
+    /// The private and dampened attributes of all remote nodes.
     var remoteAttributes: [AttributeStore.RemoteEntry] = []
     /// As in `ManagerMessage.witnessProblem`.
     var witnessProblem: String?
@@ -140,8 +142,6 @@ struct AttributeUpdate: Equatable {
     var change: NodeAttributeChange
     /// The number of the client request on the sending node that is waiting for this update.
     var number: UInt64
-
-    func isSupported(by version: ProtocolVersion) -> Bool { node != nil || version >= 2 }
 }
 
 /// A request to run an operation on a node.
@@ -178,7 +178,7 @@ struct ActionReport: Equatable {
     var ignoresFailure: Bool
     /// Whether this is the result of a cancellation rather than of the operation itself.
     var isCancellation: Bool
-    /// Whether the reporting node has already updated the fail count; otherwise the DC does. Since protocol version 2.
+    /// Whether the reporting node has already updated the fail count; otherwise the DC does.
     var isCounted = false
 
     var place: OperationTarget { OperationTarget(member: node, remote: remote) }

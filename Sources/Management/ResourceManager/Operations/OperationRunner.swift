@@ -6,12 +6,12 @@ import ClusterTypes
 import Executor
 import Fencing
 internal import RemoteExecution
+import XMLTree
 
 /// Runs this node's resource operations. It records their results in the CIB and reports them to all members, and does
 /// the same for the remote nodes that this node is connected to.
 struct OperationRunner: Sendable {
     private var executor: OperationExecutor
-    private var history = LocalHistory()
     private(set) var watched = WatchedResources()
     private(set) var units = UnitResources()
     var links = ServiceLinks()
@@ -23,6 +23,10 @@ struct OperationRunner: Sendable {
     func recurringOperations(of resource: String) -> [OperationKey] { executor.recurringOperations(of: resource) }
 
     var resourcesThatMayRun: [String] { executor.resourcesThatMayRun }
+
+    var inventory: Inventory { executor.inventory }
+
+    func isRecorded(_ key: OperationKey, in history: XMLElement?) -> Bool { executor.isRecorded(key, in: history) }
 
     mutating func tellExecutor(
         _ event: OperationExecutor.Event, canBeFenced: Bool, at now: Instant, wallTime: WallTime
@@ -40,7 +44,7 @@ struct OperationRunner: Sendable {
         switch event {
         case .executionRequested(let request): resource = request.resource
         case .cancellationRequested(let key): resource = key.resource
-        case .historyForgotten(let forgotten): resource = forgotten
+        case .historyForgotten(let forgotten, _), .endedElsewhere(let forgotten): resource = forgotten
         default: return updateHealthFindings()
         }
         return executor.watch(of: resource).map { watched.monitorBegan($0) } ?? watched.monitorsEnded(of: resource)
@@ -98,32 +102,30 @@ struct OperationRunner: Sendable {
             ]
         case .abandoned(let request) where request.isServiceReload:
             return [.send(.serviceReloaded(key: request.transitionKey, failure: "the node is shutting down"))]
+        case .finished(let result) where remote.map({ RemoteNodeState($0, in: cluster).hasOtherHost }) == true:
+            // That member's results count. This node drops its connection when it joins.
+            let isAwaited = inFlight.first(transitionKey: result.request.transitionKey) != nil
+            return isAwaited ? [.send(.reported(ActionReport(abandoned: result.request, at: place)))] : []
         case .finished(let result):
             let (unitEffects, isReported) = remote == nil ? units.operationFinished(result, in: cluster) : ([], true)
             guard isReported else { return unitEffects }
             if remote == nil { watched.operationFinished(result, at: cluster.now) }
             var report = ActionReport(result, at: place)
-            // Recording the fail count with the result saves recovery a trip around the ring. A DC that only knows
-            // protocol version 1 always counts the failure itself.
-            report.isCounted = cluster.protocolVersion >= 2
-            let failCount =
-                report.isCounted ? FailCountUpdates.changes(for: report, inFlight: inFlight, in: cluster) : []
+            // Recording the fail count with the result saves recovery a trip around the ring.
+            report.isCounted = true
+            let failCount = FailCountUpdates.changes(for: report, inFlight: inFlight, in: cluster)
             return record(result, with: failCount, at: place, in: cluster) + send(report, of: result, in: cluster)
                 + unitEffects
         case .abandoned(let request):
             // Without a report, the DC would wait and then treat the action as failed.
             if cluster.phase == .departing { return [] }
-            let report = ActionReport(
-                node: place.member, remote: remote, transitionKey: request.transitionKey, key: request.key,
-                status: .cancelled, code: .unknown, expectedCode: request.expectedCode, exitReason: "",
-                ignoresFailure: false, isCancellation: false)
-            return [.send(.reported(report))]
+            return [.send(.reported(ActionReport(abandoned: request, at: place)))]
         case .cancelled(let key):
             // A departing node keeps the history of the resources that it leaves running.
             guard cluster.phase != .departing, isConnected else { return [] }
             let alert = hasAlerts ? AlertEvent(cancelled: key, at: place, in: cluster) : nil
             let effects: [ComponentEffect] = alert.map { [.alert($0)] } ?? []
-            return effects + changeHistory(HistoryChanges.forget(key, node: place), of: key.resource, at: place)
+            return effects + [.change(HistoryChanges.forget(key, node: place), for: .ownHistory)]
         }
     }
 
@@ -149,75 +151,55 @@ struct OperationRunner: Sendable {
 
     // MARK: - Operation history
 
-    private mutating func record(
+    private func record(
         _ result: OperationResult, with failCount: [CIBOperation] = [], at place: OperationTarget,
         in cluster: ClusterView
     ) -> [ComponentEffect] {
         let edits = HistoryChanges.record(result, node: place, nodeName: cluster.settings.nodeName)
-        return changeHistory(edits, with: failCount, of: result.request.resource, at: place)
+        return [.change(edits + failCount, for: .ownHistory)]
     }
 
-    private mutating func changeHistory(
-        _ edits: [CIBOperation], with failCount: [CIBOperation] = [], of resource: String, at place: OperationTarget
+    /// Records the deleted resources that may be active although the CIB has no history of them, as when one is deleted
+    /// between a refresh and its probe. Nothing would stop them otherwise.
+    func unrecordedOrphans(
+        remotes: RemoteNodes, dependencies: ResourceDependencies, in cluster: ClusterView
     ) -> [ComponentEffect] {
-        if let remote = place.remote { return changeHistory(edits, with: failCount, onRemote: remote) }
-        let all = edits + failCount
-        return all.isEmpty ? [] : [.change(all, for: .ownHistory(history.note(all, of: resource)))]
-    }
-
-    /// Changes a remote node's operation history.
-    ///
-    /// - Parameter others: Further edits in the same CIB change, which are not repeated after a membership change.
-    mutating func changeHistory(
-        _ edits: [CIBOperation], with others: [CIBOperation] = [], onRemote name: String
-    ) -> [ComponentEffect] {
-        let all = edits + others
-        return all.isEmpty ? [] : [.change(all, for: .ownHistory(history.note(edits, onRemote: name)))]
-    }
-
-    mutating func historyAcknowledged(_ number: UInt64) { history.acknowledged(number) }
-
-    mutating func addHistory(to hello: inout Hello, remotes: RemoteNodes, in cluster: ClusterView) {
-        let (node, names, time) = (cluster.settings.node, remotes.connected, cluster.wallTime)
-        let own = executor.unrecordedActions(at: time)
-        let unrecorded = ([nil] + names).map { (remote: String?) in
-            let place = OperationTarget(member: node, remote: remote)
-            let actions = remote.map { remotes.unrecordedActions(on: $0, at: time) } ?? own
-            let edits = actions.flatMap { HistoryChanges.record($0, node: place, nodeName: cluster.settings.nodeName) }
-            return LocalHistory.Change(edits: edits, remote: remote)
+        guard cluster.document.nodeState(of: cluster.settings.node)?["join"] == "member" else { return [] }
+        let inventories =
+            [(NodeStateID(cluster.settings.node), inventory)]
+            + remotes.connected.map { (NodeStateID($0), remotes.inventory(of: $0)) }
+        let edits = inventories.flatMap { node, inventory in
+            inventory.history { id in
+                !dependencies.knows(id) && cluster.document.history(of: id, on: node) == nil
+            } recorded: { _ in
+                nil
+            }.map { HistoryChanges.record($0, node: node) }
         }
-        hello.history = history.tell(from: cluster.document, node: node, remotes: names, unrecorded: unrecorded)
-    }
-
-    /// Reports this node's attributes without its history, so that its resources are probed. Operations may have ended
-    /// or timed out during a pause, so their results are not reliable.
-    mutating func addStateAfterPause(to hello: inout Hello, remotes: RemoteNodes, in cluster: ClusterView) {
-        // Remote nodes are not probed, so only the history can show what is starting there.
-        if remotes.connected.contains(where: { !remotes.unrecordedActions(on: $0, at: cluster.wallTime).isEmpty }) {
-            return addHistory(to: &hello, remotes: remotes, in: cluster)
-        }
-        hello.history = history.attributes(in: cluster.document, node: cluster.settings.node, withFailures: false)
-    }
-
-    /// Writes the most recent operation results to the CIB a second time after a membership change.
-    ///
-    /// This concerns the changes that were not in the local CIB when this node sent its operation history to the other
-    /// members. Their first CIB update may have been lost when the local CIB was replaced by another partition's.
-    mutating func recordLateHistory(nodeName: String, remotes: [String]) -> [ComponentEffect] {
-        let edits = history.markRecorded(remotes: remotes)
         guard !edits.isEmpty else { return [] }
-        return [.change(edits), .send(.reconsider(reason: "\(nodeName) updated its operation history"))]
+        let reason = "a deleted resource may still run on \(cluster.settings.nodeName)"
+        return [.change(edits, for: .ownHistory), .send(.reconsider(reason: reason))]
     }
 }
 
 extension ActionReport {
     init(_ result: OperationResult, at place: OperationTarget) {
         let request = result.request
+        // The actions that follow must not run if a reload did not happen, or were planned from outdated history.
+        let isMisleading =
+            result.needsRestart
+            || result.request.isVerification && !result.confirmsHistory && !result.judgement.isUnexpected
         self.init(
             node: place.member, remote: place.remote, transitionKey: request.transitionKey, key: request.key,
-            // The actions that depend on a reload must not run if the reload did not happen.
-            status: result.needsRestart ? .cancelled : result.status, code: result.code,
+            status: isMisleading ? .cancelled : result.status, code: result.code,
             expectedCode: request.expectedCode, exitReason: result.exitReason,
             ignoresFailure: request["CRM_meta_on_fail"] == "ignore", isCancellation: false)
+    }
+
+    /// Creates the report that a request will never have a result.
+    init(abandoned request: OperationRequest, at place: OperationTarget) {
+        self.init(
+            node: place.member, remote: place.remote, transitionKey: request.transitionKey, key: request.key,
+            status: .cancelled, code: .unknown, expectedCode: request.expectedCode, exitReason: "",
+            ignoresFailure: false, isCancellation: false)
     }
 }

@@ -1,6 +1,7 @@
 internal import APIMessages
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 

@@ -42,6 +42,18 @@ struct TransitionTracker: Sendable {
         retries = [:]
     }
 
+    /// Takes a member's own list of its running actions, because only it knows what it has done while it was away.
+    mutating func actionsReported(_ entries: [InFlightActions.Entry], on node: NodeID) {
+        inFlight.replaceAll(on: node, with: entries)
+    }
+
+    /// Returns the timers after which the DC gives up on the actions that are running on these nodes.
+    func deadlines(on nodes: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
+        inFlight.entries.filter { nodes.contains($0.node) }.map {
+            .emit(.arm(.action(key: $0.transitionKey), after: $0.timeout + cluster.options.clusterDelay))
+        }
+    }
+
     mutating func abandonActions(on node: NodeID) { inFlight.removeAll(on: node) }
 
     // MARK: - The DC's activity
@@ -169,11 +181,11 @@ struct TransitionTracker: Sendable {
     /// On the DC, records a timeout for an action whose node has not reported a result in time.
     func actionTimedOut(_ transitionKey: String, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isControllerActive, let entry = inFlight.first(transitionKey: transitionKey) else { return [] }
-        let node = cluster.name(of: entry.node)
+        let (node, time) = (cluster.name(of: entry.node), cluster.wallTime(on: entry.node))
         let result = OperationResult(
             request: entry.request, callID: -1, status: .timedOut, code: .genericError,
-            exitReason: "the node did not report a result in time", lastRun: cluster.wallTime,
-            lastChange: cluster.wallTime, digests: OperationDigests(entry.request, metadata: nil))
+            exitReason: "the node did not report a result in time", lastRun: time, lastChange: time,
+            digests: OperationDigests(entry.request, metadata: nil))
         var report = ActionReport(result, at: entry.place)
         report.key = entry.key
         return [

@@ -1,4 +1,5 @@
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import TransitionGraph
@@ -21,21 +22,37 @@ struct RemoteNodeState {
         self.cluster = cluster
     }
 
-    /// Erases the node's history, so that all resources will be probed there.
-    var historyErasure: CIBOperation { .delete(XMLElement("lrm", ["id": node.stateID]), in: .section(.status)) }
+    /// Returns the member that has connected last, according to a `node_state`.
+    static func host(in state: XMLElement) -> NodeID? { state[hostAttribute].flatMap { UInt32($0) }.map { NodeID($0) } }
 
-    /// Records the node as connected. `historyErasure` must come first.
-    func joined(hasRestarted: Bool) -> [CIBOperation] {
-        let history = XMLElement("lrm_resources", children: cluster.lockedResources(of: node))
+    /// Whether another member has connected last, and still runs the connection.
+    var hasOtherHost: Bool {
+        guard let host = cluster.document.nodeState(of: node).flatMap(Self.host) else { return false }
+        return host != cluster.settings.node && cluster.isMember(host)
+            && cluster.document.isRunning(node.stateID, on: host)
+    }
+
+    /// Records the node as newly connected, with the history from its inventory. Other resources will be probed there.
+    func joined(hasRestarted: Bool, history: [XMLElement]) -> [CIBOperation] {
         var state = element(isConnected: true, isFenced: false, erases: hasRestarted, origin: "remote_node_up")
-        state.children = [XMLElement("lrm", ["id": node.stateID], children: [history])]
         state[Self.hostAttribute] = cluster.settings.node.stateID
-        if hasRestarted { return [.replace(state, in: .section(.status), allowsCreation: true)] }
+        let history = NodeStates.replaceHistory(of: node, with: history, reserved: cluster.lockedResources(of: node))
+        if hasRestarted { return [.replace(state, in: .section(.status), allowsCreation: true)] + history }
         // The attributes are not copied, because a change to them may be on its way.
         return [
             .modify(state, in: .section(.status), allowsCreation: true),
             NodeStates.removeAttribute("shutdown", of: node),
-        ]
+        ] + history
+    }
+
+    /// Records that this member is still connected, in a CIB that may not know it.
+    ///
+    /// - Parameter generation: The attribute generation in this member's previous CIB.
+    func connected(generation: UInt64?) -> [CIBOperation] {
+        var state = element(isConnected: true, isFenced: false, erases: false, origin: "remote_node_up")
+        state[Self.hostAttribute] = cluster.settings.node.stateID
+        if let generation, generation > 0 { state.attributeGeneration = generation }
+        return [.modify(state, in: .section(.status), allowsCreation: true)]
     }
 
     /// Records that the connection has migrated to this member.
@@ -56,19 +73,6 @@ struct RemoteNodeState {
                 return HistoryChanges.forget(key, node: node)
             }
         }
-    }
-
-    /// Replaces the node's history with that in `reported`, the `node_state` that `host` sent when it rejoined. That
-    /// member may have stopped or started resources there while it was cut off.
-    ///
-    /// If another member has connected in the meantime, the report lacks what that one started. The CIB's history is
-    /// then kept, and new monitors find what has stopped.
-    func restoreHistory(from reported: XMLElement, host: NodeID) -> [CIBOperation] {
-        guard let present = cluster.document.nodeState(of: node), !present.supersedes(reported),
-            present[Self.hostAttribute] == host.stateID
-        else { return forgetMonitors() }
-        let state = XMLElement("node_state", ["id": node.stateID], children: reported.children("lrm"))
-        return [historyErasure, .modify(state, in: .section(.status))]
     }
 
     /// Records the node as offline after its connection resource was stopped. The operation history is kept.
@@ -95,11 +99,9 @@ struct RemoteNodeState {
     /// Writes the `shutdown` attribute back if the node has one. Without it, a new transition would assign resources to
     /// the node again, and they would wait until every member has failed to connect.
     ///
-    /// The DC removes the attribute later (`completedShutdowns`), but only since protocol version 2.
+    /// The DC removes the attribute later (`completedShutdowns`).
     private func keepShutdownRequest() -> [CIBOperation] {
-        guard cluster.protocolVersion >= 2, let time = cluster.document.transientAttribute("shutdown", of: node) else {
-            return []
-        }
+        guard let time = cluster.document.transientAttribute("shutdown", of: node) else { return [] }
         return [NodeStates.setAttribute("shutdown", to: time, of: node)]
     }
 
@@ -111,9 +113,7 @@ struct RemoteNodeState {
         return document.remoteNodes.filter { node in
             // `in_ccm` is not enough: it stays true if the connection ended with the member that hosted it.
             document.transientAttribute("shutdown", of: node) != nil
-                && !cluster.members.contains {
-                    document.history(of: node.stateID, on: $0.node)?.showsActiveResource ?? false
-                }
+                && !cluster.members.contains { document.isRunning(node.stateID, on: $0.node) }
         }.map { NodeStates.removeAttribute("shutdown", of: $0) }
     }
 
@@ -142,14 +142,12 @@ extension XMLElement {
         set { self["attribute_generation"] = String(newValue) }
     }
 
-    /// Whether this `node_state` of a remote node shows that it was fenced or reset, which makes `saved` obsolete.
-    func supersedes(_ saved: XMLElement) -> Bool {
-        self["node_fenced"] == "1" || attributeGeneration > saved.attributeGeneration
-    }
-
     /// Whether the last operation in this `lrm_resource` left the resource running.
     fileprivate var showsActiveResource: Bool {
-        guard let last = children.first(where: { $0.id == "\(id ?? "")_last_0" }) else { return false }
+        let history = newestFirst(self).mergeSorted(by: compareHistory)
+        guard let last = history.last(where: { $0["interval"] == "0" && $0["operation"] != "notify" }) else {
+            return false
+        }
         // The codes are "running" and "promoted", and their degraded forms.
         return !["stop", "migrate_to"].contains(last["operation"])
             && ["0", "8", "190", "191"].contains(last["rc-code"])
@@ -160,6 +158,11 @@ extension CIBDocument {
     /// The remote nodes in the status section.
     var remoteNodes: [NodeStateID] {
         status.children("node_state").filter { $0["remote_node"] == "true" }.compactMap(\.id).map { NodeStateID($0) }
+    }
+
+    /// Returns whether the last operation of a resource on a member has left it running.
+    func isRunning(_ resource: String, on node: NodeID) -> Bool {
+        history(of: resource, on: node)?.showsActiveResource ?? false
     }
 
     /// Whether the status section has a remote node with this name.

@@ -18,13 +18,17 @@ struct RemoteNodes: Sendable {
         var start: OperationRequest?
     }
 
+    /// This node's name.
+    private let host: String
     /// The port to use if the connection resource does not specify one.
     private let defaultPort: UInt16
     /// The remote nodes that this node is connected to, was connected to, or is connecting to, by name.
     private var nodes: [String: RemoteNode] = [:]
-    private var backup = RemoteAttributeBackup()
+    /// The parameters with which resources were last started, by remote node. Every member notes them, so that any can
+    /// take a connection over.
+    private var parameters: [String: [String: [XMLElement.Attribute]]] = [:]
 
-    init(defaultPort: UInt16) { self.defaultPort = defaultPort }
+    init(host: String, defaultPort: UInt16) { (self.host, self.defaultPort) = (host, defaultPort) }
 
     func contains(_ name: String) -> Bool { nodes[name] != nil }
 
@@ -33,20 +37,38 @@ struct RemoteNodes: Sendable {
     /// The names of the remote nodes that this node is connected to, sorted.
     var connected: [String] { nodes.keys.filter { isConnected(to: $0) }.sorted() }
 
-    // MARK: - Membership
+    func inventory(of name: String) -> Inventory { nodes[name]?.executor.inventory ?? Inventory() }
 
-    mutating func groupChanged(in document: CIBDocument) { backup.save(connected, from: document) }
-
-    func unrecordedActions(on name: String, at time: WallTime) -> [OperationResult] {
-        nodes[name]?.executor.unrecordedActions(at: time) ?? []
+    func isRecorded(_ key: OperationKey, on name: String, in history: XMLElement?) -> Bool {
+        nodes[name]?.executor.isRecorded(key, in: history) ?? true
     }
 
-    mutating func cibWasReplaced() { backup.cibWasReplaced() }
+    /// Notes the parameters of an action that any member is asked to run on a remote node.
+    mutating func noteParameters(of order: ActionRequest) {
+        guard let name = order.remote, case let request = order.request else { return }
+        if request.isReload || ["start", "migrate_from"].contains(request.operation) {
+            parameters[name, default: [:]][request.resource] = request.parameters
+        } else if request.operation == "monitor", request.interval > .zero, parameters[name]?[request.resource] == nil {
+            parameters[name, default: [:]][request.resource] = request.parameters
+        }
+    }
 
-    mutating func membershipSettled(in document: CIBDocument) -> [ComponentEffect] {
-        let operations = backup.restore(connected, in: document)
-        guard !operations.isEmpty else { return [] }
-        return [.change(operations), .send(.reconsider(reason: "the attributes of remote nodes were restored"))]
+    /// Drops the noted parameters of a resource whose history on a node has been deleted.
+    mutating func historyForgotten(of resource: String, on node: NodeStateID) {
+        parameters[node.stateID]?[resource] = nil
+    }
+
+    /// Closes a connection that another member has replaced. Its operations are not recorded.
+    mutating func drop(_ name: String, inFlight: InFlightActions, in cluster: ClusterView) -> [ComponentEffect] {
+        let closing = nodes[name]?.connection.abandon() ?? []
+        let executor = executor()
+        nodes[name]?.executor = executor
+        let abandoned = inFlight.entries.filter {
+            $0.place == OperationTarget(member: cluster.settings.node, remote: name)
+        }
+        return closing.flatMap { handle($0, of: name, monitors: [], in: cluster) }
+            + [.emit(.remoteClientsDisconnected(of: name))]
+            + abandoned.map { .send(.reported(ActionReport(abandoned: $0.request, at: $0.place))) }
     }
 
     // MARK: - Connections
@@ -69,14 +91,15 @@ struct RemoteNodes: Sendable {
     private mutating func addIfNew(_ name: String) {
         guard !contains(name) else { return }
         nodes[name] = RemoteNode(
-            connection: RemoteConnection(node: name, defaultRemotePort: defaultPort), executor: Self.executor(of: name))
+            connection: RemoteConnection(node: name, defaultRemotePort: defaultPort), executor: executor())
     }
 
     /// Creates the executor for the operations of a remote node.
     ///
     /// - Parameter lastCall: The highest call ID in the remote node's operation history.
-    private static func executor(of name: String, lastCall: Int32 = 0) -> OperationExecutor {
-        var settings = ExecutorSettings(nodeName: name)
+    private func executor(inventory: Inventory = Inventory(), lastCall: Int32 = 0) -> OperationExecutor {
+        var settings = ExecutorSettings(nodeName: host)
+        settings.inventory = inventory
         settings.isRemote = true
         return OperationExecutor(settings: settings, lastCall: lastCall)
     }
@@ -84,10 +107,9 @@ struct RemoteNodes: Sendable {
     /// Converts a request from the `RemoteConnection` for node `name` into socket operations, CIB changes and executor
     /// events.
     ///
-    /// - Parameter operations: This node's own operations, which include the monitors of the connection resource.
-    ///   It also tracks the changes to the remote node's history.
+    /// - Parameter monitors: The recurring operations of the connection resource.
     mutating func handle(
-        _ effect: RemoteConnection.Effect, of name: String, operations: inout OperationRunner, in cluster: ClusterView
+        _ effect: RemoteConnection.Effect, of name: String, monitors: [OperationKey], in cluster: ClusterView
     ) -> [ComponentEffect] {
         switch effect {
         case .socket(let request): return [.emit(.remoteConnection(request))]
@@ -96,7 +118,7 @@ struct RemoteNodes: Sendable {
         case .operated(let run, let outcome): return [.executor(.delegatedOperationFinished(run, outcome))]
         case .executed(let run, let outcome):
             return [.executor(.delegatedOperationFinished(run, outcome), remote: name)]
-        case .joined(let arrival): return joined(name, arrival, operations: &operations, in: cluster)
+        case .joined(let arrival): return joined(name, arrival, in: cluster)
         case .left(let departure):
             guard departure != .handedOver, cluster.document.knowsRemoteNode(name) else { return disconnect(name) }
             return disconnect(name) + [.change(RemoteNodeState(name, in: cluster).left(wasLost: departure == .lost))]
@@ -106,7 +128,7 @@ struct RemoteNodes: Sendable {
             return [.send(.reconsider(reason: "remote node \(name) \(isConnected ? "connected" : "disconnected")"))]
         case .lost(let reason):
             return [.log(.warning, "the connection to remote node \(name) was lost: \(reason)")] + disconnect(name)
-                + monitorNow(name, recurring: operations.recurringOperations(of: name))
+                + monitorNow(name, recurring: monitors)
         case .shutdownWanted:
             // The remote daemon now waits until its resources have moved away and the connection has been stopped.
             let reply = XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_ack", "lrmd_op": "ipc_fwd"])
@@ -121,23 +143,22 @@ struct RemoteNodes: Sendable {
         }
     }
 
+    /// Takes the inventory of a node that has just connected from the CIB, and records the node.
     private mutating func joined(
-        _ name: String, _ arrival: RemoteConnection.Arrival, operations: inout OperationRunner, in cluster: ClusterView
+        _ name: String, _ arrival: RemoteConnection.Arrival, in cluster: ClusterView
     ) -> [ComponentEffect] {
         let state = RemoteNodeState(name, in: cluster)
-        let effects: [ComponentEffect]
-        var lastCall: Int32 = 0
-        if arrival == .takenOver {
-            let entries = cluster.document.histories(of: NodeStateID(name))?.children.flatMap(\.children) ?? []
-            for entry in entries { lastCall = max(lastCall, entry["call-id"].flatMap { Int32($0) } ?? 0) }
-            // The recurring monitors ended with the previous connection.
-            effects = operations.changeHistory(state.forgetMonitors(), with: state.takenOver(), onRemote: name)
-        } else {
-            effects = operations.changeHistory(
-                [state.historyErasure], with: state.joined(hasRestarted: arrival == .restarted), onRemote: name)
-        }
-        nodes[name]?.executor = Self.executor(of: name, lastCall: lastCall)
-        return effects + [.log(.info, "remote node \(name) is connected")]
+        let histories = cluster.document.histories(of: NodeStateID(name))?.children ?? []
+        let inventory = Inventory(histories: histories, parameters: parameters[name] ?? [:])
+        let lastCall = histories.flatMap(\.children).compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0
+        let executor = executor(inventory: inventory, lastCall: lastCall)
+        nodes[name]?.executor = executor
+        // After a migration, only the recurring monitors have ended with the previous connection.
+        let edits =
+            arrival == .takenOver
+            ? state.forgetMonitors() + state.takenOver()
+            : state.joined(hasRestarted: arrival == .restarted, history: inventory.history { _ in nil })
+        return [.change(edits, for: .ownHistory), .log(.info, "remote node \(name) is connected")]
     }
 
     private func disconnect(_ name: String) -> [ComponentEffect] {

@@ -1,5 +1,7 @@
 internal import Agents
+internal import CIBReading
 package import TransitionGraph
+internal import XMLTree
 
 /// The scheduler's last phase: makes actions wait for the probes and stops whose results could make them unnecessary
 /// or unsafe.
@@ -8,6 +10,7 @@ package import TransitionGraph
 func addSafetyOrderings(to graph: TransitionGraph, _ state: ClusterState, _ plan: ActionPlan) -> TransitionGraph {
     if state.input.options.matchesPacemaker { return graph }
     var graph = graph
+    graph.holdActionsForVerification(state, plan)
     graph.holdStartsForDeletions(state, plan)
     graph.holdRestartsForProbes()
     graph.holdPromotionsForProbes()
@@ -18,6 +21,37 @@ extension TransitionGraph {
     private struct Place: Hashable {
         var resource: String
         var node: String?
+    }
+
+    /// Marks the probes of `UnverifiedHistory`, and makes the other actions of their resources wait for them, with the
+    /// stops that come before those actions.
+    ///
+    /// A resource may seem to be active on two nodes, for example, although one copy was stopped while its node's
+    /// daemon was down. Nothing must be restarted for that.
+    fileprivate mutating func holdActionsForVerification(_ state: ClusterState, _ plan: ActionPlan) {
+        var probes: [String?: [ActionID]] = [:]
+        for (index, action) in actions.enumerated() where action.isProbe {
+            let planned = plan.actions[ActionIndex(action.id)]
+            guard let resource = planned.resource.map({ state.resources[$0] }), let node = planned.node,
+                resource.unverifiedNodes.contains(node)
+            else { continue }
+            let subject: UnverifiedHistory.Subject = resource.isDeleted ? .deleted : .configured
+            actions[index].attributes.append(.init(UnverifiedHistory.probeAttribute, subject.rawValue))
+            probes[action.primitive, default: []].append(action.id)
+        }
+        if probes.isEmpty { return }
+        let ancestry = GraphAncestry(self)
+        // Nothing that a probe needs itself may wait, such as the start of a remote node's connection.
+        let needed = ancestry.everything(before: probes.values.flatMap(\.self))
+        let operations = actions.filter { $0.kind == .resource && !$0.isProbe && !needed.contains($0.id) }
+        let stops = Set(operations.filter { ["stop", "demote"].contains($0.operation) }.map(\.id))
+        var awaited: [ActionID: Set<ActionID>] = [:]
+        for action in operations {
+            guard let own = probes[action.primitive] else { continue }
+            let earlier = stops.contains(action.id) ? ancestry.everything(before: [action.id]).intersection(stops) : []
+            for held in earlier.union([action.id]) { awaited[held, default: []].formUnion(own) }
+        }
+        addInputs(awaited.mapValues { $0.sorted() })
     }
 
     /// Makes the probes and starts of resources that run nowhere wait until deleted resources have stopped.

@@ -46,7 +46,8 @@ extension Planner {
         }
         if !children(of: index).isEmpty { return probe(children(of: index), on: node) }
         if state.resources[index].launcher != nil, !flags.contains(.remoteConnection) { return false }
-        if flags.contains(.removed) || state.resources[index].probedNodes.contains(node) { return false }
+        let isKnown = flags.contains(.removed) || state.resources[index].probedNodes.contains(node)
+        if isKnown, !state.resources[index].unverifiedNodes.contains(node) { return false }
         let cell = placement[index, node]
         let isExclusive =
             working.flags.contains(.exclusiveProbes) || placement[root].flags.contains(.exclusiveProbes)

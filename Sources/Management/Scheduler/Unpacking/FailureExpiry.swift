@@ -12,7 +12,7 @@ extension ClusterReader {
         var expired = false
         var unexpired = Score.zero
         if expiration > 0, let lastRun = HistoryEntry.time(entry.element, "last-rc-change") {
-            if state.epoch >= lastRun + expiration, !ignoresTimeout(entry, index) { expired = true }
+            expired = state.epoch >= lastRun + expiration && !reading.needsRecovery && !ignoresTimeout(entry, index)
             let count = failCount(of: index, on: reading.node, for: entry.element)
             unexpired = count.count
             let until = count.lastFailure + expiration + 1

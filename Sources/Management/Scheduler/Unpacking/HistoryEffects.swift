@@ -9,6 +9,8 @@ struct HistoryUnpackState {
     let node: NodeIndex
     var response = FailureResponse.ignore
     var lastFailure: XMLElement?
+    /// Whether the history ends with a failure. Nothing in it expires then, or the resource would seem to be healthy.
+    var needsRecovery = false
 }
 
 extension ClusterReader {

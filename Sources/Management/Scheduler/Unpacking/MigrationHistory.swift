@@ -57,11 +57,26 @@ extension ClusterReader {
         if migrateFrom != nil, let migrateTo, NodeName(node).matches(reference["migrate_source"]) {
             reference = migrateTo
         }
+        if migrateFrom == nil, NodeName(node).matches(reference["migrate_target"]) { reference = atEnd(of: reference) }
         if changedAfter(id, on: node, reference) { return true }
         guard let monitor = find(id, "monitor", on: node, other: nil, succeeded: .notRunning) else {
             return false
         }
         return compareHistory(monitor, reference) > 0
+    }
+
+    /// Returns a `migrate_to` entry with the time of its last second instead of its first.
+    ///
+    /// A migration continues while its source is cut off. If the target was stopped in that time, the resource may have
+    /// arrived there afterwards. Pacemaker fences such a source, so its entries are left as they are.
+    private func atEnd(of migration: XMLElement) -> XMLElement {
+        guard migration["crm-debug-origin"] == lockstepOrigin, !state.input.options.matchesPacemaker,
+            let start = HistoryEntry.time(migration, "last-rc-change"), start < 1 << 60,
+            let seconds = UInt32(migration["exec-time"] ?? "").map({ Int64($0 / 1000) }), seconds > 1
+        else { return migration }
+        var migration = migration
+        migration["last-rc-change"] = String(start + seconds - 1)
+        return migration
     }
 
     private func isOnline(_ node: NodeIndex?) -> Bool { node.map { placement[$0].flags.contains(.online) } ?? false }

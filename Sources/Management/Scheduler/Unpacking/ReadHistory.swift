@@ -48,9 +48,19 @@ extension ClusterReader {
         let savedRole = placement[index].currentRole
         placement[index].currentRole = .unknown
         var reading = HistoryUnpackState(resource: index, node: node)
+        // History that Pacemaker has written is read as Pacemaker reads it.
+        reading.needsRecovery =
+            placement[index].failureExpiration > 0
+            && unrecoveredFailure(in: history)?["crm-debug-origin"] == lockstepOrigin
+            && !state.input.options.matchesPacemaker
         for element in history { readOperation(element, &reading) }
         keepRecurring(history, index, on: node)
         finalizeState(index, on: node, reading.response)
+        if entry[UnverifiedHistory.attribute] == "true", state.resources[index].activeNodes.contains(node),
+            state.resources[index].pendingNode != node
+        {
+            state.resources[index].unverifiedNodes.insert(node)
+        }
         if let role = state.targetRole(of: index),
             placement[index].nextRole == .unknown || role < placement[index].nextRole
         {

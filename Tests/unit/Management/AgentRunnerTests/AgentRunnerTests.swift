@@ -286,9 +286,12 @@ private func ends(_ process: Int32) -> Bool {
     @Test func activeResourcesAreRememberedUntilTheHostReboots() throws {
         try withDirectory { directory in
             let journal = ActionJournal(directory: directory, boot: 1)
-            for note in [JournalNote.active("a.b"), .active("c"), .stopped("c")] { journal.note(note) }
-            #expect(journal.activeResources() == ["a.b"])
-            #expect(ActionJournal(directory: directory, boot: 2).activeResources().isEmpty)
+            for note in [
+                JournalNote.active("a.b", item: "old"), .active("a.b", item: "x\ny"), .active("c", item: "z"),
+                .stopped("c"),
+            ] { journal.note(note) }
+            #expect(journal.inventory() == ["x\ny"])
+            #expect(ActionJournal(directory: directory, boot: 2).inventory().isEmpty)
         }
     }
 

@@ -9,11 +9,16 @@ struct ExecutorHarness {
     var executor = OperationExecutor(settings: ExecutorSettings(nodeName: "a"))
     var now = Instant.origin
     var effects: [OperationExecutor.Effect] = []
+    var journal: [String: String] = [:]
 
     mutating func send(_ event: OperationExecutor.Event) {
         effects = executor.receive(
             event, at: now, wallTime: WallTime(seconds: 1_700_000_000 + now.nanoseconds / 1_000_000_000))
         executor.checkInvariants()
+        for case .note(let note) in effects {
+            if case .active(let resource, let item) = note { journal[resource] = item }
+            if case .stopped(let resource) = note { journal[resource] = nil }
+        }
     }
 
     mutating func pass(_ duration: Duration) { now = now + duration }

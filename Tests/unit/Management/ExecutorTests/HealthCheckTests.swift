@@ -143,6 +143,18 @@ extension ExecutorHarness {
         #expect(try bench.monitor(unhealthy) == .genericError)
     }
 
+    @Test(arguments: [false, true]) func nextDaemonKnowsWhetherTheCheckHasPassed(hasPassed: Bool) throws {
+        let meta = ["health-fall": "1", "health-startup": "1s"]
+        var bench = ExecutorHarness(checking: hasPassed ? meta : nil)
+        try bench.startMonitoring()
+        bench.restart(commandProgram: "/usr/bin/lockstep")
+        bench.configure(meta)
+        let run = try bench.begin(request("monitor", interval: 10_000))
+        bench.end(run, 0)
+        bench.send(.agentFinished(run, unhealthy))
+        #expect(try bench.monitor(unhealthy) == (hasPassed ? .genericError : nil))
+    }
+
     @Test func checkThatCannotBeRunIsNotAFailure() throws {
         var bench = ExecutorHarness(checking: ["health-fall": "1"])
         try bench.startMonitoring()

@@ -75,13 +75,6 @@ import XMLTree
         #expect(failCount(cluster) == "1")
     }
 
-    @Test func resourceFailureIsCountedOnceWhenTheClusterUsesProtocolVersion1() throws {
-        let cluster = try fencedCluster(2) { $0.replication = { if $0 == 2 { $1.versions = 1...1 } } }
-        crashWeb(cluster)
-        cluster.run(.seconds(1))
-        #expect(cluster[1].status.protocolVersion == 1 && failCount(cluster) == "1")
-    }
-
     /// Crashes the resource right after each start, and returns how long each restart took, in whole seconds.
     private func restartTimes(_ cluster: TestCluster, count: Int) -> [Int64] {
         (0..<count).map { _ in

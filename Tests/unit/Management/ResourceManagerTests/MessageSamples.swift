@@ -14,9 +14,15 @@ enum MessageSamples {
     static let all = samples(for: ClusterMessage.versions.upperBound)
 
     static func samples(for version: UInt16) -> [ClusterMessage] {
-        replicaMessages.map { .replica($0) }
-            + (managerMessages + [.hello(fullHello)] + (version >= 2 ? addedInVersion2 : [])).map { .manager($0) }
-            + (version >= 3 ? addedInVersion3 : []) + (version >= 4 ? addedInVersion4.map { .manager($0) } : [])
+        let messages =
+            managerMessages + [.hello(fullHello)] + addedInVersion2 + [.enabledAtBoot(false)]
+            + (version >= 4 ? addedInVersion4 : [])
+        return replicaMessages.map { .replica($0) }
+            + messages.map { message in
+                guard version >= 4, case .hello(var hello) = message else { return .manager(message) }
+                (hello.history, hello.actions) = ([], hello.actions ?? [])
+                return .manager(.hello(hello))
+            }
     }
 
     private static var addedInVersion4: [ManagerMessage] {
@@ -25,6 +31,9 @@ enum MessageSamples {
         (holding.host, holding.announcesDeparture) = (HostIdentity(machine: 1, boot: 2), true)
         hello.details = .init(host: HostIdentity(machine: 3, boot: 4), hasWatchdog: true)
         hello.fencing.holdings = [holding, Holding("n3")]
+        hello.actions = managerMessages.compactMap {
+            if case .execute(let order) = $0 { InFlightActions.Entry(order, from: NodeID(3)) } else { nil }
+        }
         return [
             .hello(hello), .departing(.init(stage: .ready)),
             .departing(.init(stage: .final, leftRunning: ["web"], unrecorded: ["old"])),
@@ -43,8 +52,6 @@ enum MessageSamples {
             .notification(.finished(id: "i", recipient: "a", isDelivered: true)),
         ]
     }
-
-    private static var addedInVersion3: [ClusterMessage] { [.manager(.enabledAtBoot(false))] }
 
     private static var addedInVersion2: [ManagerMessage] {
         var hello = fullHello

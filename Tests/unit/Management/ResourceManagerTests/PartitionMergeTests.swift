@@ -192,32 +192,4 @@ import XMLTree
         cluster.run(.seconds(5))
         #expect(!cluster.operations.contains("n3 vm migrate_to"))
     }
-
-    @Test func operationResultAcknowledgedDuringTheMergeIsRewrittenToTheCIB() {
-        var history = LocalHistory()
-        history.acknowledged(history.note([.bump], of: "a"))
-        #expect(history.markRecorded().isEmpty)
-        #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
-        history.acknowledged(history.note([.bump], of: "a"))
-        #expect(history.markRecorded() == [.bump])
-        #expect(history.markRecorded().isEmpty)
-    }
-
-    /// A start that had just begun when the nodes met was forgotten, and the service started on another node too.
-    @Test func operationResultUnacknowledgedBeforeTheMergeIsRewrittenToTheCIB() {
-        var history = LocalHistory()
-        let number = history.note([.bump], of: "a")
-        #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
-        history.acknowledged(number)
-        #expect(history.markRecorded() == [.bump])
-    }
-
-    @Test(arguments: [false, true]) func helloIncludesOperationsThatAreNotInTheCIBYet(isSecondHello: Bool) {
-        var history = LocalHistory()
-        if isSecondHello { #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty) }
-        let edits = NodeStates.member(
-            NamedNode(id: NodeID(1), name: "n1"), reported: [.init("lrm_resource", ["id": "a"])], origin: "test")
-        _ = history.note(edits, of: "a")
-        #expect(history.tell(from: CIBDocument(), node: NodeID(1)).map(\.id) == ["a"])
-    }
 }

@@ -177,14 +177,4 @@ extension TestCluster {
         cluster.run(.seconds(3))
         expect("6", kind, cluster)
     }
-
-    @Test func privateAttributeOfRemoteNodeIsWrittenToTheCIBUnderProtocolVersion1() throws {
-        let cluster = try TestCluster.withRemoteNode()
-        crash(2, cluster)
-        cluster.replication = { $1.versions = 1...1 }
-        cluster.start(2)
-        cluster.run(.seconds(5))
-        set("5", .hidden, cluster)
-        expect("5", .ordinary, cluster)
-    }
 }

@@ -69,7 +69,7 @@ extension TestCluster {
 
     @Test(arguments: [3, 4] as [UInt16]) func disarmedWatchdogDoesNotReleaseAResourceLeftRunning(version: UInt16) throws
     {
-        let cluster = try TestCluster.withWatchdogs { $0.replication = { if $0 == 1 { $1.versions = 1...version } } }
+        let cluster = try TestCluster.withWatchdogs { $0.replication = { if $0 == 1 { $1.versions = 3...version } } }
         cluster.leaveWebRunning()
         #expect(cluster.refusal(of: .fence(node: "n1", action: .reboot))?.contains("watchdog is disarmed") == true)
         expectRecoveryOnlyAfterConfirmation(cluster)
@@ -186,9 +186,10 @@ extension TestCluster {
         let cluster = try TestCluster.withWatchdogs()
         cluster.leaveWebRunning()
         cluster.change([.deleteMatching(xpath: "//rsc_location"), .deleteMatching(xpath: "//primitive")])
-        cluster.setOption("maintenance-mode", "false")
         cluster.start(1)
         cluster.run()
+        cluster.refusal(of: .refresh(resource: "web", node: nil))
+        cluster.setOption("maintenance-mode", "false")
         cluster.shutDown(1)
         cluster.run()
         #expect(cluster[2].status.unreleasedWork.isEmpty)

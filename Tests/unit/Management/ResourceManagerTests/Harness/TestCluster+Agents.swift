@@ -25,7 +25,14 @@ extension TestCluster {
             return
         }
         operations.append("\(name(number)) \(resource) \(operation)")
-        let (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
+        var (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
+        let place = "\(name(number)) \(resource)"
+        let state = invocation.environment.first { $0.name == "OCF_RESKEY_state" }?.value
+        if let state, code == 0 {
+            if operation == "start" { states[place, default: []].insert(state) }
+            if operation == "stop" { states[place]?.remove(state) }
+            if operation == "monitor", states[place]?.contains(state) != true { code = 7 }
+        }
         if code == 0 {
             if operation == "start" {
                 nodes[number - 1].active.insert(resource)

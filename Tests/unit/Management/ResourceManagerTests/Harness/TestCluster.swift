@@ -43,6 +43,8 @@ final class TestCluster {
 
     /// What an agent does: exit code and duration, by node name, resource and operation; `nil`: the ordinary thing.
     var behavior: (String, String, String) -> (code: Int32, duration: Duration)? = { _, _, _ in nil }
+    /// If agents can tell copies apart by their `state` parameter: its value for each copy, by `n1 web`.
+    var states: [String: Set<String>] = [:]
     /// What agents print on standard error in each operation.
     var agentsPrint = ""
     /// What agents say about themselves; `nil`: nothing.
@@ -69,7 +71,7 @@ final class TestCluster {
     var hosts: [Int: HostIdentity] = [:]
     /// What the next daemon finds in its journal.
     var interruptedActions: [InterruptedAction] = []
-    var activeInJournal: [Int: Set<String>] = [:]
+    var activeInJournal: [Int: [String: String]] = [:]
     /// How long a node's lock holders take to exit.
     var lockHolderDelay: [Int: Duration] = [:]
     /// Whether fence devices only take storage or network from a node, which then runs on.
@@ -82,6 +84,8 @@ final class TestCluster {
     }
     /// Why a member cannot change its node list; `nil`: it can.
     var nodeListRefusal: (Int, ClusterFileRequest) -> String? = { _, _ in nil }
+    /// Whether the network loses a node's multicast, which the real one never does.
+    var isLost: (Int, [UInt8]) -> Bool = { _, _ in false }
     /// Sees everything that a node wants done.
     var observer: (ResourceManagerNode.Effect) -> Void = { _ in }
     var scheduler: (XMLElement, WallTime) -> ScheduleOutcome
@@ -151,7 +155,7 @@ final class TestCluster {
         settings.watchdog = watchdog
         settings.host = hosts[number]
         settings.executor.interruptedActions = interruptedActions
-        settings.executor.activeResources = activeInJournal[number, default: []].sorted()
+        settings.executor.inventory = Inventory(journal: Array(activeInJournal[number, default: [:]].values))
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         replication(number, &settings.replication)
@@ -184,7 +188,7 @@ final class TestCluster {
         let index = number - 1
         nodes[index].manager = nil
         nodes[index].timers = []
-        if machine { nodes[index].active = [] }
+        if machine { (nodes[index].active, activeInJournal[number]) = ([], nil) }
         bus.removeAll { $0.sender.node == nodes[index].id }
         guard let position = members.firstIndex(where: { $0.node == nodes[index].id }) else { return }
         let member = members.remove(at: position)
@@ -204,7 +208,7 @@ final class TestCluster {
     }
 
     /// The other nodes see this one leave and join again. It notices nothing until they leave and join in one step.
-    func pause(_ number: Int, for duration: Duration) {
+    func pause(_ number: Int, for duration: Duration, meanwhile: () -> Void = {}) {
         lonely = nodes[number - 1].id
         ring += 4
         let (alone, others) = (members.filter { $0.node == lonely }, members.filter { $0.node != lonely })
@@ -212,7 +216,9 @@ final class TestCluster {
         let unsent = bus.filter { $0.sender.node == lonely }
         bus.removeAll { $0.sender.node == lonely }
         hang(number)
-        run(duration)
+        run(duration / 2)
+        meanwhile()
+        run(duration / 2)
         bus += unsent
         resume(number)
         changeGroup(alone, joined: [], left: others.map { GroupMembershipChange($0, .nodeDown) })
@@ -388,6 +394,7 @@ final class TestCluster {
         case .messaging(.multicast(let group, let payload)):
             guard let member = members.first(where: { $0.node == nodes[index].id }) else { return }
             precondition(payload.count <= MessageLimits.payload, "a multicast is too long")
+            if isLost(number, payload) { return }
             bus.append(GroupMessage(group: group, sender: member, payload: payload))
         case .arm(let timer, let delay):
             nodes[index].timers.removeAll { $0.timer == timer }
@@ -399,8 +406,8 @@ final class TestCluster {
             nodes[index].lineage = lineage
             schedule(.milliseconds(1), number, .documentStored(id))
         case .runAgent(let run, let invocation): runAgent(run, invocation, number)
-        case .noteInJournal(.active(let resource)): activeInJournal[number, default: []].insert(resource)
-        case .noteInJournal(.stopped(let resource)): activeInJournal[number]?.remove(resource)
+        case .noteInJournal(.active(let resource, let item)): activeInJournal[number, default: [:]][resource] = item
+        case .noteInJournal(.stopped(let resource)): activeInJournal[number]?[resource] = nil
         case .noteInJournal(.settled(let resource)): interruptedActions.removeAll { $0.action.resource == resource }
         case .terminateAgent(let run):
             queue.removeAll { $0.node == nodes[index].id && $0.event.ends(run) }

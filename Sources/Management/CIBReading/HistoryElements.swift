@@ -1,0 +1,41 @@
+package import Agents
+package import XMLTree
+
+extension AgentReference {
+    /// Reads the agent recorded in an `lrm_resource` element. Returns `nil` if the element has no valid class or no
+    /// type.
+    package init?(recordedIn entry: XMLElement) {
+        guard let standard = entry["class"].flatMap({ AgentStandard(rawValue: $0) }), let type = entry["type"] else {
+            return nil
+        }
+        self.init(standard, provider: entry["provider"], type)
+    }
+}
+
+extension XMLElement {
+    /// Returns the `lrm_resource` element of a resource with these `lrm_rsc_op` entries.
+    package static func history(of resource: String, agent: AgentReference, entries: [XMLElement]) -> XMLElement {
+        XMLElement(
+            "lrm_resource",
+            ["id": resource, "type": agent.type, "class": agent.standard.rawValue, "provider": agent.provider],
+            children: entries)
+    }
+}
+
+/// The `crm-debug-origin` of the history entries that Lockstep writes.
+package let lockstepOrigin = "lockstep"
+
+/// History that a node has reported when it joined. It says how the resource was last seen, which may have changed
+/// while no monitor ran, so the scheduler confirms it with a probe before it acts on the resource.
+package enum UnverifiedHistory {
+    /// The attribute of the `lrm_resource` element. It is `true` until that probe has run.
+    package static let attribute = "unverified"
+    /// The attribute of such a probe in the transition graph. Its value is a `Subject`.
+    package static let probeAttribute = "CRM_meta_verifies"
+
+    package enum Subject: String, Sendable {
+        case configured
+        /// The probe has no parameters of its own, because the resource is gone from the configuration.
+        case deleted
+    }
+}

@@ -1,0 +1,88 @@
+internal import Agents
+internal import CIBReading
+package import XMLTree
+
+/// The resources that may be active on a node, each with its agent, parameters, role, latest results, health state and
+/// running action.
+///
+/// The executor keeps it, so it does not depend on which CIB wins when partitions merge. A node reports it whenever it
+/// joins. The journal has a copy for the next daemon, until the host reboots.
+///
+/// Invariant: a resource is listed before any agent can start it, and until an agent has found it stopped.
+package struct Inventory: Sendable, Equatable {
+    private var items: [String: InventoryItem] = [:]
+
+    package init() {}
+
+    /// Creates the inventory that an earlier daemon on this host has left in the journal. Damaged entries are ignored,
+    /// and their resources are found by probes if they are configured.
+    ///
+    /// - Parameter isOfFormerCluster: Whether the host has left the cluster that started the resources. The new one
+    ///   must not stop those that it does not know.
+    package init(journal texts: [String], isOfFormerCluster: Bool = false) {
+        for element in texts.compactMap({ try? XMLElement(parsing: $0) }) {
+            guard let id = element.id, var item = InventoryItem(element) else { continue }
+            item.inherit(doubts: true)
+            item.isReleased = item.isReleased || isOfFormerCluster
+            items[id] = item
+        }
+    }
+
+    /// Creates the inventory of a remote node from its history in the CIB, because it has no journal. Failures are not
+    /// taken over: those of a lost connection say nothing about the resources.
+    ///
+    /// - Parameters:
+    ///   - histories: The node's `lrm_resource` elements.
+    ///   - parameters: Those with which resources were probably started there.
+    package init(histories: [XMLElement], parameters: [String: [XMLElement.Attribute]]) {
+        for element in histories {
+            guard let id = element.id, var item = InventoryItem(element), item.mayBeActive else { continue }
+            if let parameters = parameters[id] { item.suggest(parameters) }
+            item.inherit(doubts: false)
+            items[id] = item
+        }
+    }
+
+    subscript(_ resource: String) -> InventoryItem? { items[resource] }
+
+    var lastCall: Int32 { items.values.map(\.lastCall).max() ?? 0 }
+
+    /// The resources that may be running, and would outlive the daemon.
+    var resourcesThatMayRun: [String] { items.filter { !$0.value.endsWithDaemon && $0.value.mayBeActive }.map(\.key) }
+
+    /// Returns the node's operation history as `lrm_resource` elements, sorted by ID. Those that a probe should confirm
+    /// are marked (see `UnverifiedHistory`), and resources that are not listed are probed anyway.
+    ///
+    /// - Parameters:
+    ///   - isIncluded: Selects resources by ID.
+    ///   - recorded: Returns a resource's history in the node's CIB.
+    package func history(
+        of isIncluded: (String) -> Bool = { _ in true }, recorded: (String) -> XMLElement?
+    ) -> [XMLElement] {
+        items.filter { !$0.value.isReleased && isIncluded($0.key) }.sorted { $0.key < $1.key }.compactMap {
+            id, item in
+            guard var element = item.element(id: id, recorded: recorded(id)) else { return nil }
+            if item.mayBeVerified { element[UnverifiedHistory.attribute] = "true" }
+            return element
+        }
+    }
+
+    mutating func remove(_ resource: String) { items[resource] = nil }
+
+    /// Changes a resource's item, and drops it if it is no longer needed. Returns what the journal must remember.
+    ///
+    /// - Parameter request: Creates the item if there is none.
+    mutating func update(
+        _ resource: String, creatingFrom request: OperationRequest? = nil, _ change: (inout InventoryItem) -> Void
+    ) -> JournalNote? {
+        let old = items[resource]
+        guard var item = old ?? request.map(InventoryItem.init) else { return nil }
+        change(&item)
+        items[resource] = item.isWorthKeeping ? item : nil
+        if item == old { return nil }
+        if !item.endsWithDaemon, item.mayBeActive {
+            return .active(resource, item: item.stored(id: resource).compact())
+        }
+        return old?.endsWithDaemon == false ? .stopped(resource) : nil
+    }
+}

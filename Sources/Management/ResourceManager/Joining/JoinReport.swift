@@ -1,0 +1,126 @@
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import XMLTree
+
+/// What a member writes to the CIB when it joins, for itself or for a remote node that it is connected to.
+///
+/// The operation history comes from the executor's inventory alone. Of the transient attributes, it restores those that
+/// the other side has not changed in the meantime.
+struct JoinReport {
+    /// The prefix of an attribute that notes the deletion of another while its node was lost. The CIB does not have a
+    /// lost node's attributes, so their absence cannot show that.
+    static let deletionPrefix = "#deleted-"
+
+    private struct Name: Hashable {
+        var text: String
+        var isUtilization = false
+    }
+
+    private let node: NodeStateID
+    private let cluster: ClusterView
+    /// The node's state in the winning CIB, in this node's previous CIB, and before the two diverged.
+    private let present: XMLElement?
+    private let own: XMLElement?
+    private let common: XMLElement?
+
+    init(of node: some NodeStateOwner, _ memory: JoinMemory, in cluster: ClusterView) {
+        self.node = NodeStateID(node.stateID)
+        self.cluster = cluster
+        present = cluster.document.nodeState(of: node)
+        (own, common) = (memory.own[node.stateID], memory.common[node.stateID])
+    }
+
+    private var isRemote: Bool { node != NodeStateID(cluster.settings.node) }
+
+    // MARK: - Operation history
+
+    /// The resources whose failures the other side has cleaned up while this node was away, sorted.
+    var cleanedResources: [String] {
+        // A CIB that has never had this node's history has not cleaned it up.
+        guard present?.child("lrm") != nil else { return [] }
+        let (remaining, latest) = (Self.failures(in: present), Self.failures(in: own))
+        return Self.failures(in: common).filter { remaining[$0.key] == nil && latest[$0.key] == $0.value }.keys.sorted()
+    }
+
+    private static func failures(in state: XMLElement?) -> [String: XMLElement] {
+        histories(in: state).compactMapValues { history in
+            history.children.first { $0.id == "\(history.id ?? "")_last_failure_0" }
+        }.filter { OperationEvaluation(recorded: $0.value).isFailure }
+    }
+
+    private static func histories(in state: XMLElement?) -> [String: XMLElement] {
+        let list = state?.child("lrm")?.child("lrm_resources")?.children ?? []
+        return Dictionary(list.map { ($0.id ?? "", $0) }) { first, _ in first }
+    }
+
+    /// Returns the `lrm_resource` elements of the resources in an inventory.
+    func history(from inventory: Inventory) -> [XMLElement] {
+        let recorded = Self.histories(in: own ?? present)
+        return inventory.history { recorded[$0] }
+    }
+
+    /// Returns the CIB operations that replace the node's history with an inventory, and restore its attributes.
+    func operations(from inventory: Inventory) -> [CIBOperation] {
+        NodeStates.replaceHistory(of: node, with: history(from: inventory), reserved: cluster.lockedResources(of: node))
+            + attributeChanges
+    }
+
+    // MARK: - Transient attributes
+
+    /// This node's attributes as release 1.0.0 expects them in a `Hello` message.
+    var attributesForHello: [XMLElement] {
+        guard var element = own?.child("transient_attributes") else { return [] }
+        for set in element.children.indices { element.children[set].children.removeAll { $0["name"] == "shutdown" } }
+        return [element]
+    }
+
+    private var attributeChanges: [CIBOperation] {
+        let (mine, theirs, base) = (Self.attributes(in: own), Self.attributes(in: present), Self.attributes(in: common))
+        let (edits, cleaned) = (NodeAttributeEdits(document: cluster.document), Set(cleanedResources))
+        func isUntouched(_ name: Name) -> Bool {
+            if let failure = FailureAttribute.parse(name.text), cleaned.contains(String(failure.resource)) {
+                return false
+            }
+            // The DC erases the attributes of a lost member.
+            guard theirs[name] == nil, !isRemote else { return theirs[name]?.value == base[name]?.value }
+            return theirs[Name(text: Self.deletionPrefix + name.text)] == nil
+        }
+        // A node that is shutting down sets `shutdown` again.
+        let restored = Set(mine.keys).union(own == nil ? [] : Array(base.keys)).filter { name in
+            mine[name]?.value != theirs[name]?.value && isUntouched(name)
+                && (isRemote || name.text != "shutdown") && !name.text.hasPrefix(Self.deletionPrefix)
+        }
+        let notes = theirs.keys.filter { $0.text.hasPrefix(Self.deletionPrefix) }
+        return restored.sorted { $0.text + "\($0.isUtilization)" < $1.text + "\($1.isUtilization)" }.flatMap { name in
+            edits.transient(
+                name.text, mine[name]?.value, of: node, inSet: mine[name]?.set, isUtilization: name.isUtilization)
+        } + notes.map(\.text).sorted().map { NodeStates.removeAttribute($0, of: node) }
+    }
+
+    private static func attributes(in state: XMLElement?) -> [Name: (value: String, set: String?)] {
+        var attributes: [Name: (value: String, set: String?)] = [:]
+        for set in state?.child("transient_attributes")?.children ?? [] {
+            for pair in set.children {
+                guard let name = pair["name"], let value = pair["value"] else { continue }
+                attributes[Name(text: name, isUtilization: set.name == "utilization")] = (value, set.id)
+            }
+        }
+        return attributes
+    }
+
+    // MARK: - Remote nodes
+
+    /// Whether the other side has fenced this remote node, reset it, or connected to it, so that this node's connection
+    /// is obsolete.
+    var isSuperseded: Bool {
+        guard let present else { return false }
+        // A flag that was set before the two sides separated says nothing about the other side.
+        let isFenced = present["node_fenced"] == "1" && common?["node_fenced"] != "1"
+        let host = RemoteNodeState.host(in: present)
+        let hasNewHost = host != cluster.settings.node && host != common.flatMap(RemoteNodeState.host)
+        return isFenced || hasNewHost || present.attributeGeneration > own?.attributeGeneration ?? .max
+            || RemoteNodeState(node.stateID, in: cluster).hasOtherHost
+    }
+}

@@ -1,0 +1,201 @@
+internal import APIMessages
+import CIB
+import ClusterTypes
+internal import Invariants
+import Replication
+import XMLTree
+
+/// The only way in which a member's state gets into the CIB after a boot, a crash, a pause or a partition.
+///
+/// 1. Once the members have the same CIB, the DC marks those whose state it may lack as `join="pending"`.
+/// 2. A member that finds itself marked writes its `JoinReport`, which makes it `join="member"`.
+/// 3. The DC schedules again when no member is pending.
+///
+/// Invariants:
+///
+/// - A member counts as recorded only while nothing suggests otherwise. Forgetting that costs a report, and no more.
+/// - Steps 2 and 3 depend only on the CIB, so a membership change or a new DC can delay them, but not lose them.
+/// - The report travels with the node's other CIB changes, so it cannot overwrite a later result or miss an earlier one.
+/// - A member that does not report is excluded, and then fenced like any lost node.
+///
+/// Release 1.0.0 knows no pending members. While one runs it, each member puts its history into its `Hello` message,
+/// the DC writes that, and the members that can then correct it with their reports.
+///
+/// - Source: docs/development/joining.md.
+struct Joining: Sendable {
+    /// The members whose state the CIB has, and has had without a gap since the DC recorded them.
+    private var recorded: Set<GroupMember> = []
+    /// Whether this node has done step 1 since the last membership change.
+    private(set) var hasInvited = false
+    /// Whether this node is the DC, and has not seen all reports yet.
+    private(set) var isAwaitingReports = false
+    /// Whether the CIB may lack this node's state, so that `memory` is the only copy.
+    private(set) var owesReport = false
+    private var isReporting = false
+    private var memory = JoinMemory()
+
+    /// The attribute of a `node_state` that says which run of the daemon it describes. Pacemaker does not have it.
+    static let incarnationAttribute = "incarnation"
+
+    // MARK: - Every member
+
+    /// Begins a membership change, before any other CIB can replace this node's.
+    ///
+    /// - Parameter remotes: The remote nodes that this node is connected to.
+    mutating func viewChanged(_ view: GroupView?, remotes: [String], in cluster: ClusterView) {
+        let left = view?.left.map(\.member) ?? []
+        recorded = recorded.intersection(view?.members ?? []).subtracting(left)
+        (hasInvited, isAwaitingReports, isReporting) = (false, false, false)
+        if !owesReport { memory.save([cluster.settings.node.stateID] + remotes, from: cluster.document) }
+        memory.separated(from: left.map(\.node))
+    }
+
+    /// Whether a DC may be about to record a member.
+    func expectsJoin(in cluster: ClusterView) -> Bool { owesReport || !recorded.isSuperset(of: cluster.groupMembers) }
+
+    /// Notes that another member's CIB has replaced this node's.
+    mutating func cibWasReplaced() { (recorded, owesReport) = ([], true) }
+
+    /// Notes that the members have the same CIB.
+    ///
+    /// - Parameter holders: The members that had it already.
+    mutating func membershipSettled(holders: [GroupMember], controller: NodeID) {
+        recorded.formIntersection(holders)
+        memory.merged(with: controller)
+    }
+
+    /// Notes an announcement of the DC, which makes none before step 1.
+    mutating func controllerIsActive(in cluster: ClusterView) {
+        if !owesReport, cluster.protocolVersion < 4, !recorded.isSuperset(of: cluster.groupMembers) {
+            // The history in this node's `Hello` message may have overwritten later results.
+            owesReport = memory.hasNewResults
+        }
+        recorded = Set(cluster.groupMembers)
+        if !owesReport { memory.forgetSeparations(from: cluster.members.map(\.node)) }
+    }
+
+    mutating func resultRecorded() { memory.hasNewResults = true }
+
+    /// Notes that a local client's change of an attribute has been applied to the winning CIB.
+    mutating func attributeChanged(_ change: NodeAttributeChange) { if owesReport { memory.forget(change) } }
+
+    /// The state that this node had before the membership change.
+    var before: JoinMemory { memory }
+
+    /// Returns whether this node must write its report now. If so, `reportEnded` must follow.
+    mutating func beginReport(in cluster: ClusterView) -> Bool {
+        guard cluster.isSettled, !isReporting else { return false }
+        let own = DCElection.Member(node: cluster.settings.node, incarnation: cluster.incarnation)
+        isReporting =
+            cluster.protocolVersion >= 4
+            ? Self.isPending(own.node, in: cluster) && Self.describes(own, cluster.document)
+            : owesReport && recorded.contains(cluster.settings.member)
+                && cluster.document.nodeState(of: own.node) != nil
+        if isReporting { owesReport = true }
+        return isReporting
+    }
+
+    /// Notes that the CIB has this node's report.
+    mutating func reportEnded(in cluster: ClusterView) {
+        invariant(isReporting, "a report was applied that this node had not begun")
+        (isReporting, owesReport) = (false, false)
+        memory.save([], from: cluster.document)
+        memory.forgetSeparations(from: cluster.members.map(\.node))
+    }
+
+    // MARK: - The DC
+
+    /// Returns the members that must join, and marks step 1 as done.
+    mutating func invite(in cluster: ClusterView) -> [DCElection.Member] {
+        invariant(cluster.isSettledDC, "members are invited before they have the same CIB")
+        guard !hasInvited else { return [] }
+        hasInvited = true
+        let invited = cluster.members.filter { member in
+            cluster.document.nodeState(of: member.node)?["join"] != "member"
+                || !recorded.contains { $0.node == member.node }
+        }
+        isAwaitingReports = !invited.isEmpty
+        return invited
+    }
+
+    /// Returns whether this node, as DC, may act on the CIB: step 3.
+    ///
+    /// - Parameter hasPendingChanges: Whether changes of the DC are on their way, which may include step 1.
+    mutating func isComplete(hasPendingChanges: Bool, in cluster: ClusterView) -> Bool {
+        if isAwaitingReports, !hasPendingChanges { isAwaitingReports = !Self.pendingMembers(in: cluster).isEmpty }
+        return hasInvited && !isAwaitingReports
+    }
+
+    /// Returns the CIB operations of step 1 for a member that has sent `hello`.
+    static func invitation(of member: DCElection.Member, _ hello: Hello?, in cluster: ClusterView) -> [CIBOperation] {
+        let (node, document) = (cluster.named(member.node), cluster.document)
+        let isPending = cluster.protocolVersion >= 4
+        var operations = NodeStates.deleteFormerStates(of: node, in: document)
+        // What others have set while the same daemon was away is newer than its own values.
+        if isPending, describes(member, document) {
+            operations += NodeStates.returned(node)
+        } else {
+            operations += NodeStates.member(
+                node, incarnation: member.incarnation, isPending: isPending,
+                reported: isPending ? [] : hello?.history ?? [], reserved: cluster.lockedResources(of: node.id))
+        }
+        guard let isStandby = hello?.startsInStandby else { return operations }
+        let change = NodeAttributeChange(
+            node: node.name, name: "standby", value: isStandby ? "on" : "off", lifetime: .forever)
+        return operations + [NodeAttributeEdits(document: document).permanent(change, id: node.id.description)]
+    }
+
+    /// Returns the members whose reports the DC is waiting for.
+    static func pendingMembers(in cluster: ClusterView) -> [GroupMember] {
+        cluster.groupMembers.filter { isPending($0.node, in: cluster) }
+    }
+
+    private static func isPending(_ node: NodeID, in cluster: ClusterView) -> Bool {
+        cluster.document.nodeState(of: node)?["join"] == "pending"
+    }
+
+    private static func describes(_ member: DCElection.Member, _ document: CIBDocument) -> Bool {
+        document.nodeState(of: member.node)?[incarnationAttribute] == String(member.incarnation)
+    }
+}
+
+/// The `node_state` elements of this node and of its remote nodes, as its own CIB had them. A merge compares them with
+/// the winning CIB, to find out which side has changed what.
+struct JoinMemory: Sendable {
+    /// Those from before the current membership change, by ID.
+    private(set) var own: [String: XMLElement] = [:]
+    /// Those from the time when this node lost contact with the side whose CIB has won.
+    private(set) var common: [String: XMLElement] = [:]
+    /// Whether an executor has recorded a result since `own` was saved.
+    var hasNewResults = false
+    private var separations: [NodeID: [String: XMLElement]] = [:]
+
+    fileprivate mutating func save(_ ids: [String], from document: CIBDocument) {
+        (own, common, hasNewResults) = ([:], [:], false)
+        for id in ids { own[id] = document.nodeState(of: NodeStateID(id)) }
+    }
+
+    /// Drops an attribute that a local client has set or deleted since, so that a report leaves it alone.
+    mutating func forget(_ change: NodeAttributeChange) {
+        func remove(from state: XMLElement) -> XMLElement {
+            guard state["uname"] == change.node, change.lifetime == .reboot else { return state }
+            var state = state
+            state.withChild("transient_attributes") { sets in
+                for index in sets.children.indices { sets.children[index].removeChildren { $0["name"] == change.name } }
+            }
+            return state
+        }
+        (own, common) = (own.mapValues(remove), common.mapValues(remove))
+    }
+
+    fileprivate mutating func separated(from nodes: [NodeID]) {
+        for node in nodes where separations[node] == nil { separations[node] = own }
+    }
+
+    fileprivate mutating func merged(with controller: NodeID) { common = separations[controller] ?? common }
+
+    fileprivate mutating func forgetSeparations(from nodes: [NodeID]) {
+        guard !separations.isEmpty else { return }
+        for node in nodes { separations[node] = nil }
+    }
+}
