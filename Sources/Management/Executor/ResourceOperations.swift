@@ -65,7 +65,8 @@ struct Operation: Sendable {
     func isRecorded(in history: XMLElement) -> Bool {
         guard let reported else { return true }
         let (name, entries) = (key.description, newestFirst(history).mergeSorted(by: compareHistory))
-        if let entry = entries.last(where: { $0["operation_key"] == name }), entry["call-id"] == String(callID),
+        if let entry = entries.last(where: { $0["operation_key"] == name && $0["call-id"] != "-1" }),
+            entry["call-id"] == String(callID),
             entry["op-status"] == String(reported.status.rawValue), recordedResult(entry) == reported.code
         {
             return true

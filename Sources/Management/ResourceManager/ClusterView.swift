@@ -52,7 +52,7 @@ struct ClusterView {
 
     /// Returns what a member's wall clock shows now. The times in a node's history and fail counts are on that clock.
     func wallTime(on node: NodeID) -> WallTime {
-        let difference = node == settings.node ? 0 : clocks.corrections(from: wallTime, at: now)[node] ?? 0
+        let difference = node == settings.node ? 0 : clocks.differences(from: wallTime, at: now)[node] ?? 0
         return WallTime(seconds: wallTime.seconds + difference, nanoseconds: wallTime.nanoseconds)
     }
 

@@ -10,7 +10,7 @@ struct HistoryClocks {
     private let differences: [NodeID: Int64]
 
     init(_ cluster: ClusterView) {
-        differences = cluster.clocks.corrections(from: cluster.wallTime, at: cluster.now).filter {
+        differences = cluster.clocks.differences(from: cluster.wallTime, at: cluster.now).filter {
             $0.key != cluster.settings.node
         }
     }

@@ -8,9 +8,6 @@ struct MemberClocks: Sendable {
     /// The largest difference, in seconds, that is ignored because message delay could explain it.
     static let tolerance: Int64 = 10
 
-    /// The largest difference that rounding to seconds and an ordinary delay can explain.
-    private static let precision: Int64 = 2
-
     /// The offset of each member's wall clock from this node's monotonic clock, in seconds.
     private var offsets: [NodeID: Int64] = [:]
     private var reportedOffset: Int64?
@@ -26,7 +23,7 @@ struct MemberClocks: Sendable {
     /// not been sent yet or the clock has been set since.
     mutating func read(_ time: WallTime, at now: Instant) -> Bool {
         let offset = Self.offset(time, now)
-        if let reportedOffset, abs(offset - reportedOffset) <= Self.precision { return false }
+        if let reportedOffset, abs(offset - reportedOffset) < Self.tolerance / 2 { return false }
         reportedOffset = offset
         return true
     }
@@ -36,17 +33,12 @@ struct MemberClocks: Sendable {
     /// Returns whether this node's own report took so long to arrive that the members would take the delay for a wrong
     /// clock, as happens when the ring stalls.
     static func isOutdated(_ reported: WallTime, at time: WallTime) -> Bool {
-        time.seconds > reported.seconds + precision
+        reported.seconds < time.seconds - tolerance / 2
     }
 
     /// Returns how many seconds each member's clock is ahead of this node's, if the difference exceeds the tolerance.
     func differences(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
-        corrections(from: time, at: now).filter { abs($0.value) > Self.tolerance }
-    }
-
-    /// Like `differences`, but with all those that can be measured.
-    func corrections(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
-        offsets.mapValues { $0 - Self.offset(time, now) }.filter { abs($0.value) > Self.precision }
+        offsets.mapValues { $0 - Self.offset(time, now) }.filter { abs($0.value) > Self.tolerance }
     }
 
     private static func offset(_ time: WallTime, _ now: Instant) -> Int64 {

@@ -27,9 +27,10 @@ extension TransitionGraph {
     /// stops that come before those actions.
     ///
     /// A resource may seem to be active on two nodes, for example, although one copy was stopped while its node's
-    /// daemon was down. Nothing must be restarted for that.
+    /// daemon was down. Nothing must be restarted for that. The probes of a node's clones also precede all stops there,
+    /// because they may restore the promotion scores and attributes on which other resources depend.
     fileprivate mutating func holdActionsForVerification(_ state: ClusterState, _ plan: ActionPlan) {
-        var probes: [String?: [ActionID]] = [:]
+        var (probes, cloneProbes): ([String?: [ActionID]], [String?: [ActionID]]) = ([:], [:])
         for (index, action) in actions.enumerated() where action.isProbe {
             let planned = plan.actions[ActionIndex(action.id)]
             guard let resource = planned.resource.map({ state.resources[$0] }), let node = planned.node,
@@ -38,6 +39,7 @@ extension TransitionGraph {
             let subject: UnverifiedHistory.Subject = resource.isDeleted ? .deleted : .configured
             actions[index].attributes.append(.init(UnverifiedHistory.probeAttribute, subject.rawValue))
             probes[action.primitive, default: []].append(action.id)
+            if state.resources[resource.root].isClone { cloneProbes[action.node, default: []].append(action.id) }
         }
         if probes.isEmpty { return }
         let ancestry = GraphAncestry(self)
@@ -47,7 +49,8 @@ extension TransitionGraph {
         let stops = Set(operations.filter { ["stop", "demote"].contains($0.operation) }.map(\.id))
         var awaited: [ActionID: Set<ActionID>] = [:]
         for action in operations {
-            guard let own = probes[action.primitive] else { continue }
+            let clones = stops.contains(action.id) ? cloneProbes[action.node] ?? [] : []
+            guard case let own = probes[action.primitive, default: []] + clones, !own.isEmpty else { continue }
             let earlier = stops.contains(action.id) ? ancestry.everything(before: [action.id]).intersection(stops) : []
             for held in earlier.union([action.id]) { awaited[held, default: []].formUnion(own) }
         }

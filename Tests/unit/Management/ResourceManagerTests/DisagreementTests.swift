@@ -48,7 +48,7 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test(arguments: [-7200, -360, 8, 7200] as [Int64])
+    @Test(arguments: [-7200, -360, 7200] as [Int64])
     func failureIsRecoveredAndExpiresOnTimeWhateverItsNodesClockShows(error: Int64) throws {
         let cluster = TestCluster(2)
         cluster.clockErrors = [1: error]

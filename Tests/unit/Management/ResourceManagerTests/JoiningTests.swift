@@ -144,6 +144,32 @@ import XMLTree
         #expect(cluster.nodes[0].active.contains("web"))
     }
 
+    /// The daemon's restart has erased the promotion score, which the agent sets again in its probe.
+    @Test func resourceThatFollowsAPromotedOneIsNotStoppedBeforeThatHasBeenProbed() throws {
+        let cluster = try cluster()
+        func setScore() {
+            cluster.request(2, .setAttribute(.init(node: "n1", name: "master-db", value: "5", lifetime: .reboot)))
+        }
+        let meta = ["promotable": "true", "clone-max": "1"].map { "<nvpair id='c-\($0)' name='\($0)' value='\($1)'/>" }
+        setScore()
+        try cluster.configure(2, "<rsc_location id='db-home' rsc-pattern='^c' node='n1' score='9'/>", in: .constraints)
+        try cluster.configure(
+            2,
+            "<clone id='c'><meta_attributes id='c-m'>\(meta.joined())</meta_attributes>\(Self.service("db"))</clone>",
+            in: .resources)
+        cluster.run()
+        let colocation = "<rsc_colocation id='w' rsc='web' with-rsc='c' with-rsc-role='Promoted' score='INFINITY'/>"
+        try cluster.configure(2, colocation, in: .constraints)
+        cluster.run()
+        try #require(cluster.operations.contains("n1 db promote"))
+        cluster.operations = []
+        cluster.behavior = { node, resource, _ in node == "n1" && resource == "db" ? (8, .seconds(8)) : nil }
+        Absence.crash.happen(to: cluster)
+        setScore()
+        cluster.run(.seconds(20))
+        #expect(changes(cluster).isEmpty)
+    }
+
     // MARK: - Running actions
 
     @Test(arguments: [Absence.pause, .partition]) func longStartKeepsItsOwnTimeout(absence: Absence) throws {
