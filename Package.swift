@@ -543,7 +543,7 @@ let package = Package(
                         "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
                         "CommandLineSupport", "ConfigurationLanguage", "CorosyncIPC", "JSONText", "LineEditing",
                         "Notifying", "PacemakerTools", "PostgreSQLSetup", "ProcessSupervision", "Supervision",
-                        "ToolReports", "WebConsole",
+                        "SystemAccess", "ToolReports", "WebConsole",
                     ]),
                 library(
                     "AISCommands",
@@ -586,8 +586,8 @@ let package = Package(
                     "Simulation",
                     [
                         "Agents", "AISCheckpoints", "AISLocks", "AISNode", "AISQueues", "AISTypes", "APIMessages",
-                        "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor", "Fencing",
-                        "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
+                        "CIB", "ClusterCommands", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor",
+                        "Fencing", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
                         "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
                         "WitnessProtocol", "XMLTree", heap, argumentParser,
                     ]),

@@ -122,7 +122,9 @@ paths:
         if the cluster later continues with the CIB of nodes that are unreachable now (see docs/explanation/cib-durability.md).
 
         A member that cannot write the change, or needs more than 5 s, is listed in `disk_failures`. The request still succeeds,
-        but `quorate` is false. A request that sets a permanent node attribute also gets this response if there are such members.
+        but `quorate` is false. A request that sets a permanent node attribute also gets this response.
+
+        With the header `Lockstep-Durability: required`, a configuration change that may be lost fails with `not-durable`.
       requestBody:
         required: true
         content:
@@ -139,6 +141,7 @@ paths:
                 properties:
                   version: { $ref: "#/components/schemas/Version" }
                   quorate: { type: boolean }
+                  warning: { type: string, description: Why the change may be lost; present only then }
                   disk_failures: { $ref: "#/components/schemas/DiskFailures" }
         "409": { $ref: "#/components/responses/Error" }
         "422": { $ref: "#/components/responses/Error" }
@@ -561,7 +564,7 @@ components:
                 type: object
                 required: [code, message]
                 properties:
-                  code: { enum: [forbidden, invalid, exists, version-conflict, conflict, not-found, unavailable, timeout, failed] }
+                  code: { enum: [forbidden, invalid, exists, version-conflict, conflict, not-found, unavailable, not-durable, timeout, failed] }
                   message: { type: string, description: "What went wrong, where (line or element ID), and what was expected" }
     DoneOrError:
       description: Status 200 with an empty object on success, otherwise an error
@@ -670,6 +673,7 @@ components:
         waits_for_all: { type: boolean, description: Whether the partition has no quorum because it has not yet seen all nodes at the same time (wait_for_all) }
         lacks_device_votes: { type: boolean, description: Whether a quorum device is configured but is not voting for this partition }
         disk_failures: { $ref: "#/components/schemas/DiskFailures" }
+        durable: { type: boolean, description: Whether a configuration change would be durable now; absent while the node is joining }
         unreadable: { type: array, items: { type: string }, description: The nodes that are using a different cluster key }
         disabled_at_boot: { type: array, items: { type: string }, description: The members on which systemd does not start the daemon at boot }
         defects:
@@ -691,7 +695,7 @@ components:
               properties:
                 subject: { type: string, description: The ID of a primitive or alert }
                 kind:
-                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, left_running, alert_failed]
+                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, health_check_never_passed, left_running, alert_failed]
                 detail: { type: string }
         pacemaker_nodes:
           type: array

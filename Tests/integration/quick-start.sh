@@ -95,7 +95,9 @@ follow_comment() {
         wait_for 60 "the web server" answers
         took=$(($(date +%s) - began))
         wait_for 60 "alpha to be back" both
-        ! at beta crm status | grep -q Attention || fail "something is still to be done: $(at beta crm status)"
+        # The tutorial explains the one warning that remains.
+        ! at beta crm status | sed -n '/^Attention/,/^$/p' | grep -v 'together with its BMC' | grep -q '[*]' ||
+            fail "something is still to be done: $(at beta crm status)"
         ;;
     "serving on "*)
         (wait_for 60 "the web server on ${1##* }" serves "${1##* }") ||

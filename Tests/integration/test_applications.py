@@ -99,6 +99,7 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     assert main_process(n2) == before and n1.sh("cat /etc/myapp/conf") == "port=8080\n"
     assert [host.sh("systemctl is-enabled myapp", status=1) for host in pair.hosts] == ["linked\n", "disabled\n"]
 
+    n1.sh("crm resource meta fence-n1 set independent-power true; crm resource meta fence-n2 set independent-power true")
     n2.sh("echo port=8081 >/etc/myapp/conf")
     assert "/etc/myapp/conf differs between n1 and n2" in words(n1, "crm check survive")
     assert "+port=8081" in words(n2, "crm resource sync myapp", status=1) and n1.sh("cat /etc/myapp/conf") == "port=8080\n"
@@ -158,6 +159,7 @@ def test_command_runs_as_its_user_with_each_kind_of_check(pair):
     before = actions(other, "shop")
     set_check("https://localhost:8443/")
     wait_for_status(other, f"The health check of shop on {host.name} is being ignored")
+    assert f"never passed on {host.name}" in words(other, f"crm check survive {host.name}", status=1)
     time.sleep(4)
     host.sh("""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=elsewhere -keyout /run/key -out /run/certificate 2>&1
         systemd-run --quiet openssl s_server -www -accept 8443 -key /run/key -cert /run/certificate""")

@@ -265,6 +265,23 @@ def test_fencing_test_shortens_the_delay_and_a_node_without_carrier_loses_despit
 
 # Devices.
 
+def test_power_loss_that_takes_the_bmc_along_is_foretold_and_the_status_names_the_way_out(lab):
+    n1, n2 = lab.hosts
+    assert "n1 or n2 loses power together with its BMC" in said(n1, f"crm {lab.add_bmcs()} pcmk_reboot_timeout=1h")[1]
+    start_app(lab, n1)
+    status, text = said(n2, "crm check survive n1")
+    assert status == 1 and re.search("If n1 crashes, all resources survive.*If n1 loses power.*would stop.*witness", text)
+    assert "If n1 loses power together with its BMC, app cannot run" in said(n2, "crm status")[1]
+
+    n2.sh("nft add table ip dead; nft add chain ip dead replies '{ type filter hook input priority 0; }'")
+    n2.sh(f"nft add rule ip dead replies ip saddr {n1.bmc.address} drop")
+    n1.power_off()
+    eventually(lambda: re.search("app is probably down.*crm node clearstate n1", said(n2, "crm status")[1]), "the advice")
+    assert not runs_app(n2)
+    n2.sh("crm --force node clearstate n1")
+    eventually(lambda: runs_app(n2), "the recovery")
+
+
 def test_pdus_behind_a_silent_bmc_report_off_so_the_delay_and_the_first_level_are_skipped(pair):
     n1, n2 = pair.hosts
     first = pdu.PDU({1: n1, 2: n2}, *place(pair, 211))

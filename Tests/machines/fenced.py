@@ -83,6 +83,8 @@ class QuickStart(FencedScenario):
     def set_up(self):
         self.pair.follow(guides.tutorial_setup("With a fence device"))
         expect(self.pair.beta.run("crm fencing status").count("tested successfully") == 2, "the fencing tests were not recorded")
+        self.pair.wait_for_status(self.pair.beta, "together with its BMC")
+        self.pair.beta.run("crm resource meta fence-alpha set independent-power true; crm resource meta fence-beta set independent-power true")
         self.pair.wait_for_status(self.pair.beta, "Attention", is_shown=False)
         for (_, command), node in zip(guides.commands("docs/tutorial.md", "Move the web server"), ["beta", None, "alpha", None], strict=True):
             self.pair.type(self.pair.alpha, command)

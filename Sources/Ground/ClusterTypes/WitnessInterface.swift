@@ -26,8 +26,10 @@ package enum WitnessStanding: String, Sendable, Hashable {
 
 /// What the resource manager and the AIS services tell the messaging layer of a node that has a witness.
 package enum WitnessHint: Sendable, Equatable {
-    /// Both members of this ring have the same CIB on disk.
-    case synchronized(RingID)
+    /// This node has the CIB of this ring on disk, with every change that either node has acknowledged as durable.
+    case storedHere(RingID)
+    /// The same is true of the other member of this ring.
+    case storedByPeer(RingID)
     /// Whether this node should win a network partition, because it runs the more important resources.
     case preferred(Bool)
     /// This node has lost, and has stopped all its resources. It is the only member of this ring.

@@ -54,6 +54,11 @@ package struct ProcessStatus: Sendable, Equatable {
     }
 }
 
+/// Returns whether `ancestor` is among the 32 nearest ancestors of a process.
+package func isProcess(_ process: Int32, descendantOf ancestor: Int32) -> Bool {
+    sequence(first: process) { ProcessStatus($0)?.parent }.dropFirst().prefix(32).contains(ancestor)
+}
+
 /// The parent-child relations of a list of processes.
 package struct ProcessTree: Sendable {
     private let children: [Int32: [Int32]]

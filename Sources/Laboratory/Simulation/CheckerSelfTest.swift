@@ -39,6 +39,8 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case suspendNode = "suspend-node"
     /// The fence device reports success without doing anything.
     case fenceNothing = "fence-nothing"
+    /// `check survive` is asked about a crash, but the node's BMC loses power too.
+    case ignorePowerLoss = "ignore-power-loss"
     /// Watchdogs never reset their nodes.
     case jamWatchdog = "jam-watchdog"
     /// An unclean node counts as fenced after twice the watchdog timeout, even if a quorum device can delay its reset

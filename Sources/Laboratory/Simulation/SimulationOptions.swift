@@ -76,6 +76,8 @@ package struct SimulationOutcome: Sendable {
     package var faultCount = 0
     /// The number of commands that the random operator gave.
     package var commandCount = 0
+    /// How many predictions of `check survive` were compared with a real fault.
+    package var predictionCount = 0
     package var fencingCount = 0
     package var startCount = 0
     package var scheduleCount = 0

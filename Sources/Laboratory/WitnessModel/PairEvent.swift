@@ -11,6 +11,7 @@ enum PairEvent: Equatable {
         case giveUpOnDisk
         case start(NodeState.Defect)
         case receiveToken, receiveDuplicateToken, leaveRing, synchronize, receiveHandover
+        case failToStoreCIB, storeCIB
         case stopResources, reportStop, confirmPeerDown, writeMemory
         case pingWithoutLease, pingLate
         /// Sends the arbiter's next request. In a model without time, `hasLease` is a free choice.
@@ -92,7 +93,9 @@ enum PairEvent: Equatable {
         case .receiveToken: "receives the token"
         case .receiveDuplicateToken: "receives a duplicate of the token"
         case .leaveRing: "forms a ring of its own"
-        case .synchronize: "learns that both nodes have the same CIB on disk"
+        case .synchronize: "learns which nodes have the ring's CIB on disk"
+        case .failToStoreCIB: "cannot write the ring's CIB to disk"
+        case .storeCIB: "writes the ring's CIB to disk after all"
         case .receiveHandover: "receives the handover"
         case .stopResources: "stops its resources"
         case .reportStop: "tells its arbiter that its resources are stopped"

@@ -8,7 +8,7 @@ extension PairModel {
         case .node(let index, let action): apply(action, on: Int(index), to: &state)
         case .formRing(let receiver):
             (state.ring, state.tokenReceiver) = (state.ring + 1, receiver)
-            (state.isEstablished, state.isCIBShared) = (false, false)
+            (state.isEstablished, state.isCIBShared, state.nodeWithoutCIB) = (false, false, nil)
             for index in 0...1 {
                 state[index].stage = .committed
                 if follows(.stopReportNamesItsRing) { state[index].hasStopReport = false }
@@ -30,7 +30,7 @@ extension PairModel {
         settle(0, &state)
         settle(1, &state)
         if state.first.stage == .alone, state.second.stage == .alone {
-            (state.isEstablished, state.isCIBShared) = (false, false)
+            (state.isEstablished, state.isCIBShared, state.nodeWithoutCIB) = (false, false, nil)
         }
     }
 
@@ -38,7 +38,9 @@ extension PairModel {
     private func settle(_ index: Int, _ state: inout PairState) {
         let stage = state[index].stage
         if stage == .alone, state.tokenReceiver == UInt8(index) { state.tokenReceiver = nil }
-        if stage == .synchronized { state[index].arbiter?.synchronized() }
+        if stage == .synchronized, state.nodeWithoutCIB != UInt8(index) || !follows(.claimNeedsOwnDisk) {
+            state[index].arbiter?.synchronized()
+        }
         guard let arbiter = state[index].arbiter else { return }
         if !faults.contains(.slowDisk) { state[index].disk = arbiter.memory }
         guard state[index].departure == .none else { return }
@@ -82,8 +84,12 @@ extension PairModel {
         case .leaveRing: state[index].stage = .alone
         case .synchronize:
             guard state.first.defect == .none, state.second.defect == .none else { return }
-            if !state.isCIBShared { (state.first.hasLatestCIB, state.second.hasLatestCIB) = (true, true) }
+            for each in 0...1 where !state.isCIBShared && state.nodeWithoutCIB != UInt8(each) {
+                state[each].hasLatestCIB = true
+            }
             (state.isCIBShared, state[index].stage) = (true, .synchronized)
+        case .failToStoreCIB: state.nodeWithoutCIB = UInt8(index)
+        case .storeCIB: (state[index].hasLatestCIB, state.nodeWithoutCIB) = (true, nil)
         case .stopResources:
             (state[index].runsResources, state[index].hasStopReport) = (false, true)
             if !faults.contains(.delays) { apply(.reportStop, on: index, to: &state) }

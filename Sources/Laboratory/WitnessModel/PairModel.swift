@@ -25,6 +25,8 @@ struct PairModel {
         static let refresh = Faults(rawValue: 256)
         /// A daemon exits cleanly and disarms its watchdog, but its resources stay active.
         static let leftRunning = Faults(rawValue: 512)
+        /// One node writes the CIB of a new ring later than the other, or never.
+        static let fullDisk = Faults(rawValue: 1024)
     }
 
     /// Where the exploration begins.
@@ -149,6 +151,11 @@ struct PairModel {
         add(.receiveDuplicateToken, if: !follows(.duplicateTokensAreIgnored) && node.stage >= .operational)
         add(.leaveRing, if: node.stage != .alone)
         add(.synchronize, if: node.stage == .active && (state.isCIBShared || peer.stage == .active))
+        let areBothActive = node.stage >= .active && peer.stage >= .active
+        add(
+            .failToStoreCIB,
+            if: faults.contains(.fullDisk) && areBothActive && !state.isCIBShared && state.nodeWithoutCIB == nil)
+        add(.storeCIB, if: areBothActive && state.isCIBShared && state.nodeWithoutCIB == UInt8(index))
         add(.receiveHandover, if: state.handover?.receiver == index)
         add(.stopResources, if: node.stage == .alone && node.standing == .lost && !arbiter.needsNoLease)
         add(.reportStop, if: node.hasStopReport && node.stage == .alone)
@@ -196,6 +203,7 @@ struct PairModel {
 
     func isSynchronized(_ index: Int, in state: PairState) -> Bool {
         state[index].stage >= (follows(.openingNeedsSameCIB) ? .synchronized : .active)
+            && (state.nodeWithoutCIB != UInt8(1 - index) || !follows(.openingNeedsPeersDisk))
     }
 
     /// Whether the peer has this node's CIB on disk. Unlike `isSynchronized`, it needs no working witness or watchdog.

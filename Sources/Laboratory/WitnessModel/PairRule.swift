@@ -5,7 +5,7 @@ enum PairRule: String, CaseIterable {
     case leaseBeginsAtPreviousToken, duplicateTokensAreIgnored, leaseCoversPings
     case waitIncludesLease, waitIncludesLatePing, waitIncludesDrift, waitBeginsAtStart
     case armedWatchdogMeansResources, stopIsReportedAlone, stopReportNamesItsRing
-    case changesNeedWin, openingNeedsSameCIB, handoverIsOnDisk
+    case changesNeedWin, openingNeedsSameCIB, openingNeedsPeersDisk, claimNeedsOwnDisk, handoverIsOnDisk
     case settingsAreCompared, claimNeedsSameSettings
 
     case leftRunningIsNoted, noteOutlastsRestart
@@ -26,6 +26,8 @@ enum PairRule: String, CaseIterable {
         case .stopIsReportedAlone: PairModel(origin: .split, rings: 1, writes: 1)
         case .stopReportNamesItsRing: PairModel(origin: .split, faults: .delays, rings: 1, writes: 1)
         case .openingNeedsSameCIB: PairModel(origin: .split, rings: 1)
+        case .openingNeedsPeersDisk: PairModel(origin: .split, faults: .fullDisk, rings: 1)
+        case .claimNeedsOwnDisk: PairModel(faults: [.shutdown, .fullDisk], rings: 1, writes: 1, starts: 1)
         case .handoverIsOnDisk: PairModel(faults: [.shutdown, .slowDisk], writes: 1, starts: 1)
         case .leftRunningIsNoted: PairModel(faults: .leftRunning, writes: 1)
         case .noteOutlastsRestart: PairModel(faults: .leftRunning, writes: 1, starts: 1)

@@ -91,14 +91,14 @@ extension PairEvent.Action {
         case .receiveToken, .synchronize: 2
         case .announceHandover, .receiveHandover, .giveUpOnDisk: 3
         case .stopResources, .reportStop: 4
-        case .writeMemory: 5
+        case .writeMemory, .storeCIB: 5
         case .pingWithoutLease, .pingLate: 6
         case .send(let hasLease), .exchange(let hasLease): hasLease ? 7 : 8
         case .reachWitness: 9
         case .receiveReply: 10
         case .giveUp, .retransmit: 11
         case .losePower, .crash, .shutDown, .shutDownLeavingResources, .exit, .start, .receiveDuplicateToken,
-            .leaveRing, .confirmPeerDown:
+            .leaveRing, .confirmPeerDown, .failToStoreCIB:
             nil
         }
     }

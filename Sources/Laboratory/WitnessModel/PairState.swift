@@ -10,7 +10,7 @@ struct NodeState: Hashable {
         case operational
         /// The node knows its peer's settings.
         case active
-        /// The node knows that both have the same CIB on disk.
+        /// The node knows that both have the same CIB, and which of them have it on disk.
         case synchronized
 
         static func < (left: Stage, right: Stage) -> Bool { left.rawValue < right.rawValue }
@@ -98,8 +98,9 @@ struct PairState: Hashable {
     var tokenReceiver: UInt8?
     /// Whether both nodes have been active in the ring, so that its DC can start resources.
     var isEstablished = false
-    /// Whether both nodes have had the same CIB on disk in the ring.
+    /// Whether both nodes have had the same CIB in the ring. It is on their disks, except that of `nodeWithoutCIB`.
     var isCIBShared = false
+    var nodeWithoutCIB: UInt8?
     var starts: UInt8 = 0
     var recordLosses: UInt8 = 0
     var slowTicks: UInt8 = 0

@@ -13,6 +13,8 @@ package enum WitnessModelTool {
             ("handover", PairModel(faults: [.shutdown, .slowDisk], writes: 1, starts: 1)),
             ("handover-at-witness", PairModel(faults: [.shutdown, .slowDisk], writes: 3, starts: 1)),
             ("left-running", PairModel(faults: [.leftRunning, .shutdown], rings: 1, writes: 1, starts: 1)),
+            ("full-disk", PairModel(origin: .split, faults: [.fullDisk, .powerLoss], rings: 1, starts: 1)),
+            ("full-disk-handover", PairModel(faults: [.fullDisk, .shutdown], rings: 1, writes: 3, starts: 1)),
             ("confirmation", PairModel(faults: [.powerLoss, .confirmation], writes: 1, starts: 1)),
             ("record-loss", PairModel(writes: 3, recordLosses: 1)),
             ("setup", PairModel(origin: .setup, rings: 1, writes: 3)),
@@ -36,7 +38,7 @@ package enum WitnessModelTool {
     /// The counterexamples for these rules take more than 10,000 states.
     private static let slowRules: Set<PairRule?> = [
         .leaseCoversPings, .armedWatchdogMeansResources, .settingsAreCompared, .requestsEndWithRecord,
-        .disagreementIsOnDisk,
+        .disagreementIsOnDisk, .claimNeedsOwnDisk,
     ]
 
     /// The models by name. `small`, `large`, `huge`, `rules` and `quick-rules` stand for all of their kind.

@@ -15,6 +15,8 @@ package struct NodeClient: Sendable {
     /// The user to act as, with only that user's permissions; `nil` for the calling user. Only root and `hacluster` may
     /// act as another user.
     package let user: String?
+    /// Whether a configuration change that may be lost fails with `.notDurable`, instead of succeeding with a warning.
+    package var requiresDurability = false
 
     package init(socketPath: String, clientName: String, timeout: Duration = .seconds(60), user: String? = nil) {
         self.socketPath = socketPath
@@ -67,7 +69,8 @@ extension NodeClient {
         }
         var connection = try HTTPConnection(socketPath: socketPath)
         try connection.send(
-            encoded.method, encoded.target, client: clientName, user: user, body: encoded.body, timeout: timeout)
+            encoded.method, encoded.target, client: clientName, user: user, requiresDurability: requiresDurability,
+            body: encoded.body, timeout: timeout)
         let status = try connection.readStatus()
         guard (200..<300).contains(status) else { throw Self.failure(status, try connection.readBody()) }
         return connection

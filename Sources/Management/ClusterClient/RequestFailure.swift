@@ -15,6 +15,8 @@ package struct RequestFailure: Error, Sendable, Equatable, CustomStringConvertib
         case notFound = "not-found"
         /// The node has not joined the cluster yet, or is leaving it.
         case unavailable
+        /// The change may be lost, and `NodeClient.requiresDurability` is set.
+        case notDurable = "not-durable"
         /// The daemon attempted the request, but it failed.
         case failed
         /// The daemon did not respond in time.

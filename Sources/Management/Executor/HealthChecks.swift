@@ -43,6 +43,9 @@ struct HealthChecks: Sendable {
     /// Why the result of a check is being ignored. Each text can follow the word "because".
     private(set) var ignored: [String: String] = [:]
 
+    /// Returns whether a resource's check has been configured while it was running, and has not passed since.
+    func hasNeverPassed(_ resource: String) -> Bool { counts[resource]?.hasPassed == false }
+
     init(settings: ExecutorSettings) { self.settings = settings }
 
     /// Replaces the configured checks.

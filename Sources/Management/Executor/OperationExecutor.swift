@@ -136,6 +136,9 @@ package struct OperationExecutor: Sendable {
     /// Why the result of a health check is being ignored, by resource.
     package var ignoredHealthChecks: [String: String] { health.ignored }
 
+    /// Returns whether a resource's health check has been configured while it was running, and has not passed since.
+    package func healthCheckHasNeverPassed(_ resource: String) -> Bool { health.hasNeverPassed(resource) }
+
     /// The resources that may be running on this host, sorted, whether or not the operation history shows them.
     package var resourcesThatMayRun: [String] { (active?.names ?? []).union(interrupted.resources).sorted() }
 

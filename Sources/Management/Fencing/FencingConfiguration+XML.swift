@@ -22,6 +22,7 @@ extension FencingConfiguration {
                 bannedNodes: reader.bannedNodes(of: primitive))
             device.unfences = primitive.meta["provides"]?.lowercased() == "unfencing"
             device.automaticDelay = primitive.meta[FencingRace.automaticDelayAttribute]
+            device.hasIndependentPower = primitive.meta["independent-power"].flatMap { Bool(flagText: $0) }
             for node in nodes where reader.usesRules(primitive) {
                 device.parametersByNode[node.name] = reader.parameters(of: primitive, on: node.name)
             }

@@ -113,12 +113,24 @@ package struct FencingDevice: Sendable, Equatable {
     package var unfences = false
     /// See `FencingRace.automaticDelayAttribute`.
     package var automaticDelay: String?
+    /// The meta-attribute `independent-power`, or `nil` if it is not set.
+    package var hasIndependentPower: Bool?
 
     package init(id: String, agent: String, parameters: [XMLElement.Attribute], bannedNodes: [String] = []) {
         self.id = id
         self.agent = agent
         self.parameters = parameters
         self.bannedNodes = bannedNodes
+    }
+
+    /// What becomes of the device when the node that it fences loses power.
+    package var power: KnownFenceAgent.Power {
+        let known = KnownFenceAgent(agent).power
+        return switch hasIndependentPower {
+        case true?: .independent
+        case false?: known == .sharedWithHost ? known : .sharedWithNode
+        case nil: unfences ? .independent : known
+        }
     }
 
     /// Whether `pcmk_delay_base` is still the value that Lockstep wrote.

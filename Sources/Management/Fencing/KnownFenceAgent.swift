@@ -33,6 +33,18 @@ package struct KnownFenceAgent: Sendable {
     /// Whether it switches one power supply, of which a node may have several.
     package var isPDU = false
 
+    /// What becomes of the device when its node loses power.
+    package var power = Power.unknown
+
+    package enum Power: Sendable {
+        /// It is the node's BMC, or needs the node to answer.
+        case sharedWithNode
+        /// It needs the hypervisor that runs the node.
+        case sharedWithHost
+        case independent
+        case unknown
+    }
+
     package enum Plug: Sendable { case isNodeName, mayBeNodeName, isNeverNodeName }
 
     package init(_ agent: String) {
@@ -43,6 +55,9 @@ package struct KnownFenceAgent: Sendable {
         hasOwnReboot = Self.agentsWithOwnReboot.contains(name)
         isPDU = Self.pduAgents.contains(name)
         if isPDU { plug = .isNeverNodeName }
+        if isPDU || Self.independentAgents.contains(name) { power = .independent }
+        if Self.bmcAgents.contains(name) { power = .sharedWithNode }
+        if Self.hypervisorAgents.contains(name) { power = .sharedWithHost }
         switch name {
         case "ipmilan": defaults = [("lanplus", "1", nil)]
         case "redfish": hostSelector = "systems_uri"
@@ -89,6 +104,23 @@ package struct KnownFenceAgent: Sendable {
     ]
     private static let agentsWithUnreliableStatus: Set = [
         "aws_vpc_net", "cisco_ucs", "compute", "crosslink", "evacuate", "sbd", "skalar", "virsh",
+    ]
+    private static let bmcAgents: Set = [
+        "alom", "amt", "amt_ws", "crosslink", "drac", "drac5", "idrac", "ilo", "ilo2", "ilo3", "ilo3_ssh", "ilo4",
+        "ilo4_ssh", "ilo5", "ilo5_ssh", "ilo_mp", "ilo_ssh", "imm", "ipmilan", "ipmilanplus", "ironic", "kdump",
+        "redfish",
+        "rsa", "rsb",
+    ]
+    private static let hypervisorAgents: Set = [
+        "docker", "kubevirt", "ldom", "lpar", "nutanix_ahv", "openstack", "pve", "rhevm", "vbox", "virsh", "virt",
+        "vmware",
+        "vmware_rest", "vmware_soap", "vmware_vcloud", "xenapi", "xvm", "zvm", "zvmip",
+    ]
+    /// Clouds, blade enclosures, switches and shared storage.
+    private static let independentAgents: Set = [
+        "aliyun", "aws", "aws_vpc_net", "azure_arm", "bladecenter", "brocade", "cisco_mds", "cisco_ucs", "gce",
+        "heuristics_ping", "hpblade", "ibm_powervs", "ibm_vpc", "ibmblade", "ifmib", "ilo_moonshot", "intelmodular",
+        "mpath", "sanbox2", "sbd", "scsi", "watchdog",
     ]
     private static let pduAgents: Set = [
         "apc", "apc_snmp", "cyberpower_ssh", "eaton_snmp", "emerson", "eps", "ipdu", "lindypdu", "netio", "powerman",

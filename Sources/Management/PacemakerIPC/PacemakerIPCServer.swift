@@ -158,7 +158,9 @@ package final class PacemakerIPCServer {
             host?.disconnect(client.id, reason: "user \(peerUser.name) is not permitted to access the cluster")
             return
         }
-        let identity = ClientIdentity(user: peerUser.name, client: client.processName, subject: peerUser.subject)
+        var identity = ClientIdentity(user: peerUser.name, client: client.processName, subject: peerUser.subject)
+        // Pacemaker's protocol cannot carry a warning. Agents are exempt, because recovery must not wait for durability.
+        identity.requiresDurability = service == .configuration && !isProcess(client.processID, descendantOf: getpid())
         readings[client.id] = IPCMessageReader()
         if peerUser.subject != nil { gates[client.id] = LargeMessageGate() }
         process(

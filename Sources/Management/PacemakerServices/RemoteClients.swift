@@ -70,6 +70,8 @@ struct RemoteClients: Sendable {
     private func identity(of remote: String, _ client: String) -> ClientIdentity {
         var identity = ClientIdentity(user: remote, client: client, subject: ACLSubject(user: remote))
         identity.hasGroups = true
+        // Agents set attributes during a recovery, and on a remote node they cannot be told from an administrator.
+        identity.requiresDurability = client != "crm_attribute"
         return identity
     }
 

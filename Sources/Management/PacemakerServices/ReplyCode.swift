@@ -19,6 +19,7 @@ enum ReplyCode: Int, Error, Sendable {
     case notConnected = -107
     case inProgress = -115
     case general = -201
+    case noQuorum = -202
     case schemaViolation = -203
     case olderVersion = -205
     case mismatch = -206
@@ -42,6 +43,7 @@ enum ReplyCode: Int, Error, Sendable {
             case .invalid: self = .invalid
             case .versionConflict: self = .olderVersion
             case .unavailable: self = .notConnected
+            case .notDurable: self = .noQuorum
             case .failed: self = .ioError
             }
         }

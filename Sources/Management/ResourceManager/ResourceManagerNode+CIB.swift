@@ -70,7 +70,7 @@ extension ResourceManagerNode {
         guard let requester = pendingChanges.remove(id) else { return }
         switch requester {
         case .client(let client, let request):
-            perform(ClientRequests.answer(client, request, outcome, diskFailures: diskFailures))
+            perform(requests.answer(client, request, outcome, diskFailures: diskFailures))
         case .controller, .verdict, .memberStates:
             if requester == .memberStates, case .done = outcome { membership.nodeStatesWereWritten() }
             if case .refused(let failure) = outcome {

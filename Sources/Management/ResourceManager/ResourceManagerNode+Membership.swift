@@ -116,8 +116,8 @@ extension ResourceManagerNode {
         let isIdle = activity == .idle && controller.announced == .idle
         // For a moment after a new ring has formed, the replica still describes the previous one. The announcement
         // above ends that moment even if the group has not changed.
-        let isDurable = replica.isDurable && quorum.isGroupCurrent
-        for hint in quorum.witnessHints(isDurable: isDurable, isIdle: isIdle, in: cluster) {
+        let stored = quorum.isGroupCurrent ? replica.nodesWithCopyOnDisk : []
+        for hint in quorum.witnessHints(stored: stored, isIdle: isIdle, in: cluster) {
             emit(.messaging(.witness(hint)))
         }
     }

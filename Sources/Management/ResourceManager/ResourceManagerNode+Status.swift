@@ -32,6 +32,7 @@ extension ResourceManagerNode {
         }
         status.lacksDeviceVotes = quorum.view.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
         status.diskFailures = diskFailures
+        status.acceptsDurableChanges = replica.acceptsDurableChanges
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.defects = health.defects(in: cluster)
         status.findings = health.findings.all(in: cluster)

@@ -284,7 +284,7 @@ package struct ResourceManagerNode: Sendable {
     private mutating func serve(_ request: ClientRequest, id: RequestID, for client: ClientIdentity) {
         let access = ClientAccess(
             client: client, cluster: cluster, isSynchronized: replica.isSynchronized,
-            hasPendingChanges: !pendingChanges.isEmpty)
+            hasPendingChanges: !pendingChanges.isEmpty, durability: DurabilityRule(replica, diskFailures: diskFailures))
         perform(requests.serve(request, id: id, access: access, attributes: attributes, fencing: fencing))
     }
 }

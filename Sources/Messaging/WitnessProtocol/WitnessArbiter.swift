@@ -16,7 +16,8 @@ package struct WitnessArbiter: Sendable, Hashable {
     package struct Situation: Sendable {
         /// Whether this node is the only member of an operational ring.
         package var isAlone: Bool
-        /// Whether this node has a valid lease in a ring in which both nodes have had the same CIB on disk.
+        /// Whether this node has a valid lease in a ring whose CIB the peer has had on disk. This node's own disk does
+        /// not matter here, because opening the record or passing it on gives a right only to the peer.
         package var isSynchronized: Bool
         /// Whether the lease began after the last ping that this node sent without one.
         package var leaseCoversPings: Bool
@@ -182,7 +183,7 @@ package struct WitnessArbiter: Sendable, Hashable {
 
     package mutating func leaseRenewed() { (isEngaged, isRefused) = (true, false) }
 
-    /// Call this when both nodes have the same CIB on disk and the same witness settings.
+    /// Call this when this node has the CIB of the shared ring on disk, and both have the same witness settings.
     package mutating func synchronized() { if !hasHandedOver { memory.mayClaim = true } }
 
     /// Call this when the peer turns out to have other witness settings, or either node has no working watchdog.

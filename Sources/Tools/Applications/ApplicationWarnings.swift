@@ -78,7 +78,8 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
             + "\(programName) resource meta \(id) set leftover-processes terminate. If they should stay, set it to keep."
     }
     return lines
-        + activity.findings(.healthCheckIgnored).prefix(5).map { node, id, reason in
+        + (activity.findings(.healthCheckNeverPassed) + activity.findings(.healthCheckIgnored)).prefix(5).map {
+            node, id, reason in
             "The health check of \(id) on \(node) is being ignored, because \(reason). To correct it, run: \(programName) configure edit \(id)"
         }
 }

@@ -219,7 +219,7 @@ extension Session {
         // Even without a change, `--wait` must wait for actions that were requested earlier.
         let plan = draft.plan
         guard !plan.operations.isEmpty else {
-            try connection().warnOfFailingDisks()
+            try connection().acknowledgeRepeatedChange()
             return try waitIfAsked()
         }
         if checks { try check(draft) }

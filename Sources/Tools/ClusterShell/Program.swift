@@ -10,6 +10,7 @@ internal import CommandLineSupport
 internal import Glibc
 internal import LineEditing
 internal import PacemakerTools
+internal import SystemAccess
 internal import ToolReports
 
 /// Runs the program and returns its exit status.
@@ -88,10 +89,12 @@ private func systemServices(
                 return FileConnection(path: path, origin: origin, subject: subject)
             }
             let root = options.root ?? environment["LOCKSTEP_ROOT"]
+            var client = NodeClient(
+                socketPath: NodeDirectory(root: root).socket, clientName: programName, user: options.user)
+            client.requiresDurability = isRunByPcs()
             return LiveConnection(
-                client: NodeClient(
-                    socketPath: NodeDirectory(root: root).socket, clientName: programName, user: options.user),
-                downAdvice: DaemonDownAdvice(programName: programName, root: root), warn: { console.warning($0) })
+                client: client, downAdvice: DaemonDownAdvice(programName: programName, root: root),
+                warn: { console.insistentWarning($0) })
         },
         agents: { InstalledAgents.ofLocalHost(root: $0) },
         now: { WallTime(seconds: Int64(time(nil))) },
@@ -101,6 +104,18 @@ private func systemServices(
         cancelWait: { root throws(CommandFailure) in try cancelWaitForAllVotes(root: root) },
         supervise: { order in superviseLocally(order, environment) }, interruptions: .ofThisProcess(streams),
         fencingHardware: { .ofLocalHost() })
+}
+
+/// Returns whether the parent process is pcs or pcsd, which discard the messages of a tool that succeeds.
+private func isRunByPcs() -> Bool {
+    let names: Set<Substring?> = ["pcs", "pcsd", "pcs_internal"]
+    guard let parent = ProcessStatus(getppid()) else { return false }
+    guard parent.name.contains("python") || parent.name.hasPrefix("ruby") else {
+        return names.contains(parent.name[...])
+    }
+    return procStrings("/proc/\(parent.id)/cmdline").prefix(4).contains {
+        names.contains(String(decoding: $0, as: UTF8.self).split(separator: "/").last)
+    }
 }
 
 private func localHostName() -> String {

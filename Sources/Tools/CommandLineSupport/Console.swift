@@ -88,6 +88,14 @@ package final class Console {
     /// Writes `WARNING: …` to standard error.
     package func warning(_ message: String) { tell("WARNING", .yellow, message) }
 
+    /// Writes a warning even if the console is muted.
+    package func insistentWarning(_ message: String) {
+        let before = isMuted
+        isMuted = false
+        defer { isMuted = before }
+        warning(message)
+    }
+
     /// Writes `INFO: …` to standard error, so that output stays clean for pipes.
     package func note(_ message: String) { tell("INFO", .green, message) }
 

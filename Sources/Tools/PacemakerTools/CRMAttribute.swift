@@ -331,7 +331,7 @@ private func updateExistingPermanentAttribute(
         return false
     }
     if existing.value == value {
-        try session.connection().warnOfFailingDisks()
+        try session.connection().acknowledgeRepeatedChange()
         return true
     }
     do {

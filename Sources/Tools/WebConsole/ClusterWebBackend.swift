@@ -159,7 +159,8 @@ final class ClusterWebBackend: WebBackend {
             facilities: SessionServices(
                 connect: { [programName, root] _ in
                     let downAdvice = DaemonDownAdvice(programName: programName, root: root)
-                    return connection ?? LiveConnection(client: client, downAdvice: downAdvice) { console.warning($0) }
+                    return connection
+                        ?? LiveConnection(client: client, downAdvice: downAdvice) { console.insistentWarning($0) }
                 },
                 agents: { InstalledAgents.ofLocalHost(root: $0) }, now: { WallTime(seconds: Int64(time(nil))) },
                 pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) }, hostName: ""), dispatcher: dispatcher)

@@ -121,6 +121,9 @@ extension OptionTable {
         .init(
             "provides", .text, for: "If unfencing, this fence device must unfence a node before resources start there"),
         .init(
+            "independent-power", .flag,
+            for: "Whether this fence device still works when its node loses power; by default it depends on the agent"),
+        .init(
             "automatic-delay", .text,
             for: "While pcmk_delay_base has this value, which fencing setup wrote, a fencing test adjusts both"),
     ])

@@ -68,6 +68,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         /// The response to a configuration change correctly states whether the change is durable, and which nodes'
         /// disks are failing.
         case honestAnswers = "honest answers"
+        /// After the loss of a node, exactly those resources run for which `check survive` had predicted that.
+        case truePredictions = "true predictions"
         /// After the faults stop, all nodes have the same CIB.
         case equalReplicas = "equal replicas"
         /// No multicast is larger than the group accepts.

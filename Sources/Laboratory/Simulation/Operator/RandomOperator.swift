@@ -51,6 +51,9 @@ final class RandomOperator {
     func repair() {
         client.interrupt()
         OperatorRepair(cluster: cluster, client: client, hosts: hosts, procedures: procedures).run()
+        guard cluster.outcome.settlingTime != nil else { return }
+        var checker = SurvivalChecker(cluster, client, hosts)
+        checker.run(configurations: backups)
     }
 
     /// Sets or deletes an attribute now and then, as an agent does, so that resources move without a command.

@@ -28,7 +28,7 @@ struct DefectSearch: Sendable {
     /// The kind of simulation into which a defect is introduced.
     enum Setting {
         case shortMessaging, messaging, wideArea, cluster, hardPair, watchdog, watchdogAndDevice, witness, ais
-        case brokenNetwork
+        case brokenNetwork, randomOperator
 
         /// A checker that needs more seeds than this has become too insensitive.
         fileprivate var lastSeed: UInt64 {
@@ -36,7 +36,7 @@ struct DefectSearch: Sendable {
             case .wideArea: 1
             case .cluster: 20
             case .shortMessaging, .hardPair: 40
-            case .watchdog, .watchdogAndDevice, .witness, .ais, .brokenNetwork: 100
+            case .watchdog, .watchdogAndDevice, .witness, .ais, .brokenNetwork, .randomOperator: 100
             case .messaging: 600
             }
         }
@@ -55,6 +55,7 @@ struct DefectSearch: Sendable {
             case .witness: run.hasWitness = true
             case .ais: run.usesAIS = true
             case .brokenNetwork: run.hasBrokenNetwork = true
+            case .randomOperator: (run.hasOperator, run.faultTime) = (true, .seconds(1))
             }
             return run
         }
@@ -86,6 +87,7 @@ struct DefectSearch: Sendable {
         Self(.trustUsers, fails: .harmlessUsers, in: .cluster),
         Self(.hidePayloadLimit, fails: .messagesFit, in: .hardPair),
         Self(.waitForSilentMember, fails: .noMemberBlocks, in: .hardPair),
+        Self(.ignorePowerLoss, fails: .truePredictions, in: .randomOperator),
         Self(.jamWatchdog, fails: .fencedMeansOff, in: .watchdog),
         Self(.shortenWatchdogWait, fails: .fencedMeansOff, in: .watchdogAndDevice),
         Self(.jamWatchdog, fails: .fencedMeansOff, in: .witness),

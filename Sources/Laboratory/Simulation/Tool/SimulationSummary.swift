@@ -6,6 +6,7 @@ struct SimulationSummary: Sendable {
     var failedSeeds: [UInt64] = []
     var faultCount = 0
     var commandCount = 0
+    var predictionCount = 0
     var packetCount = 0
     var deliveredCount = 0
     var startCount = 0
@@ -22,6 +23,7 @@ struct SimulationSummary: Sendable {
         if !outcome.violations.isEmpty { failedSeeds.append(outcome.seed) }
         faultCount += outcome.faultCount
         commandCount += outcome.commandCount
+        predictionCount += outcome.predictionCount
         packetCount += outcome.packetCount
         deliveredCount += outcome.deliveredCount
         startCount += outcome.startCount
@@ -39,6 +41,7 @@ struct SimulationSummary: Sendable {
         failedSeeds = (failedSeeds + other.failedSeeds).sorted()
         faultCount += other.faultCount
         commandCount += other.commandCount
+        predictionCount += other.predictionCount
         packetCount += other.packetCount
         deliveredCount += other.deliveredCount
         startCount += other.startCount
@@ -64,6 +67,7 @@ struct SimulationSummary: Sendable {
             "\(packetCount) packets",
         ]
         if commandCount > 0 { counts.append("\(commandCount) commands") }
+        if predictionCount > 0 { counts.append("\(predictionCount) predictions") }
         if deliveredCount > 0 { counts.append("\(deliveredCount) deliveries") }
         if scheduleCount > 0 {
             counts += [

@@ -14,6 +14,8 @@ package struct ClientIdentity: Sendable, Equatable {
     /// Whether the user's groups have been looked up and added to `subject`. They are looked up only if ACLs are
     /// enabled.
     package var hasGroups = false
+    /// Whether a configuration change that may be lost must fail, because a warning would not reach the user.
+    package var requiresDurability = false
 
     package init(user: String, client: String = "", subject: ACLSubject? = nil) {
         self.user = user
@@ -64,7 +66,7 @@ package enum ClientRequest: Sendable, Equatable {
     /// Runs a task on a member. The answer is `.text`.
     case runTask(NodeTask, node: String)
     /// Sets or deletes a node attribute. The answer is sent once every member has received the change. A dampened
-    /// attribute reaches the CIB later, and a private one never does.
+    /// attribute reaches the CIB later, and a private one never does. A permanent one is answered like `changeCIB`.
     case setAttribute(NodeAttributeChange)
     /// Asks for all transient attributes, including private and dampened ones. The answer is `.elements`, with a
     /// `node_state` for each node.

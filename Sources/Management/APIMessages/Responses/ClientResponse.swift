@@ -43,6 +43,9 @@ package struct ClientFailure: Error, Sendable, Equatable, CustomStringConvertibl
         case forbidden
         /// The node has not joined the cluster yet, or is leaving it (HTTP 503).
         case unavailable
+        /// The change may be lost, and the client requires durability (HTTP 503). The message says
+        /// whether the change was applied.
+        case notDurable
         /// The attempt failed; for example, fencing did not succeed or a secret could not be stored (HTTP 500).
         case failed
     }

@@ -11,12 +11,6 @@ package struct DiskFailure: Sendable, Equatable {
         self.reason = reason
     }
 
-    /// The warning that the command-line tools print when this member could not write a CIB change to disk.
-    package var warning: String {
-        "the change is in effect, but node \(node) could not write it to disk: \(reason). It may be lost if the nodes restart "
-            + "before that disk is working again"
-    }
-
     /// Encodes the `disk_failures` field of a response. Returns `nil`, which omits the field, if there are no failures.
     static func json(_ failures: [DiskFailure]) -> JSON? {
         if failures.isEmpty { return nil }

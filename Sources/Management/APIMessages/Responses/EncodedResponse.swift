@@ -55,7 +55,7 @@ package struct EncodedResponse: Sendable, Equatable {
                 200,
                 json: .object([
                     "version": .string(version.description), "quorate": .bool(isDurable),
-                    "disk_failures": DiskFailure.json(failures),
+                    "disk_failures": DiskFailure.json(failures), "warning": response.risk.map { .string($0.warning) },
                 ]))
         case .text(let text): self.init(200, json: .object(["output": .string(text)]))
         case .done: self.init(200, json: .object([:]))
@@ -99,6 +99,7 @@ extension RouteFailure {
         case .notFound: self.init(404, "not-found", failure.message)
         case .forbidden: self.init(403, "forbidden", failure.message)
         case .unavailable: self.init(503, "unavailable", failure.message)
+        case .notDurable: self.init(503, "not-durable", failure.message)
         case .failed: self.init(500, "failed", failure.message)
         }
     }

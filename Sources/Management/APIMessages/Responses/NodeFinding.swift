@@ -26,6 +26,8 @@ package struct NodeFinding: Sendable, Equatable {
         package static let output = Kind(rawValue: "output")
         /// The result of the resource's health check is being ignored. The detail can follow the word "because".
         package static let healthCheckIgnored = Kind(rawValue: "health_check_ignored")
+        /// Like `healthCheckIgnored`, but the check has never passed, so the resource's next start would fail.
+        package static let healthCheckNeverPassed = Kind(rawValue: "health_check_never_passed")
         /// The resource has been stopped, but not all of its processes. The detail names them.
         package static let leftRunning = Kind(rawValue: "left_running")
         /// The subject is an alert, and the detail says how it failed.

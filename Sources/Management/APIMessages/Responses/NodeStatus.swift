@@ -104,6 +104,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var witness: Witness?
     /// The members that cannot write the CIB at present.
     package var diskFailures: [DiskFailure] = []
+    /// Whether a configuration change would be durable now. It is `nil` while that is unknown, as during a join.
+    package var acceptsDurableChanges: Bool?
     /// The names of the nodes that cannot join because they use a different cluster key.
     package var nodesWithOtherKey: [String]
     /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.

@@ -37,7 +37,7 @@ extension NodeStatus {
             "excluded": .object(
                 excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
             "protocol": protocolVersion.map { .integer(Int64($0)) },
-            "disk_failures": DiskFailure.json(diskFailures),
+            "disk_failures": DiskFailure.json(diskFailures), "durable": acceptsDurableChanges.map(JSON.bool),
             "clocks": .object(
                 clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "token_ms": tokenTimeout.map { .integer($0.milliseconds) }, "pauses": .array(pauses.map(\.json)),
@@ -100,6 +100,7 @@ extension NodeStatus {
         spareVotes = json["spare_votes"]?.integer.flatMap { Int(exactly: $0) }
         network = json["network"].map(NetworkCondition.init)
         diskFailures = DiskFailure.all(in: json)
+        acceptsDurableChanges = json["durable"]?.bool
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }
         }

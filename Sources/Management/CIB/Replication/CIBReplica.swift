@@ -286,6 +286,19 @@ extension CIBReplica {
     /// disk. No older copy of the CIB can then win against this one when partitions merge.
     package var isDurable: Bool { nextLineage == nil && isPrimary && diskWrites.isLineageOnAllDisks }
 
+    /// The members of a primary partition whose disks have every durable change, whatever the other disks do. A
+    /// generation number that such a member reserves later is higher than any that another member can have adopted.
+    package var nodesWithCopyOnDisk: [NodeID] {
+        nextLineage == nil && isPrimary ? diskWrites.nodesWithReservedCopy : []
+    }
+
+    /// Whether a configuration change would be durable if it were made now, or `nil` while the members are comparing
+    /// their copies. Only the acknowledgment is certain, because a node or a disk may just have failed.
+    package var acceptsDurableChanges: Bool? { primaryMembership.map { $0.isDurable && diskFailures.isEmpty } }
+
+    /// Whether no member is known to have ever been in a primary partition, as while a cluster is being set up.
+    package var isInNewCluster: Bool { diskWrites.lineage == .none }
+
     /// Moves the CIB to a new generation number (`CIBLineage`): first reserves the number, and adopts it once every
     /// member has the reservation on disk. This happens if the partition is primary, or to catch up with another
     /// member.

@@ -161,6 +161,11 @@ extension DiskWriteTracker {
     /// Whether every member has adopted the latest CIB generation number (`CIBLineage`) and written it to disk.
     var isLineageOnAllDisks: Bool { members.allSatisfy { $0.lineage.number >= present.lineage.reserved } }
 
+    /// The members that have written both the CIB on which the members synchronized and the latest reservation.
+    var nodesWithReservedCopy: [NodeID] {
+        members.filter { $0.index != nil && $0.lineage.reserved >= present.lineage.reserved }.map(\.member.node)
+    }
+
     /// Whether another member is ahead of this node in reserving or adopting a CIB generation number (`CIBLineage`).
     var isBehind: Bool { members.contains { $0.lineage > present.lineage } }
 

@@ -13,7 +13,8 @@ struct HTTPConnection: ~Copyable {
     mutating func setTimeout(_ timeout: Duration?) { socket.setTimeout(timeout) }
 
     mutating func send(
-        _ method: String, _ target: String, client: String, user: String? = nil, body: [UInt8]?, timeout: Duration
+        _ method: String, _ target: String, client: String, user: String? = nil, requiresDurability: Bool = false,
+        body: [UInt8]?, timeout: Duration
     ) throws(RequestFailure) {
         socket.setTimeout(timeout)
         func printable(_ text: String) -> String {
@@ -22,6 +23,7 @@ struct HTTPConnection: ~Copyable {
         var message = Array(
             "\(method) \(target) HTTP/1.1\r\nHost: localhost\r\nUser-Agent: \(printable(client))\r\n".utf8)
         if let user { message.append(contentsOf: "Lockstep-User: \(printable(user))\r\n".utf8) }
+        if requiresDurability { message.append(contentsOf: "Lockstep-Durability: required\r\n".utf8) }
         message.append(contentsOf: "Connection: close\r\n".utf8)
         if let body {
             let length = String(body.count)

@@ -212,12 +212,13 @@ extension Connection {
     private func identity(_ head: HTTPHead<RequestLine>) -> ClientIdentity? {
         let peerUser = table.admit(peer)
         guard peerUser.isAllowed else { return nil }
-        let client = Self.clientName(head)
+        var identity = ClientIdentity(user: peerUser.name, client: Self.clientName(head), subject: peerUser.subject)
+        identity.requiresDurability = head.values("lockstep-durability").first == "required"
         // Only an unrestricted user may act on behalf of another user.
         if peerUser.subject == nil, let other = head.values("lockstep-user").first, !other.isEmpty {
-            return ClientIdentity(user: other, client: client, subject: ACLSubject(restricted: other, groups: []))
+            (identity.user, identity.subject) = (other, ACLSubject(restricted: other, groups: []))
         }
-        return ClientIdentity(user: peerUser.name, client: client, subject: peerUser.subject)
+        return identity
     }
 
     /// Returns the client's name: the first word of `User-Agent`, up to 64 printable characters.

@@ -54,7 +54,9 @@ enum CIBManagerCalls {
         guard identity.subject == nil, call.ipcClient.service.returnsWholeCIB, let user = call["cib_user"],
             let subject = ACLSubject(restricted: user, groups: [])
         else { return identity }
-        return ClientIdentity(user: user, client: identity.client, subject: subject)
+        var other = ClientIdentity(user: user, client: identity.client, subject: subject)
+        other.requiresDurability = identity.requiresDurability
+        return other
     }
 
     private static func options(_ call: ClientCall) -> Options {

@@ -11,6 +11,7 @@ import XMLTree
 struct ClientAccess {
     let client: ClientIdentity
     let cluster: ClusterView
+    let durability: DurabilityRule
     /// The client's ACLs, or `nil` if it is unrestricted.
     let rules: ACLPermissions?
     /// The user name and groups to attach to this client's CIB changes, so that every member can check the changes
@@ -23,7 +24,11 @@ struct ClientAccess {
     /// and has no CIB changes of its own pending.
     private let isCIBCurrent: Bool
 
-    init(client: ClientIdentity, cluster: ClusterView, isSynchronized: Bool, hasPendingChanges: Bool) {
+    init(
+        client: ClientIdentity, cluster: ClusterView, isSynchronized: Bool, hasPendingChanges: Bool,
+        durability: DurabilityRule
+    ) {
+        self.durability = durability
         self.client = client
         self.cluster = cluster
         rules = client.subject.flatMap { ACLPermissions(in: cluster.document, for: $0) }

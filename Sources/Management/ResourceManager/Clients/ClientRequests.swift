@@ -21,6 +21,8 @@ struct ClientRequests: Sendable {
     private var lastMessage: UInt64 = 0
     private var fencings: [(id: FencingRequest.ID, client: RequestID)] = []
     private var lastFencing: UInt64 = 0
+    /// The pending changes that must be answered with an error unless they are durable.
+    private var strictChanges: Set<RequestID> = []
 
     // MARK: - New requests
 
@@ -58,10 +60,12 @@ struct ClientRequests: Sendable {
         case .changeCIB(let operations, let version):
             try cluster.requireRunning()
             var change = access.change(operations, expecting: version, isFromClient: true)
-            if let changed = try access.dryRunBeforeSending(change) {
+            let changed = try access.dryRunBeforeSending(change)
+            if let changed {
                 try WatchdogFencingTimeout.check(changed, in: cluster)
                 change.operations += try HoldingRules(cluster).check(changed)
             }
+            try admit(changed, id: id, access: access)
             return [.changeForClient(change, id, request)]
         case .cleanup(let resource, let node):
             return try cleanUp(resource, on: node, onlyFailed: true, request, id: id, access: access)
@@ -186,10 +190,21 @@ struct ClientRequests: Sendable {
         try cluster.requireRunning()
         // Skip the dry run for an unrestricted user's transient attributes: agents set them frequently, and the checks
         // above are sufficient.
-        if update.subject != nil || change.lifetime == .forever { try access.dryRunBeforeSending(update) }
+        if change.lifetime == .forever {
+            try admit(try access.dryRunBeforeSending(update), id: id, access: access)
+        } else if update.subject != nil {
+            try access.dryRunBeforeSending(update)
+        }
         let submit = ComponentEffect.changeForClient(update, id, .setAttribute(change))
         guard change.isRemoval else { return [submit] }
         return [.send(.attributeNoted(.init(node: owner.stateID, name: change.name, value: nil), number: 0)), submit]
+    }
+
+    /// Applies the `DurabilityRule`. It must be the last check before a change is submitted.
+    private mutating func admit(_ changed: CIBDocument?, id: RequestID, access: ClientAccess) throws(ClientFailure) {
+        if try access.durability.admit(changed, insteadOf: access.cluster.document, from: access.client) {
+            strictChanges.insert(id)
+        }
     }
 
     private func cleanUp(
@@ -277,19 +292,23 @@ struct ClientRequests: Sendable {
 
     /// Returns the effects that send a client the outcome of its CIB change. If the change affected only the status
     /// section, they also request a new transition.
-    static func answer(
+    mutating func answer(
         _ id: RequestID, _ request: ClientRequest, _ outcome: CIBOutcome, diskFailures: [DiskFailure]
     ) -> [ComponentEffect] {
+        let isStrict = strictChanges.remove(id) != nil
         switch outcome {
         case .refused(let failure): return [.respond(id, .refused(ClientFailure(failure)))]
         case .done(let summary, let isDurable):
             let isStatusOnly = summary.changedStatus && !summary.changedConfiguration
             let failures = isStatusOnly ? [] : diskFailures
             let changed = ClientResponse.changed(summary.version, isDurable: isDurable, diskFailures: failures)
+            if isStrict, !isStatusOnly, let risk = changed.risk {
+                return [.respond(id, .refused(ClientFailure(.notDurable, risk.warning)))]
+            }
             let response: ClientResponse =
                 switch request {
                 case .changeCIB: changed
-                case .setAttribute(let change) where change.lifetime == .forever && !failures.isEmpty: changed
+                case .setAttribute(let change) where change.lifetime == .forever: changed
                 default: .done
                 }
             // The controller notices configuration changes by itself.

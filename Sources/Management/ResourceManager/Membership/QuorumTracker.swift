@@ -41,8 +41,8 @@ struct QuorumTracker: Sendable {
     mutating func messageDelivered() { isGroupCurrent = true }
 
     /// Returns what the messaging layer does not know yet; see `WitnessHints.update`.
-    mutating func witnessHints(isDurable: Bool, isIdle: Bool, in cluster: ClusterView) -> [WitnessHint] {
-        view.map { hints.update($0, isDurable: isDurable, isIdle: isIdle, in: cluster) } ?? []
+    mutating func witnessHints(stored: [NodeID], isIdle: Bool, in cluster: ClusterView) -> [WitnessHint] {
+        view.map { hints.update($0, stored: stored, isIdle: isIdle, in: cluster) } ?? []
     }
 
     /// Ends the startup wait, during which this node is treated as having no quorum because its CIB may be outdated.

@@ -11,7 +11,8 @@ struct WitnessHints: Sendable {
     private static let pausePerResource = Duration.milliseconds(2)
 
     private var nextExamination = Instant.origin
-    private var synchronizedRing: RingID?
+    /// For each node, the last ring in which it was reported to have the CIB on disk.
+    private var storedRings: [NodeID: RingID] = [:]
     private var isPreferred: Bool?
     /// The CIB version and the standing for which the resources were last examined.
     private var examined: (version: CIBVersion, standing: WitnessStanding)?
@@ -19,16 +20,16 @@ struct WitnessHints: Sendable {
     /// Returns the hints that have become true. Call it after every event if the cluster has a witness.
     ///
     /// - Parameters:
-    ///   - isDurable: Whether all members have the same CIB on disk.
+    ///   - stored: The members that have the CIB on disk.
     ///   - isIdle: Whether the DC has nothing left to do.
-    mutating func update(_ view: QuorumView, isDurable: Bool, isIdle: Bool, in cluster: ClusterView) -> [WitnessHint] {
+    mutating func update(_ view: QuorumView, stored: [NodeID], isIdle: Bool, in cluster: ClusterView) -> [WitnessHint] {
         guard let standing = view.witness, cluster.isSettled, cluster.members.count == view.members.count else {
             return []
         }
         var hints: [WitnessHint] = []
-        if standing == .paired, isDurable, synchronizedRing != view.ring {
-            synchronizedRing = view.ring
-            hints.append(.synchronized(view.ring))
+        for node in stored where standing == .paired && storedRings[node] != view.ring {
+            storedRings[node] = view.ring
+            hints.append(node == cluster.settings.node ? .storedHere(view.ring) : .storedByPeer(view.ring))
         }
         // The preference must not wait for an idle DC, because one slow action can keep it busy for minutes.
         guard standing == .paired ? cluster.now >= nextExamination : standing == .lost && isIdle,

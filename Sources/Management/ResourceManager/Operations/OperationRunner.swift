@@ -50,7 +50,9 @@ struct OperationRunner: Sendable {
         guard executor.ignoredHealthChecks != ignoredHealthChecks else { return [] }
         ignoredHealthChecks = executor.ignoredHealthChecks
         let findings = ignoredHealthChecks.sorted { $0.key < $1.key }.map {
-            NodeFinding(subject: baseName($0), kind: .healthCheckIgnored, detail: $1)
+            let kind: NodeFinding.Kind =
+                executor.healthCheckHasNeverPassed($0) ? .healthCheckNeverPassed : .healthCheckIgnored
+            return NodeFinding(subject: baseName($0), kind: kind, detail: $1)
         }
         return [.findings(.healthChecks, findings)]
     }

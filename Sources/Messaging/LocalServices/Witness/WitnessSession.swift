@@ -23,7 +23,8 @@ struct WitnessSession: Sendable {
     private var records = RecordComparison()
     private var leaseStart: Instant?
     private var refreshAt: Instant
-    private var synchronizedRing: UInt64?
+    /// The last ring whose CIB this node has had on disk, and the same for its peer.
+    private var storedRing: (own: UInt64?, peer: UInt64?)
     private var handoverRing: UInt64?
     private var isPreferred = false
     /// Whether both nodes are in one ring and have announced the same settings; `nil` if this node is alone.
@@ -72,7 +73,8 @@ struct WitnessSession: Sendable {
                 "the witness has lost its record or was restored from a backup, and is not trusted until both nodes reach it"
         }
         // Without a lease, a claim is the normal beginning of a failover.
-        guard agrees == true, !arbiter.isOpen, let leaseStart, now - leaseStart < timeouts.lease else { return nil }
+        guard agrees == true, let leaseStart, now - leaseStart < timeouts.lease else { return nil }
+        if arbiter.hasWon || arbiter.isOpen && memory.mayClaim { return nil }
         return "only one node may take over until both nodes have reached the witness and have the same CIB on disk"
     }
 
@@ -119,7 +121,7 @@ struct WitnessSession: Sendable {
         }
         agrees = node.peerWitnessDigest.map { $0 != 0 && $0 == announcedDigest }
         if agrees == false { arbiter.disagreed() }
-        if isSynchronized(pairing) { arbiter.synchronized() }
+        if isCurrent(storedRing.own, pairing) { arbiter.synchronized() }
     }
 
     private func standing(_ pairing: RingPairing, _ node: borrowing MessagingNode, at now: Instant) -> WitnessStanding {
@@ -129,8 +131,9 @@ struct WitnessSession: Sendable {
         return node.witnessVote.hasPeerHandedOver(in: arbiter.sharedRing) ? .peerDown : .peerAssumedDown
     }
 
-    private func isSynchronized(_ pairing: RingPairing) -> Bool {
-        agrees == true && pairing.confirmedAt != nil && synchronizedRing == arbiter.sharedRing
+    /// Returns whether both nodes are still in `ring`, and have the same settings.
+    private func isCurrent(_ ring: UInt64?, _ pairing: RingPairing) -> Bool {
+        agrees == true && pairing.confirmedAt != nil && ring == arbiter.sharedRing
     }
 
     private func situation(_ pairing: RingPairing, at now: Instant) -> WitnessArbiter.Situation {
@@ -140,7 +143,7 @@ struct WitnessSession: Sendable {
         // A ring that splits well before the token timeout does so because the peer is known to be down.
         let isUrgent = isAlone && leaseStart != nil && (isPreferred || age < configuration.token * 3 / 4)
         return WitnessArbiter.Situation(
-            isAlone: isAlone, isSynchronized: isSynchronized(pairing) && age < timeouts.lease,
+            isAlone: isAlone, isSynchronized: isCurrent(storedRing.peer, pairing) && age < timeouts.lease,
             leaseCoversPings: leaseStart.map { $0 >= watchdog.lastPingWithoutLease } ?? false,
             isClaimDue: isLate || isUrgent, isRefreshDue: isRefresher && now >= refreshAt)
     }
@@ -177,7 +180,8 @@ struct WitnessSession: Sendable {
 
     mutating func received(_ hint: WitnessHint, _ pairing: RingPairing) {
         switch hint {
-        case .synchronized(let ring): synchronizedRing = ring.sequence
+        case .storedHere(let ring): storedRing.own = ring.sequence
+        case .storedByPeer(let ring): storedRing.peer = ring.sequence
         case .readyToHandOver(let ring): handoverRing = ring.sequence
         case .preferred(let isPreferred): self.isPreferred = isPreferred
         case .resourcesStopped(let ring): if ring == pairing.aloneIn { arbiter.resourcesStopped() }
@@ -197,7 +201,7 @@ struct WitnessSession: Sendable {
     /// reasons for which a node is taken down.
     mutating func handOver(_ pairing: RingPairing) -> UInt64? {
         let isReady = pairing.confirmedAt != nil && handoverRing == arbiter.sharedRing
-        guard isReady || isSynchronized(pairing), arbiter.mayHandOver else { return nil }
+        guard isReady || isCurrent(storedRing.peer, pairing), arbiter.mayHandOver else { return nil }
         arbiter.handOver()
         return arbiter.sharedRing
     }

@@ -20,8 +20,10 @@ package let checkLevel = CommandLevel(
                 This is a dry run: the cluster is not changed. Starting from the current state, it simulates the loss of
                 each node and of each link in corosync.conf, and reports which resources would stop. Every node is asked
                 whether it has the agents, units, programs, images and files that they need; apart from that, agents are
-                assumed to succeed. If a node has only one fence device, the loss of both together is also simulated. The
-                exit status is 0 if every resource would survive the loss of any single node or link.
+                assumed to succeed, unless a health check has never passed. A power loss is reported separately from a
+                crash if it takes the node's BMC or hypervisor along. If a node has only one fence device, the loss of both
+                together is also simulated. The exit status is 0 if every resource would survive the crash or power loss of
+                any single node, and the loss of any single link.
 
                 An argument such as rack=a simulates the loss of all nodes with that node attribute at once, and rack=
                 does so for each value. The exit status then covers the losses that you named. Without arguments, the
@@ -43,12 +45,13 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         settings = nil
         session.console.warning("no corosync.conf on this host lists these nodes, so quorum is not simulated")
     }
-    let activity = try session.connection().activity()
-    let findings = activity.map { $0.findings.merging(readinessFindings(of: $0.members, session)) { $1 } } ?? [:]
-    let problems = settings?.witness == nil ? nil : activity?.witness?.problems
-    var trial = FailureSimulation(
-        present, settings, network: activity?.network, witnessProblems: Set((problems ?? [:]).keys))
-    trial.note(findings)
+    var activity = try session.connection().activity()
+    let fresh = readinessFindings(of: activity?.members ?? [], session)
+    // Only the daemon watches links and runs health checks.
+    activity?.findings.merge(fresh) { known, new in
+        known.filter { [.linkDown, .healthCheckNeverPassed].contains($0.kind) } + new
+    }
+    let trial = FailureSimulation(present, settings, activity)
     let domains = present.failureDomains
     var losses = try arguments.words.flatMap { try namedLosses($0, trial.members, domains) }
     if arguments.words.isEmpty {
@@ -66,20 +69,23 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     }
     let asJSON = arguments.value("output-as") == "json"
     let report = FailoverPredictionReport(
-        console: session.console, groups: ResourceGroups(in: present.input.cib), programName: session.programName)
+        console: session.console, groups: ResourceGroups(in: present.input.cib), programName: session.programName,
+        powerRemedy: { $0.remedy(present.status, settings, programName: session.programName) })
     var isSafe = true
     var documents: [JSON] = []
     for loss in losses {
-        let survival = trial.survival(of: loss)
+        let predictions = trial.predictions(of: loss)
         switch loss {
         case .device, .witness: break  // These matter only after a second failure.
         case .domain where arguments.words.isEmpty: break
-        case .node, .domain, .link: isSafe = isSafe && survival.isSafe
+        case .node, .domain, .link: isSafe = isSafe && predictions.allSatisfy(\.isSafe)
         }
         if asJSON {
-            documents.append(FailoverPredictionReport.json(survival))
+            documents += predictions.map(FailoverPredictionReport.json)
         } else {
-            session.console.printLines(report.text(survival))
+            for each in predictions {
+                session.console.printLines(report.text(each, isCrashOnly: predictions.count > 1))
+            }
         }
     }
     if asJSON {
@@ -90,12 +96,18 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
                 + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
                 + "Its resources are down until then.")
     }
+    let unknown = trial.unknownDevices(of: losses.flatMap(\.poweredNodes).filter(trial.members.contains))
+    if present.status.summary.options.isFencingEnabled, !unknown.isEmpty {
+        session.console.note(
+            "this assumes that \(list(unknown, last: "and")) can still fence a node that has lost power. To record "
+                + "whether that is true, set the device's meta-attribute independent-power")
+    }
     for warning in domainWarnings(losses, present.status) { session.console.warning(warning) }
     if activity?.hasOlderMember == true {
         session.console.warning(
             "a member runs Lockstep 1.0.0 or older, so the nodes were not asked whether they have the software")
     }
-    for difference in FileDifference.all(in: findings) {
+    for difference in FileDifference.all(in: activity?.findings ?? [:]) {
         session.console.warning(difference.warning(programName: session.programName))
     }
     guard isSafe else { throw ProgramExit(status: ExitCode.failure.rawValue) }

@@ -1,14 +1,14 @@
-internal import APIMessages
+package import APIMessages
 internal import Agents
 internal import Applications
-internal import ClusterConfiguration
+package import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Explanation
 internal import Fencing
 internal import NetworkConditions
-internal import Scheduler
+package import Scheduler
 internal import SimulateCommand
 internal import XMLTree
 
@@ -26,6 +26,15 @@ struct FailoverPrediction: Equatable {
         case device(String, node: String)
         /// The failure of the witness, alone or together with a node.
         case witness(node: String?)
+
+        /// The nodes that this failure takes down, if a power loss can be its cause.
+        var poweredNodes: [String] {
+            switch self {
+            case .node(let node): [node]
+            case .domain(let domain): domain.nodes
+            case .link, .device, .witness: []
+            }
+        }
     }
 
     struct Service: Equatable {
@@ -61,9 +70,22 @@ struct FailoverPrediction: Equatable {
     var shortfall: FencingRace.Shortfall?
     /// If the failed node is an essential relay, the members that lose contact and what that does to quorum.
     var lostRelay: String?
+    /// The fence devices that fail together with the nodes, or `nil` if this is a crash, after which they still work.
+    var lostDevices: PowerDependence?
 
     /// Whether every resource would keep running, and none twice.
     var isSafe: Bool { shortfall == nil && ends.allSatisfy { $0.lost.isEmpty && $0.duplicated.isEmpty } }
+}
+
+/// Returns what `check survive` says about the loss of a node: for each resource that is running, whether it survives.
+///
+/// - Parameter withPower: Whether the node loses power, rather than crashing.
+package func predictSurvivors(
+    ofLosing node: String, withPower: Bool, _ input: SchedulerInput, _ settings: ClusterSettings, _ activity: NodeStatus
+) -> [String: Bool] {
+    let predictions = FailureSimulation(ClusterSnapshot(input), settings, activity).predictions(of: .node(node))
+    let services = (withPower ? predictions.last : predictions.first)?.ends.flatMap(\.services) ?? []
+    return Dictionary(services.map { ($0.name, !$0.after.isEmpty) }) { $0 && $1 }
 }
 
 /// Simulates failures, starting from the current state of the cluster.
@@ -107,14 +129,13 @@ struct FailureSimulation {
     /// Creates a simulation that uses the quorum rules in `settings` (corosync.conf). If `settings` is `nil`, every
     /// partition is assumed to have quorum.
     ///
-    /// - Parameter witnessProblems: The nodes that cannot rely on the witness.
-    init(
-        _ present: ClusterSnapshot, _ settings: ClusterSettings?, network: NetworkCondition?,
-        witnessProblems: Set<String> = []
-    ) {
+    /// - Parameter activity: What the daemon knows about the network, the witness and the nodes' readiness, or `nil`
+    ///   for a CIB file.
+    init(_ present: ClusterSnapshot, _ settings: ClusterSettings?, _ activity: NodeStatus?) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
-        self.network = network
+        network = activity?.network
+        note(activity?.findings ?? [:])
         resetsWithoutQuorum = settings?.resources.fencesByWatchdog == true || settings?.witness != nil
         guard let settings, settings.witness != nil else { return }
         let places = before.values
@@ -122,11 +143,11 @@ struct FailureSimulation {
             let id = Int(settings.node(named: node)?.id.rawValue ?? 0)
             return (places.count { $0.promoted.contains(node) }, places.count { $0.all.contains(node) }, -id)
         }
-        claimants = members.sorted { rank($0) > rank($1) }.filter { !witnessProblems.contains($0) }
+        claimants = members.sorted { rank($0) > rank($1) }.filter { activity?.witness?.problems[$0] == nil }
     }
 
     /// Takes into account which nodes could not start which resources.
-    mutating func note(_ findings: [String: [NodeFinding]]) {
+    private mutating func note(_ findings: [String: [NodeFinding]]) {
         unready = findings.sorted { $0.key < $1.key }.flatMap { node, all in
             all.filter { before[$0.subject]?.all.contains(node) != true }.compactMap { finding in
                 switch finding.kind {
@@ -137,6 +158,37 @@ struct FailureSimulation {
                 }
             }
         }
+        // A service is allowed to keep running with such a check, but no start succeeds without passing it.
+        for (source, all) in findings.sorted(by: { $0.key < $1.key }) {
+            for finding in all where finding.kind == .healthCheckNeverPassed {
+                unready += members.filter { before[finding.subject]?.all.contains($0) != true }.map {
+                    ($0, finding.subject, "a start needs its health check, which has never passed on \(source)")
+                }
+            }
+        }
+    }
+
+    /// Returns the effect of a failure, followed by that of a power loss if more resources would stop then, because fence
+    /// devices fail too.
+    func predictions(of loss: FailoverPrediction.Loss) -> [FailoverPrediction] {
+        let crash = survival(of: loss)
+        let nodes = loss.poweredNodes.filter(members.contains)
+        guard let dependence = PowerDependence(of: nodes, in: fencing) else { return [crash] }
+        var power = end(loss, without: nodes, broken: dependence.devices)
+        power.lostDevices = dependence
+        return power.ends.flatMap(\.lost).count > crash.ends.flatMap(\.lost).count ? [crash, power] : [crash]
+    }
+
+    /// Returns the devices that are assumed to outlast a power loss of these nodes, only because their agent is unknown.
+    func unknownDevices(of nodes: [String]) -> [String] {
+        nodes.flatMap { node in
+            let devices = fencing.ways(toFence: node).joined().compactMap(fencing.device)
+            let others = members.filter { $0 != node }
+            let doubtful = Set(devices.filter { $0.power != .independent }.map(\.id))
+            let isCovered = fencing.canFence(
+                node, from: others, hasMajority: votes(others, []).isMajority, without: doubtful)
+            return isCovered || others.isEmpty ? [] : devices.filter { $0.power == .unknown }.map(\.id)
+        }.uniqued
     }
 
     func survival(of loss: FailoverPrediction.Loss) -> FailoverPrediction {

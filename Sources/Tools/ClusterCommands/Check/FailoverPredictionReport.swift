@@ -8,13 +8,21 @@ struct FailoverPredictionReport {
     let console: Console
     let groups: ResourceGroups
     var programName = "crm"
+    /// Returns the advice on fence devices that fail with their node.
+    var powerRemedy: (PowerDependence) -> String = { _ in "" }
 
-    func text(_ survival: FailoverPrediction) -> String {
+    /// - Parameter isCrashOnly: Whether a power loss has another outcome, so that "fails" would promise too much.
+    func text(_ survival: FailoverPrediction, isCrashOnly: Bool = false) -> String {
+        let outcome = outcome(survival, of: survival.lostDevices?.event ?? (isCrashOnly ? "crashes" : "fails"))
+        return outcome + (survival.lostDevices.map { "\n  " + powerRemedy($0) } ?? "")
+    }
+
+    private func outcome(_ survival: FailoverPrediction, of event: String) -> String {
         let title: String
         switch survival.loss {
-        case .node(let node): title = console.styled("If \(node) fails,", .bold)
+        case .node(let node): title = console.styled("If \(node) \(event),", .bold)
         case .domain(let domain):
-            title = console.styled("If \(domain.name) (\(list(domain.nodes, last: "and"))) fails,", .bold)
+            title = console.styled("If \(domain.name) (\(list(domain.nodes, last: "and"))) \(event),", .bold)
         case .link(let number, let parts):
             let title = console.styled("If link \(number) fails,", .bold)
             guard parts.count > 1 else {
@@ -112,6 +120,7 @@ struct FailoverPredictionReport {
             members = [.init("witness", .bool(true))] + (node.map { [.init("node", .string($0))] } ?? [])
         case .device(let device, let node): members = [.init("device", .string(device)), .init("node", .string(node))]
         }
+        if survival.lostDevices != nil { members.append(.init("power_loss", .bool(true))) }
         members.append(.init("survives", .bool(survival.isSafe)))
         if let relay = survival.lostRelay { members.append(.init("essential_relay", .string(relay))) }
         if let obstacle = survival.obstacle ?? survival.shortfall?.explanation(programName: "crm") {

@@ -1,6 +1,6 @@
+internal import APIMessages
 internal import ClusterSession
 internal import CommandLineSupport
-internal import NetworkConditions
 internal import Scheduler
 
 extension Session {
@@ -12,27 +12,32 @@ extension Session {
     ///
     /// Clusters that are too large to simulate quickly get no warnings. The limit is eight nodes, and the number of
     /// resources allowed shrinks with the node count: 250 on two nodes, 40 on five.
-    func survivalWarnings(_ present: ClusterSnapshot, _ network: NetworkCondition?) -> [String] {
+    func survivalWarnings(_ present: ClusterSnapshot, _ activity: NodeStatus) -> [String] {
         let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
             !present.status.summary.options.isInMaintenance
         else { return [] }
         let settings = try? LocalCorosyncConfiguration(self).settings
-        let trial = FailureSimulation(present, settings, network: network)
+        let trial = FailureSimulation(present, settings, activity)
         let groups = ResourceGroups(in: present.input.cib)
-        let losses = trial.members.compactMap { node in
-            let lost = trial.survival(of: .node(node)).ends.flatMap(\.lost).map(\.title).uniqued
-            return lost.isEmpty ? nil : (node: node, services: groups.sentence(lost))
+        let losses = trial.members.flatMap { node in
+            trial.predictions(of: .node(node)).compactMap { prediction in
+                let lost = prediction.ends.flatMap(\.lost).map(\.title).uniqued
+                let effect = "\(prediction.lostDevices?.event ?? "fails"), \(groups.sentence(lost))"
+                return lost.isEmpty ? nil : (node: node, effect: effect)
+            }
         }
-        var warnings = losses.map(\.services).uniqued.map { services in
-            let nodes = losses.filter { $0.services == services }.map(\.node)
+        var warnings = losses.map(\.effect).uniqued.map { effect in
+            let nodes = losses.filter { $0.effect == effect }.map(\.node)
             return
-                "If \(list(nodes, last: "or")) fails, \(services) cannot run anywhere. For details, run: \(programName) check survive"
+                "If \(list(nodes, last: "or")) \(effect) cannot run anywhere. For details, run: \(programName) check survive"
         }
         guard !present.status.summary.options.isFencingEnabled else { return warnings }
-        let duplicated = lostLinks(among: trial.members, settings, network).flatMap { trial.survival(of: $0).ends }
-            .flatMap(
-                \.duplicated)
+        let duplicated = lostLinks(among: trial.members, settings, activity.network).flatMap {
+            trial.survival(of: $0).ends
+        }
+        .flatMap(
+            \.duplicated)
         if !duplicated.isEmpty {
             warnings.append(
                 "Fencing is disabled, so if the network fails, \(groups.sentence(duplicated.map(\.title).uniqued)) will "

@@ -30,16 +30,19 @@ package struct StatusWarnings {
         throws(CommandFailure) -> [String]
     {
         var lines =
-            obstacles(present.status, activity) + shutdownWarnings(present.status, activity, programName: programName)
+            obstacles(present.status, activity, includesPendingFencing: true)
+            + shutdownWarnings(present.status, activity, programName: programName)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
-            if activity.isSettled { lines += session.survivalWarnings(present, activity.network) }
+            if activity.isSettled { lines += session.survivalWarnings(present, activity) }
         }
         lines += networkWarnings(activity, programName: programName)
         lines += databases.flatMap { $0.problems(programName: programName) }
         lines += WitnessWarnings(session).witnessWarnings(present.status, activity).filter { !lines.contains($0) }
         lines += activity.diskFailures.map { disk in
-            "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
+            let comfort =
+                activity.witness?.problems.isEmpty == false ? "Configuration" : "Recovery continues, but configuration"
+            return "\(disk.node) cannot write the CIB to disk (\(disk.reason)). \(comfort) changes may be "
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
         lines += duplicateHostWarnings(activity, programName: programName)
@@ -97,7 +100,11 @@ package struct StatusWarnings {
     }
 
     /// Returns the problems that block the whole cluster, each with the command that fixes it.
-    package func obstacles(_ status: ClusterStatus, _ activity: NodeStatus?) -> [String] {
+    ///
+    /// - Parameter includesPendingFencing: Whether to include fencing that is overdue, but has not failed yet.
+    package func obstacles(_ status: ClusterStatus, _ activity: NodeStatus?, includesPendingFencing: Bool = false)
+        -> [String]
+    {
         guard let activity else { return [] }
         // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
         guard activity.pacemakerNodes.isEmpty else { return obstacles(among: status.nodes, activity) }
@@ -106,7 +113,8 @@ package struct StatusWarnings {
             let separations = obstacles(among: status.nodes, activity)
             if isJoining { return separations }
             return (separations.isEmpty ? lostQuorum(status, activity) : separations)
-                + failedFencingWarnings(status.nodes, activity)
+                + BlockedFencingWarnings(session: session, status: status, activity: activity).lines(
+                    includesPending: includesPendingFencing)
         }
         return [
             "Resources cannot be started or stopped because no fence device is configured. To set up fencing, "
@@ -250,30 +258,6 @@ package struct StatusWarnings {
             "The cluster has no quorum without \(list(missing, last: "and")), so no resources are started. Start "
                 + "\(missing.count == 1 ? "that node" : "those nodes"), or check the network with: \(programName) corosync status"
         ]
-    }
-
-    /// Returns a warning for each unclean node whose fencing failed, which blocks the recovery of its resources.
-    private func failedFencingWarnings(_ nodes: [NodeCondition], _ activity: NodeStatus) -> [String] {
-        let explained = activity.unreleasedWork.filter { $0.kind == .leftRunning }.map(\.node)
-        let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline && !explained.contains($0.name) }
-        guard !lost.isEmpty, let events = try? session.connection().fencing(),
-            let fencing = try? session.clusterSnapshot(of: session.connection().document()).fencing()
-        else { return [] }
-        var obstacles: [String] = []
-        for name in lost.map(\.name) {
-            guard let last = events.last(where: { $0.target == name && $0.completed != nil }) else { continue }
-            if case .failed(let reason) = last.state {
-                let remedy =
-                    fencing.ways(toFence: name).isEmpty
-                    ? "To configure a fence device, run: \(programName) fencing setup"
-                    : "Fix the fence device, and check it with: \(programName) fencing test \(name)"
-                obstacles.append(
-                    "\(name) is unclean and could not be fenced (\(reason)), so its resources cannot be recovered. "
-                        + "\(remedy). If you have confirmed that \(name) is powered off, run: \(programName) node clearstate \(name)"
-                )
-            }
-        }
-        return obstacles
     }
 
     /// Returns a warning, with its remedy, if a node failed its fencing test or no device can fence it. Returns `nil`

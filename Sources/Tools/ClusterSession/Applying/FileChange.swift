@@ -89,6 +89,8 @@ package struct FileChange {
             }
         } else if isChange {
             try commitChange(from: old, to: new, session)
+        } else {
+            try session.connection().acknowledgeRepeatedChange()
         }
         session.draft = nil
         committed()

@@ -23,11 +23,9 @@ package protocol ClusterConnection: AnyObject {
     /// - Parameter version: If set, the change fails with `.outdated` unless the CIB is at this version.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion?) throws(CommandFailure) -> CIBVersion
 
-    /// Warns about nodes that cannot write the CIB to disk.
-    ///
-    /// `change(_:expecting:)` prints these warnings automatically. Call this method when a command skips that call
-    /// because there is nothing to change.
-    func warnOfFailingDisks()
+    /// Warns or fails as `change(_:expecting:)` would if changes are not durable now. Call it when a command has nothing
+    /// to change, because it may be repeating a change that can still be lost.
+    func acknowledgeRepeatedChange() throws(CommandFailure)
 
     /// Returns the daemon's status, including the members and the actions in progress, or `nil` for a CIB file.
     func activity() throws(CommandFailure) -> NodeStatus?
@@ -121,6 +119,6 @@ package enum HistoryKind: String, Sendable {
 }
 
 extension ClusterConnection {
-    /// Does nothing by default, because only a running cluster has disk failures to report.
-    package func warnOfFailingDisks() {}
+    /// Does nothing by default, because only a running cluster can lose a change.
+    package func acknowledgeRepeatedChange() throws(CommandFailure) {}
 }

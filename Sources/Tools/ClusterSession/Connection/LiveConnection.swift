@@ -11,7 +11,7 @@ package import XMLTree
 
 /// A connection to a running cluster through one node's local API.
 package final class LiveConnection: ClusterConnection {
-    private let client: NodeClient
+    private var client: NodeClient
     private let downAdvice: DaemonDownAdvice
     private let warn: (String) -> Void
 
@@ -52,14 +52,8 @@ package final class LiveConnection: ClusterConnection {
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) -> CIBVersion {
         let response = try send(.changeCIB(operations, expectedVersion: version))
-        guard case .changed(let version, let isDurable, let diskFailures) = response else {
+        guard case .changed(let version, _, _) = response else {
             throw CommandFailure(.protocolError, "the daemon did not report the version of the changed CIB")
-        }
-        if !isDurable, diskFailures.isEmpty {
-            warn(
-                "the change is in effect but may be lost: some nodes are unreachable and not confirmed down, "
-                    + "and their copy of the CIB could later replace this one"
-            )
         }
         return version
     }
@@ -72,8 +66,12 @@ package final class LiveConnection: ClusterConnection {
         if case .network(let map) = try send(.network) { map } else { NetworkMap() }
     }
 
-    package func warnOfFailingDisks() {
-        for disk in (try? client.status())?.diskFailures ?? [] { warn(disk.warning) }
+    package func acknowledgeRepeatedChange() throws(CommandFailure) {
+        guard let status = try? client.status(),
+            let risk = ChangeRisk(isDurable: status.acceptsDurableChanges ?? true, diskFailures: status.diskFailures)
+        else { return }
+        if client.requiresDurability { throw CommandFailure(.unavailable, risk.warning) }
+        warn(risk.warning)
     }
 
     package func fencing() throws(CommandFailure) -> [FencingEvent] {
@@ -119,14 +117,14 @@ package final class LiveConnection: ClusterConnection {
 
     private func send(_ request: ClientRequest) throws(CommandFailure) -> ClientResponse {
         let response = try asking { () throws(RequestFailure) in try client.send(request) }
-        if case .changed(_, _, let diskFailures) = response {
-            for disk in diskFailures { warn(disk.warning) }
-        }
+        if let risk = response.risk { warn(risk.warning) }
         return response
     }
 
     private func asking<Answer>(_ request: () throws(RequestFailure) -> Answer) throws(CommandFailure) -> Answer {
         do { return try request() } catch {
+            // The command fails in any case. It must still be able to undo its first steps, such as the stop of a restart.
+            if error.code == .notDurable { client.requiresDurability = false }
             throw error.code == .notRunning
                 ? CommandFailure(.disconnected, error.message, advice: downAdvice.advice) : CommandFailure(error)
         }
@@ -154,7 +152,7 @@ extension CommandFailure {
         case .exists: self.init(.exists, failure.message)
         case .versionConflict: self.init(.outdated, failure.message)
         case .notFound: self.init(.noSuchObject, failure.message)
-        case .unavailable: self.init(.unavailable, failure.message)
+        case .unavailable, .notDurable: self.init(.unavailable, failure.message)
         case .failed: self.init(.failure, failure.message)
         case .timedOut: self.init(.timeout, failure.message)
         case .badAnswer: self.init(.protocolError, failure.message)

@@ -27,6 +27,9 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
             advice: "To proceed without confirmation, use --yes.")
     }
     if usesWatchdogs { try setUpWatchdogs(session, arguments) } else { try setUpDevices(session, arguments) }
+    if let warning = session.powerLossWarning(try session.clusterSnapshot(of: session.connection().document())) {
+        session.console.warning(warning)
+    }
     try offerFencingTests(session, arguments)
 }
 

@@ -64,7 +64,9 @@ struct WebChange {
         guard let previewed = request["version"]?.string.flatMap({ CIBVersion($0) }) else {
             throw CommandFailure.usage("the request must contain the \"version\" that its preview returned")
         }
-        return copy.operations.isEmpty ? nil : try cluster.commit(copy.operations, previewed: previewed)
+        guard copy.operations.isEmpty else { return try cluster.commit(copy.operations, previewed: previewed) }
+        try cluster.liveSession(output).connection().acknowledgeRepeatedChange()
+        return nil
     }
 
     /// Makes the change in a dry run.

@@ -1,6 +1,8 @@
+import APIMessages
 import CIB
 import ClusterConfiguration
 import ClusterStore
+import Fencing
 import Foundation
 import Testing
 import XMLTree
@@ -47,6 +49,66 @@ import XMLTree
         #expect(try attention().isEmpty)
         try type("configure location never g -inf: n2")
         #expect(try attention() == ["If n1 fails, g cannot run anywhere. For details, run: crm check survive"])
+    }
+
+    /// Enables fencing with a device for each agent, all of which can fence both nodes.
+    private func addDevices(_ agents: [String]) throws {
+        let devices = agents.map { XMLElement("primitive", ["id": $0, "class": "stonith", "type": "fence_\($0)"]) }
+        _ = try cluster.change(devices.map { .create($0, in: .section(.resources)) }, expecting: nil)
+        try type("configure property stonith-enabled=true")
+    }
+
+    @Test(arguments: [
+        (["ipmilan"], "its BMC"), (["redfish", "kdump"], "its BMC"), (["virsh"], "its host and hypervisor"),
+        (["ipmilan", "apc_snmp"], nil), (["virsh", "sbd"], nil), (["aws"], nil), (["test"], nil),
+    ])
+    func statusAndCheckAgreeOnAPowerLoss(agents: [String], companion: String?) throws {
+        try addDevices(agents)
+        let (outcome, warnings) = (
+            try run("--root \(root) check survive n1", on: cluster), try attention().filter { $0.hasPrefix("If") }
+        )
+        #expect(outcome.errors.contains("independent-power") == (agents == ["test"]))
+        guard let companion else {
+            #expect(outcome.status == 0 && outcome.output.hasPrefix("If n1 fails, all resources survive."))
+            return #expect(warnings.isEmpty)
+        }
+        let event = "If n1 loses power together with \(companion),"
+        #expect(outcome.status == 1 && outcome.output.hasPrefix("If n1 crashes, all resources survive."))
+        #expect(outcome.output.contains("\(event) all resources would stop") && outcome.output.contains("witness"))
+        #expect(warnings.count == 1 && warnings.allSatisfy { $0.hasPrefix(event) })
+        try type("resource meta \(agents[0]) set independent-power true")
+        #expect(try run("--root \(root) check survive n1", on: cluster).status == 0)
+    }
+
+    @Test func levelThatNeedsTheBMCAndAPDUFailsWithTheBMC() throws {
+        try addDevices(["ipmilan", "apc_snmp"])
+        try type("configure fencing_topology n1: ipmilan,apc_snmp")
+        #expect(try run("--root \(root) check survive n1", on: cluster).status == 1)
+    }
+
+    @Test(arguments: [NodeFinding.Kind.healthCheckNeverPassed, .healthCheckIgnored])
+    func onlyAHealthCheckThatHasNeverPassedPreventsAFailover(kind: NodeFinding.Kind) throws {
+        var activity = NodeStatus(node: "n1", members: ["n1", "n2"])
+        activity.findings = ["n1": [NodeFinding(subject: "web", kind: kind, detail: "of something")]]
+        cluster.activities = [activity]
+        let isFatal = kind == .healthCheckNeverPassed
+        #expect(
+            try run("--root \(root) check survive n1", on: cluster).output.contains("never passed on n1") == isFatal)
+        #expect(try attention().contains { $0.hasPrefix("If n1 fails, web cannot run") } == isFatal)
+    }
+
+    @Test(arguments: [1, 20])
+    func statusNamesWhatWaitsForASilentFenceDevice(seconds: Int) throws {
+        try addDevices(["ipmilan"])
+        let lost = XMLElement("node_state", ["id": "1", "in_ccm": "false", "crmd": "offline", "join": "down"])
+        var root = cluster.stored.root
+        root.withChild("status") { for each in lost.attributes { $0.children[0][each.name] = each.value } }
+        cluster.stored = try CIBDocument(root)
+        let progress = FencingProgress(
+            target: "n1", action: .reboot, state: .calling(device: "ipmilan", by: "n2"), time: .seconds(seconds))
+        cluster.activities = [NodeStatus(node: "n2", members: ["n2"], fencing: [progress])]
+        let advice = try attention().filter { $0.contains("g is probably down") && $0.hasSuffix("node clearstate n1") }
+        #expect(advice.count == (seconds == 1 ? 0 : 1))
     }
 
     @Test func warnsAboutGloballyUniqueCloneInstanceWithNoFailoverNode() throws {

@@ -261,11 +261,14 @@ final class TestCluster {
     // MARK: - Clients
 
     @discardableResult
-    func request(_ number: Int, _ request: ClientRequest, by subject: ACLSubject? = nil) -> RequestID {
+    func request(
+        _ number: Int, _ request: ClientRequest, by subject: ACLSubject? = nil, requiresDurability: Bool = false
+    ) -> RequestID {
         lastRequest += 1
         let id = RequestID(lastRequest)
         var client = ClientIdentity(user: subject?.user ?? "root", client: "test", subject: subject)
         client.hasGroups = true
+        client.requiresDurability = requiresDurability
         give(number, .clientRequested(id, request, by: client))
         return id
     }
