@@ -74,7 +74,7 @@ extension ResourceManagerNode {
             if case .setAttribute(let change) = request, case .done = outcome {
                 membership.joining.attributeChanged(change)
             }
-            perform(ClientRequests.answer(client, request, outcome, diskFailures: diskFailures))
+            perform(requests.answer(client, request, outcome, diskFailures: diskFailures))
         case .joinReport:
             reportAcknowledged(outcome)
             control(.changesSettled)
