@@ -43,7 +43,7 @@ struct HealthChecks: Sendable {
     /// Why the result of a check is being ignored. Each text can follow the word "because".
     private(set) var ignored: [String: String] = [:]
 
-    /// Returns whether a resource's check has been configured while it was running, and has not passed since.
+    /// Returns whether a resource's check is not the one that has passed since its start.
     func isUnproven(_ resource: String, proven: String?) -> Bool { checks[baseName(resource)]?.target != proven }
 
     init(settings: ExecutorSettings) { self.settings = settings }
